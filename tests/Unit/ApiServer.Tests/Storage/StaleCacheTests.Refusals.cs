@@ -46,6 +46,19 @@ public sealed partial class StaleCacheTests
         Assert.Equal((503, false), (refusal.Code, strategy.Written));
     }
 
+    [Fact]
+    public async Task The_resourceVersion_of_a_new_object_is_refused_after_admission()
+    {
+        Task<ApiObject> CreateExportedAsync(IAdmissionGate admission, bool dryRun = false) => _storage.Registry.CreateAsync(
+            Context("create", "new", dryRun),
+            new(Requests.Json("""{"metadata":{"name":"new","resourceVersion":"5"}}""")), admission, default);
+        var refusal = new StatusException(new() { Code = 403, Message = "denied" });
+
+        Assert.Same(refusal, await Assert.ThrowsAsync<StatusException>(() => CreateExportedAsync(new RefusingOnce(refusal))));
+        Assert.Equal(400, (await Assert.ThrowsAsync<StatusException>(() => CreateExportedAsync(NoAdmission.Instance))).Code);
+        Assert.Empty((await CreateExportedAsync(NoAdmission.Instance, dryRun: true)).Metadata.ResourceVersion);
+    }
+
     private sealed class Allocating : ResourceStrategy, IAllocation
     {
         public bool? Written { get; private set; }

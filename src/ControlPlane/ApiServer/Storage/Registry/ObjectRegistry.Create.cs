@@ -59,10 +59,7 @@ public sealed partial class ObjectRegistry
 
     private void FillSystemMetadata(RequestContext c, ObjectMetadata metadata)
     {
-        // Kubernetes checks this only when it stores the object, so a dry run of an exported object succeeds.
-        if (!c.DryRun && ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong version) && version > 0)
-            throw ApiErrors.BadRequest("resourceVersion should not be set on objects to be created");
-        foreach (string member in (ReadOnlySpan<string>)["resourceVersion", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink"])
+        foreach (string member in (ReadOnlySpan<string>)["deletionTimestamp", "deletionGracePeriodSeconds", "selfLink"])
             metadata.Remove(member);
         if (c.Resource.Namespaced)
             metadata.Namespace = c.Namespace;
@@ -100,6 +97,10 @@ public sealed partial class ObjectRegistry
     private async Task WriteNewAsync(RequestContext c, ApiObject obj, bool generated, CancellationToken cancellationToken)
     {
         ObjectMetadata metadata = obj.Metadata;
+        // Kubernetes checks this only when it stores the object, so admission comes first and a dry run succeeds.
+        if (!c.DryRun && ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong version) && version > 0)
+            throw ApiErrors.BadRequest("resourceVersion should not be set on objects to be created");
+        metadata.Remove("resourceVersion");
         for (int attempt = 1; ; attempt++)
         {
             if (c.DryRun)
