@@ -127,16 +127,20 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             return;
         LastRevision = Math.Max(LastRevision, revision);
         string annotations = initialEventsEnd ? ",\"annotations\":{\"k8s.io/initial-events-end\":\"true\"}" : "";
-        var (version, kind) = format.Form switch
-        {
-            ObjectForm.PartialMetadata => (format.MetaVersion, "PartialObjectMetadata"),
-            ObjectForm.Table => (format.MetaVersion, "Table"),
-            _ => (request.Resource.GroupVersion, request.Resource.Kind),
-        };
-        string json = string.Create(
+        var (version, kind) = format.Form == ObjectForm.PartialMetadata
+            ? (format.MetaVersion, "PartialObjectMetadata")
+            : (request.Resource.GroupVersion, request.Resource.Kind);
+        byte[] json = Encoding.UTF8.GetBytes(string.Create(
             CultureInfo.InvariantCulture,
-            $"{{\"kind\":\"{kind}\",\"apiVersion\":\"{version}\",\"metadata\":{{\"resourceVersion\":\"{revision}\"{annotations}}}}}");
-        WriteEvent(_protobuf, "BOOKMARK", Encoding.UTF8.GetBytes(json));
+            $"{{\"kind\":\"{kind}\",\"apiVersion\":\"{version}\",\"metadata\":{{\"resourceVersion\":\"{revision}\"{annotations}}}}}"));
+        if (format.Form == ObjectForm.Table)
+        {
+            var table = new ArrayBufferWriter<byte>();
+            _writer.WriteBookmarkTable(table, json, withColumns: !_columnsSent);
+            _columnsSent = true;
+            json = table.WrittenSpan.ToArray();
+        }
+        WriteEvent(_protobuf, "BOOKMARK", json);
     }
 
     public void WriteError(StatusException error) => WriteEvent(format.Protobuf ? ProtobufForm.Status : null, "ERROR", error.ToUtf8Json());

@@ -48,6 +48,19 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
         }
     }
 
+    /// <summary>A bookmark as a Table. Its one row has empty cells and always an object, where clients look for the annotations.</summary>
+    public void WriteBookmarkTable(IBufferWriter<byte> output, byte[] json, bool withColumns)
+    {
+        output.Write(Head(JsonMember.Text(JsonMember.Metadata(json), "resourceVersion"u8), null, null, withColumns));
+        output.Write("{\"cells\":["u8);
+        for (int i = 0; i < Printer.Columns.Count; i++)
+            output.Write(i == 0 ? "\"\""u8 : ",\"\""u8);
+        output.Write("],\"object\":"u8);
+        output.Write(RowObject(json));
+        output.Write("}"u8);
+        output.Write(ListEnd);
+    }
+
     /// <summary>A list: <c>PodList</c>, <c>Table</c> or <c>PartialObjectMetadataList</c>.</summary>
     public void WriteList(IBufferWriter<byte> output, IReadOnlyList<StoredObject> items, long revision, string? continues, long? remaining)
     {
@@ -119,8 +132,13 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
 
     private void WriteColumns(Utf8JsonWriter writer, bool withColumns)
     {
+        if (!withColumns)
+        {
+            writer.WriteNull("columnDefinitions"u8);
+            return;
+        }
         writer.WriteStartArray("columnDefinitions"u8);
-        foreach (TableColumn column in withColumns ? Printer.Columns : [])
+        foreach (TableColumn column in Printer.Columns)
         {
             writer.WriteStartObject();
             writer.WriteString("name"u8, column.Name);
