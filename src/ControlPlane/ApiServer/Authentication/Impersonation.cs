@@ -14,6 +14,8 @@ public sealed class Impersonation(IAuthorizer authorizer)
     private const string ExtraPrefix = "Impersonate-Extra-";
     private const string AccountPrefix = "system:serviceaccount:";
 
+    public static bool IsRequested(HttpRequest request) => request.Headers.ContainsKey(UserHeader);
+
     /// <summary>The user to continue as: <paramref name="user"/> if no other is requested.</summary>
     /// <exception cref="StatusException">403: the caller may not impersonate; 400: groups or extras without a user.</exception>
     public async ValueTask<UserInfo> ResolveAsync(HttpContext http, UserInfo user, CancellationToken cancellationToken)

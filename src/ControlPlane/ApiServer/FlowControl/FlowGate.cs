@@ -15,9 +15,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
     /// <exception cref="StatusException">429.</exception>
     public async ValueTask<AdmittedRequest> EnterAsync(HttpContext http, FlowRequest request, int seats, TimeSpan extraWork = default)
     {
-        CompiledSchema schema = Find(configuration.Current(), request);
-        http.Response.Headers["X-Kubernetes-PF-FlowSchema-UID"] = schema.Schema.Uid;
-        http.Response.Headers["X-Kubernetes-PF-PriorityLevel-UID"] = schema.LevelUid;
+        CompiledSchema schema = Classify(http, request);
         FlowSeries series = schema.Series;
         Seat? seat = null;
         if (schema.Level is { } level)
@@ -33,6 +31,15 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         if (seat is not null)
             http.Features.Set(admitted);
         return admitted;
+    }
+
+    /// <summary>Finds the flow schema of a request, and names it and its priority level in the response. Never waits.</summary>
+    internal CompiledSchema Classify(HttpContext http, in FlowRequest request)
+    {
+        CompiledSchema schema = Find(configuration.Current(), request);
+        http.Response.Headers["X-Kubernetes-PF-FlowSchema-UID"] = schema.Schema.Uid;
+        http.Response.Headers["X-Kubernetes-PF-PriorityLevel-UID"] = schema.LevelUid;
+        return schema;
     }
 
     private static CompiledSchema Find(IReadOnlyList<CompiledSchema> schemas, in FlowRequest request)

@@ -65,7 +65,20 @@ public sealed partial class StaleCacheTests
     public async Task The_version_is_open_by_default(string path) =>
         Assert.Equal(200, await StatusAsync(new() { Authorization = new() { Modes = ["AlwaysDeny"] } }, path, token: "ann"));
 
-    private async Task<int> StatusAsync(ApiServerOptions options, string path, string query = "", string? token = null)
+    [Theory]
+    [InlineData("admin", 200, true)]
+    [InlineData("ann", 403, false)]
+    public async Task A_request_for_the_version_is_classified_if_it_may_impersonate(string token, int code, bool isClassified)
+    {
+        var response = await GetPathAsync(new() { Authorization = new() { Modes = ["AlwaysDeny"] } }, "/version", "", token, "bob");
+
+        Assert.Equal((code, isClassified), (response.StatusCode, response.Headers.ContainsKey("X-Kubernetes-PF-FlowSchema-UID")));
+    }
+
+    private async Task<int> StatusAsync(ApiServerOptions options, string path, string query = "", string? token = null) =>
+        (await GetPathAsync(options, path, query, token)).StatusCode;
+
+    private async Task<HttpResponse> GetPathAsync(ApiServerOptions options, string path, string query, string? token, string? asUser = null)
     {
         using var files = new TestFiles();
         string tokens = files.Write("tokens.csv", "admin,admin,1,system:masters\nann,ann,2\n");
@@ -74,8 +87,10 @@ public sealed partial class StaleCacheTests
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = path, QueryString = new QueryString(query) } };
         if (token is not null)
             http.Request.Headers.Authorization = $"Bearer {token}";
+        if (asUser is not null)
+            http.Request.Headers["Impersonate-User"] = asUser;
         await RequestParts.Pipeline(options, _storage, services, new(), new(), new(TimeProvider.System), NullLoggerFactory.Instance)
             .InvokeAsync(http);
-        return http.Response.StatusCode;
+        return http.Response;
     }
 }

@@ -28,7 +28,7 @@ public sealed class ApiPipeline
     /// <summary>Null if nothing is audited.</summary>
     public Auditor? Auditor { get; init; }
 
-    /// <summary>Whether a request for health or version is answered without looking at its credentials.</summary>
+    /// <summary>Whether a request for health or version is answered without looking at its credentials, unless it impersonates.</summary>
     public Func<PathString, bool> IsOpen { get; init; } = _ => true;
 
     public required Func<HttpContext, UserInfo, CancellationToken, ValueTask<UserInfo>> Impersonate { get; init; }
@@ -98,7 +98,7 @@ public sealed class ApiPipeline
 
     private async Task RouteAsync(HttpContext http, RequestTrace trace)
     {
-        if (PathRequests.IsHealthOrVersion(http.Request) && IsOpen(http.Request.Path))
+        if (PathRequests.IsHealthOrVersion(http.Request) && IsOpen(http.Request.Path) && !Impersonation.IsRequested(http.Request))
         {
             Count(http, trace, UserInfo.Anonymous);
             await Paths.TryHealthOrVersionAsync(http);

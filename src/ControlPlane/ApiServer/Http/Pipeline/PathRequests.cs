@@ -36,9 +36,11 @@ public sealed class PathRequests(
         AuditedRequest.Of(http)?.Authorized(decision);
         if (!decision.IsAllowed)
             throw Refusals.Forbidden(attributes, decision.Reason);
+        var request = new FlowRequest(user, attributes.Verb, "", "", "", attributes.Path);
+        if (IsHealthOrVersion(http.Request))
+            flows.Classify(http, request);
         if (await TryHealthOrVersionAsync(http))
             return;
-        var request = new FlowRequest(user, attributes.Verb, "", "", "", attributes.Path);
         using AdmittedRequest admitted = await flows.EnterAsync(http, request, seats: 1);
         foreach (IPathHandler handler in handlers)
             if (await handler.TryHandleAsync(http))
