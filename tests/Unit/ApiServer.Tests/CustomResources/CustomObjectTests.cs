@@ -98,11 +98,14 @@ public sealed partial class CustomObjectTests
     }
 
     [Fact]
-    public void A_rule_that_the_stored_status_fails_still_applies_to_a_new_one()
+    public void A_transition_rule_applies_unless_an_update_only_removes_a_finalizer()
     {
         var c = Context(Describe("""{"status":{"type":"integer","x-kubernetes-validations":[{"rule":"self > oldSelf"}]}}"""));
-        DocumentRules.ValidateUpdate(c, Thing("\"status\":5"), Thing("\"status\":5"));
-        var error = Assert.Throws<StatusException>(() => DocumentRules.ValidateUpdate(c, Thing("\"status\":1"), Thing("\"status\":5")));
+        var old = Thing("\"status\":5");
+        old.Metadata.Finalizers = ["example.com/hold"];
+        DocumentRules.ValidateUpdate(c, Thing("\"status\":5"), old);
+        Assert.Throws<StatusException>(() => DocumentRules.ValidateUpdate(c, old, old));
+        var error = Assert.Throws<StatusException>(() => DocumentRules.ValidateUpdate(c, Thing("\"status\":1"), old));
         Assert.Contains("failed rule: self > oldSelf", error.Message, StringComparison.Ordinal);
     }
 

@@ -130,13 +130,15 @@ public static class DocumentRules
     }
 
     /// <summary>A stored object may break a rule that is newer than it. Its metadata and status can still be changed, so that it can lose
-    /// its finalizers. The status of a custom resource is an exception: a CEL rule gives the same message for every invalid value, so an
-    /// old error would hide a new one.</summary>
+    /// its finalizers. The schema of a custom resource ignores most old errors by itself, and its transition rules apply to every update
+    /// except one that removes a finalizer or an owner and changes only metadata.</summary>
     /// <exception cref="StatusException">422 with all errors.</exception>
     public static void ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
         List<FieldError> errors = UpdateErrors(c, obj, old);
-        bool isSame = errors.Count > 0 && HasSameContent(obj.Document, old.Document, withStatus: c.Resource.Schema.IsStructural);
+        bool isCustom = c.Resource.Schema.IsStructural;
+        bool isSame = errors.Count > 0 && (!isCustom || Removes(obj, old, "finalizers") || Removes(obj, old, "ownerReferences"))
+            && HasSameContent(obj.Document, old.Document, withStatus: isCustom);
         if (isSame || errors.Exists(e => e.OnlyIfNew))
         {
             HashSet<string> stored = [.. UpdateErrors(c, old, old).Select(Identity)];
@@ -154,6 +156,12 @@ public static class DocumentRules
     }
 
     private static string Identity(FieldError error) => $"{(error.OnlyIfNew ? error.Path.WithoutIndexes() : error.Path)}: {error.Body}";
+
+    private static bool Removes(ApiObject obj, ApiObject old, string list)
+    {
+        int Count(ApiObject o) => (o.Document["metadata"]?[list] as JsonArray)?.Count ?? 0;
+        return Count(obj) < Count(old);
+    }
 
     private static bool HasSameContent(JsonObject now, JsonObject before, bool withStatus) => now.Concat(before).All(member =>
         member.Key == "metadata" || (member.Key == "status" && !withStatus) || JsonNode.DeepEquals(now[member.Key], before[member.Key]));
