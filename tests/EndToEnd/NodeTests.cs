@@ -22,6 +22,7 @@ public sealed class NodeTests(LocalClusterFixture cluster)
           nodeName: node-1
           runtimeClassName: runc
           terminationGracePeriodSeconds: 0
+          hostNetwork: true
           volumes: [{name: disk, hostPath: {path: {{{Disk}}}, type: DirectoryOrCreate}}]
           containers:
           - name: main
@@ -39,6 +40,8 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         var id = (await cluster.KubectlAsync("get pod reader -o jsonpath='{.status.containerStatuses[0].containerID}'")).Output.Split('/')[^1];
         (await cluster.ShellAsync($"runc --root {LocalClusterFixture.Paths.Node(1)}/runc/k8s.io state {id}")).MustSucceed().MustSay("running");
 
+        (await cluster.KubectlAsync("exec reader -- hostname")).MustSucceed().MustSay("node-1");
+        (await cluster.MkAsync("ssh node-1 -- uname -n")).MustSucceed().MustSay("node-1");
         (await cluster.MkAsync($"ssh node-1 -- grep {id} /proc/self/mountinfo")).MustSucceed();
         (await cluster.ShellAsync($"grep {id} /proc/self/mountinfo")).MustFail();
 

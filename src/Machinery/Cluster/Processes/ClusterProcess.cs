@@ -200,7 +200,8 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
         List<string> command = ["--fork", "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile, paths.Binary("mk"), paths.Root,
             Name, RecordFile];
-        if (Spec is { NetworkNamespace: { } ns, Container: null }) command.AddRange(["nsenter", .. NodeMounts.Enter(ns)]);
+        if (Spec is { NetworkNamespace: { } ns, Container: null })
+            command.AddRange(["nsenter", .. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(Spec.RunsOn)]);
         if (Environment.IsPrivilegedProcess) command.AddRange(["setpriv", "--groups", TrafficGroup.Of(Spec)]);
         var environment = Spec.Environment.Select(e => (e.Key, e.Value));
         var started = await Tool.RunAsync("setsid", [.. command, Spec.FileName, .. Spec.Arguments], environment: environment,

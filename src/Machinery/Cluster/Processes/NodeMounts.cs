@@ -48,6 +48,11 @@ public static class NodeMounts
     /// <param name="name">See <see cref="ClusterNetwork.NodeNamespace"/>.</param>
     public static string[] Enter(string name) => [$"--mount={Folder}/{name}", $"--net=/run/netns/{name}"];
 
+    /// <summary>Runs the command that follows with the node's name as host name, and keeps the pid. Pods with <c>hostNetwork</c> inherit
+    /// the name from containerd. The UTS namespace holds no other state, so each process can have a new one.</summary>
+    public static string[] WithHostName(int node) =>
+        ["unshare", "--uts", "sh", "-c", "echo \"$0\" >/proc/sys/kernel/hostname && exec \"$@\"", ClusterNetwork.NodeName(node)];
+
     private static async Task RunAsync(string script, string[] arguments, CancellationToken cancellationToken) =>
         (await Tool.RunAsync("sh", ["-c", script, "mounts", .. arguments], cancellationToken: cancellationToken).ConfigureAwait(false))
         .Require();

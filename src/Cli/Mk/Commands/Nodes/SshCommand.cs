@@ -16,9 +16,9 @@ public static class SshCommand
     /// <summary>The tools are hidden elsewhere. A hidden command prints no help.</summary>
     public static bool IsOnNode => Environment.GetEnvironmentVariable(NodeVariable) is not null;
 
-    /// <summary>Runs in new namespaces for mounts and the host name, so the machine's <c>/etc</c> is not changed.</summary>
-    private const string Enter = $$"""
-        mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc && echo "${{NodeVariable}}" >/proc/sys/kernel/hostname || exit
+    /// <summary>Runs in a new mount namespace, so the machine's <c>/etc</c> is not changed.</summary>
+    private const string Enter = """
+        mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc || exit
         cd "$1"; shift; exec "$@"
         """;
 
@@ -48,8 +48,8 @@ public static class SshCommand
         LinkFiles(paths, node, folder);
         foreach (var tool in (string[])["crictl", "systemctl", "journalctl"]) WriteTool(Path.Combine(folder, "bin", tool), paths);
         return new ProcessStartInfo("nsenter",
-            [.. NodeMounts.Enter(ns), "unshare", "--mount", "--uts", "--propagation=slave", "sh", "-c", Enter, folder,
-                Environment.CurrentDirectory, .. shell])
+            [.. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(node), "unshare", "--mount", "--propagation=slave",
+                "sh", "-c", Enter, folder, Environment.CurrentDirectory, .. shell])
         {
             Environment =
             {
