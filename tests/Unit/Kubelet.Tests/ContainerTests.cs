@@ -213,6 +213,12 @@ public sealed class ContainerTests
         Assert.Equal(ContainerHash.Of(main), ContainerHash.Parse(config.Annotations[RuntimeLabels.ContainerHash]));
     }
 
+    [Theory]
+    [InlineData("10.0.0.10 node-10\n", "10.0.0.10 node-10\n\n10.0.0.1\tnode-1\n")]
+    [InlineData("127.0.1.1\tnode-1\n", "127.0.1.1\tnode-1\n")]
+    public void A_pod_on_the_network_of_its_node_can_resolve_its_host_name(string nodeHosts, string expected) =>
+        Assert.EndsWith(expected, HostsFile.ForHostNetwork(Pod(), nodeHosts, "node-1", ["10.0.0.1"]), StringComparison.Ordinal);
+
     [Fact]
     public void The_hosts_file_names_the_pod_and_its_aliases()
     {

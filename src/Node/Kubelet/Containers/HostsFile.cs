@@ -15,9 +15,13 @@ public static class HostsFile
         return text.Append(Aliases(pod)).ToString();
     }
 
-    /// <summary>For a pod on the node's network: the node's own file with the aliases after it.</summary>
-    public static string ForHostNetwork(Pod pod, string nodeHosts) =>
-        "# Kubernetes-managed hosts file (host network).\n" + nodeHosts + Aliases(pod);
+    /// <summary>For a pod on the node's network: the node's own file with the aliases after it. Many programs resolve their own host
+    /// name, so the node is added if the file lacks it.</summary>
+    public static string ForHostNetwork(Pod pod, string nodeHosts, string nodeName, IReadOnlyList<string> nodeAddresses)
+    {
+        var missing = nodeHosts.Split().Contains(nodeName) ? "" : $"\n{string.Concat(nodeAddresses.Select(a => $"{a}\t{nodeName}\n"))}";
+        return "# Kubernetes-managed hosts file (host network).\n" + nodeHosts + missing + Aliases(pod);
+    }
 
     private static string Aliases(Pod pod)
     {

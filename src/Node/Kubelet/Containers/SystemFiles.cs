@@ -52,7 +52,8 @@ public sealed class SystemFiles(KubeletPaths paths, NodeEnvironment node)
         var (pod, domain) = (context.Pod, node.Sandbox.ClusterDomain);
         if (pod.Spec?.HostNetwork == true)
         {
-            yield return (Hosts, HostsFile.ForHostNetwork(pod, File.Exists(node.HostsFile) ? File.ReadAllText(node.HostsFile) : ""));
+            var nodeHosts = File.Exists(node.HostsFile) ? File.ReadAllText(node.HostsFile) : "";
+            yield return (Hosts, HostsFile.ForHostNetwork(pod, nodeHosts, node.NodeName, node.Addresses));
             yield break;
         }
 
