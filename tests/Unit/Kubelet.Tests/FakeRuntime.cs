@@ -20,6 +20,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public RuntimeException? StatsError { get; set; }
 
+    public IReadOnlyList<Cri.ContainerStats> Stats { get; set; } = [];
+
     public RuntimeException? ResizeError { get; set; }
 
     public string SandboxAddress { get; set; } = "10.244.1.5";
@@ -248,7 +250,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         await File.AppendAllTextAsync((await ContainerStatusAsync(id, cancellationToken))!.LogPath, "", cancellationToken);
 
     public Task<IReadOnlyList<Cri.ContainerStats>> ListContainerStatsAsync(CancellationToken cancellationToken) =>
-        StatsError is null ? Task.FromResult<IReadOnlyList<Cri.ContainerStats>>([]) : throw StatsError;
+        StatsError is null ? Task.FromResult<IReadOnlyList<Cri.ContainerStats>>(Stats) : throw StatsError;
 
     public string ImageFolder { get; set; } = "";
 

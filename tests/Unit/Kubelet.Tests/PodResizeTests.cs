@@ -58,7 +58,8 @@ public sealed class PodResizeTests
         };
         await using var world = new WorkerWorld { MemoryInUse = 100 << 20 };
         world.Start(Limited("150Mi"));
-        await world.SeeAsync(s => s.Phase == "Running");
+        var id = (await world.SeeAsync(s => s.Phase == "Running")).ContainerStatuses![0].ContainerID!.Split("://")[1];
+        world.Runtime.Stats = [new() { Attributes = new() { Id = id }, Memory = new() { WorkingSetBytes = new() { Value = 1 << 20 } } }];
         world.Worker.Update(new PodTarget(Limited("10Mi")));
         var refused = await world.SeeAsync(s => s.Conditions!.Any(c => c is { Type: "PodResizeInProgress", Reason: "Error" }));
         Assert.Equal("150Mi", refused.Resources!.Limits!["memory"].Text);

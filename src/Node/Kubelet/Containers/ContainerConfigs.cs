@@ -137,7 +137,7 @@ public static class ContainerConfigs
         config.Annotations[RuntimeLabels.ContainerHash] = ContainerHash.Text(container);
         config.Annotations[RuntimeLabels.RestartCount] = inputs.RestartCount.ToString(CultureInfo.InvariantCulture);
         config.Annotations[RuntimeLabels.TerminationMessagePolicy] = container.TerminationMessagePolicy ?? "File";
-        config.Annotations[RuntimeLabels.Resources] = Resources(container.Resources ?? new());
+        config.Annotations[RuntimeLabels.Resources] = Resources(InheritedLimits.Effective(pod, container));
         if (pod.Spec?.TerminationGracePeriodSeconds is { } grace)
             config.Annotations[RuntimeLabels.GracePeriod] = grace.ToString(CultureInfo.InvariantCulture);
     }

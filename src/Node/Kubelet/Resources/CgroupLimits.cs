@@ -40,10 +40,10 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         Amount.Milli(spec.Resources?.Limits, resource) > 0
         || (spec.Containers ?? []).Concat(spec.InitContainers ?? []).All(c => Amount.Milli(c.Resources?.Limits, resource) > 0);
 
-    /// <summary>The CRI form of a container's own requests and limits.</summary>
+    /// <summary>The CRI form of a container's requests and limits.</summary>
     public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes)
     {
-        var limits = container.Resources?.Limits;
+        var limits = InheritedLimits.Effective(pod, container).Limits;
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
         var cpuRequest = Amount.Milli(container.Resources?.Requests, "cpu") ?? cpuLimit;
         return new Cri.LinuxContainerResources

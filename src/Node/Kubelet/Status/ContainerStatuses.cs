@@ -40,7 +40,9 @@ public static class ContainerStatuses
         var status = record is null ? WithoutRecord(inputs, container, previous) : FromRecord(inputs, container, record, previous);
         status = status with
         {
-            Resources = (record is { IsRunning: true } && !inputs.IsLoweringMemory ? record.Resources : null) ?? container.Resources,
+            Resources = record is { IsRunning: true, Resources: { } actual } && !inputs.IsLoweringMemory
+                ? InheritedLimits.RemoveFrom(actual, inputs.Pod, container)
+                : container.Resources,
             AllocatedResources = container.Resources?.Requests is { Count: > 0 } requests ? requests : null,
             VolumeMounts = container.VolumeMounts is { Count: > 0 } mounts ? [.. mounts.Select(MountStatus)] : null,
         };

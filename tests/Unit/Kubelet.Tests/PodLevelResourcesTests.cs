@@ -1,0 +1,54 @@
+using static MiniKube.Kubelet.Tests.Samples;
+
+namespace MiniKube.Kubelet.Tests;
+
+public sealed class PodLevelResourcesTests
+{
+    [Theory]
+    [InlineData(null, 200_000)]
+    [InlineData("0", 200_000)]
+    [InlineData("1", 100_000)]
+    public void A_container_without_a_limit_gets_that_of_its_pod(string? cpu, long quota)
+    {
+        var container = Container("main") with { Resources = cpu is null ? null : new ResourceRequirements { Limits = Cpu(cpu) } };
+        var resources = CgroupLimits.ForContainer(Limited("2", Pod(container)), container, 1L << 32);
+        Assert.Equal((quota, 1L << 30), (resources.CpuQuota, resources.MemoryLimitInBytes));
+    }
+
+    [Theory]
+    [InlineData("cpu", 1)]
+    [InlineData("memory", 0)]
+    public async Task Containers_that_inherit_a_limit_are_resized_according_to_their_policy(string restartFor, int restarts)
+    {
+        var main = Container("main") with
+        {
+            ResizePolicy = [new ContainerResizePolicy { ResourceName = restartFor, RestartPolicy = "RestartContainer" }],
+        };
+        var pod = Pod(main, main with { Name = "own", Resources = new ResourceRequirements { Limits = Cpu("1") } });
+        pod = pod with { Spec = pod.Spec! with { InitContainers = [main with { Name = "sidecar", RestartPolicy = "Always" }] } };
+        await using var world = new WorkerWorld();
+        world.Start(Limited("1", pod));
+        await world.SeeAsync(s => s.Phase == "Running" && s.ContainerStatuses!.All(c => c.State?.Running is not null));
+
+        world.Worker.Update(new PodTarget(Limited("2", pod)));
+        var status = await world.SeeLaterAsync((s, _) => s.Resources!.Limits!["cpu"].Text == "2"
+            && s.Conditions!.All(c => c.Type != "PodResizeInProgress")
+            && s.ContainerStatuses!.Concat(s.InitContainerStatuses!).All(c => c.State?.Running is not null));
+
+        Assert.Equal([restarts, 0, restarts], status.ContainerStatuses!.Concat(status.InitContainerStatuses!).Select(c => c.RestartCount));
+        string[] inPlace = restarts > 0 ? [] : ["resize main 2048 1073741824", "resize sidecar 2048 1073741824"];
+        Assert.Equal(inPlace, world.Runtime.Calls.Where(c => c.StartsWith("resize", StringComparison.Ordinal)).Order());
+        Assert.Null(status.ContainerStatuses![0].Resources!.Limits);
+        Assert.Equal(["cpu"], status.ContainerStatuses[1].Resources!.Limits!.Keys);
+    }
+
+    private static Dictionary<string, Quantity> Cpu(string amount) => new() { ["cpu"] = new(amount) };
+
+    private static Pod Limited(string cpu, Pod pod) => pod with
+    {
+        Spec = pod.Spec! with
+        {
+            Resources = new ResourceRequirements { Limits = new Dictionary<string, Quantity>(Cpu(cpu)) { ["memory"] = new("1Gi") } },
+        },
+    };
+}
