@@ -42,6 +42,14 @@ public sealed class PodLevelResourcesTests
         Assert.Equal(["cpu"], status.ContainerStatuses[1].Resources!.Limits!.Keys);
     }
 
+    [Fact]
+    public void A_pod_without_requests_of_its_own_is_allocated_those_of_its_containers()
+    {
+        var container = Container("a") with { Resources = new ResourceRequirements { Requests = Cpu("1") } };
+        var status = PodStatusBuilder.Build(Inputs(Pod(container, container with { Name = "b" }), State()));
+        Assert.Equal(2000, Amount.Milli(status.AllocatedResources, "cpu"));
+    }
+
     private static Dictionary<string, Quantity> Cpu(string amount) => new() { ["cpu"] = new(amount) };
 
     private static Pod Limited(string cpu, Pod pod) => pod with

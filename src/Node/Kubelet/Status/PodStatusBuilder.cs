@@ -28,7 +28,7 @@ public static class PodStatusBuilder
             ContainerStatuses = NeverRan(inputs) ? null : main,
             EphemeralContainerStatuses = pod.Spec?.EphemeralContainers is { Count: > 0 } ? ContainerStatuses.OfEphemeral(inputs) : null,
             QosClass = QosClass.Of(pod),
-            AllocatedResources = pod.Spec?.Resources?.Requests,
+            AllocatedResources = PodResources.Requests(pod with { Status = null }) is { Count: > 0 } requests ? requests : null,
             Resources = inputs.AppliedResources,
             ObservedGeneration = pod.Metadata?.Generation,
         });
