@@ -62,6 +62,10 @@ public sealed class OciMountsTests : IDisposable
         Assert.Throws<ClusterException>(() => OciMounts.Resolve(config.ToJsonString(), _image));
     }
 
+    [Fact]
+    public void With_runsc_a_volume_cannot_cover_an_earlier_one() =>
+        Assert.Throws<ClusterException>(() => OciMounts.Resolve(Config("/run/secrets /var/run"), _image, isRunsc: true));
+
     /// <param name="expected">Null if it is refused.</param>
     [Theory]
     [InlineData("/", "/")]

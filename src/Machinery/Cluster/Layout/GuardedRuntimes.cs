@@ -98,7 +98,7 @@ public static class GuardedRuntimes
         Replace(FileOf(n, paths, MountCheck), check.ReadToEnd());
         foreach (var runtime in new[] { Crun, Runc }) Replace(FileOf(n, paths, runtime), Script(runtime, paths));
         Replace(FileOf(n, paths, Runsc), RunscScript(paths));
-        Replace(RunscOptionsOf(n, paths), $"binary_name = \"{FileOf(n, paths, Runsc)}\"\nroot = \"{paths.Node(n)}/{Runsc}\"\n");
+        Replace(RunscOptionsOf(n, paths), $"binary_name = \"{FileOf(n, paths, Runsc)}\"\n");
     }
 
     /// <summary>Rewrites the OCI configuration of a container, so that the runtime can safely make its mounts.</summary>
