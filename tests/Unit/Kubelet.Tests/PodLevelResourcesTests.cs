@@ -43,6 +43,24 @@ public sealed class PodLevelResourcesTests
     }
 
     [Fact]
+    public async Task An_init_container_does_not_keep_a_limit_that_its_pod_has_given_up()
+    {
+        var init = Container("init") with
+        {
+            ResizePolicy = [new ContainerResizePolicy { ResourceName = "cpu", RestartPolicy = "RestartContainer" }],
+        };
+        var pod = Pod().With(s => s with { InitContainers = [init] });
+        await using var world = new WorkerWorld();
+        world.Start(Limited("2", pod));
+        await world.SeeAsync(s => s.InitContainerStatuses?[0].State?.Running is not null);
+
+        world.Worker.Update(new PodTarget(Limited("1", pod)));
+        await world.SeeLaterAsync((s, _) => s.Resources?.Limits?["cpu"].Text == "1");
+
+        Assert.Contains("resize init 1024 1073741824", world.Runtime.Calls);
+    }
+
+    [Fact]
     public void A_pod_without_requests_of_its_own_is_allocated_those_of_its_containers()
     {
         var container = Container("a") with { Resources = new ResourceRequirements { Requests = Cpu("1") } };
