@@ -20,7 +20,7 @@ public static class HostsFile
     public static string ForHostNetwork(Pod pod, string nodeHosts, string nodeName, IReadOnlyList<string> nodeAddresses)
     {
         var missing = nodeHosts.Split().Contains(nodeName) ? "" : $"\n{string.Concat(nodeAddresses.Select(a => $"{a}\t{nodeName}\n"))}";
-        return "# Kubernetes-managed hosts file (host network).\n" + nodeHosts + missing + Aliases(pod);
+        return "# Kubernetes-managed hosts file (host network).\n" + nodeHosts + Aliases(pod) + missing;
     }
 
     private static string Aliases(Pod pod)
