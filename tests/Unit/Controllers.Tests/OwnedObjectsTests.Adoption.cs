@@ -1,8 +1,10 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers.Ownership;
 
@@ -15,7 +17,9 @@ public sealed partial class OwnedObjectsTests
     {
         var (labels, time) = (GuestbookController.LabelsOf("owner"), new FakeTimeProvider());
         var (queue, events) = (new WorkQueue<string>(time), new RecordedReasons());
-        var owned = new OwnedObjects<Secret, Pod>(_client, events, _context.Watch<Secret>(), _context.Watch<Pod>(),
+        // This informer never runs, so the event of the pod finds no owner to enqueue.
+        var owners = new InformerFactory(_client, NullLoggerFactory.Instance, time).For<Secret>();
+        var owned = new OwnedObjects<Secret, Pod>(_client, events, owners, _context.Watch<Pod>(),
             _ => new LabelSelector { MatchLabels = labels }, finalizer: null, new Expectations(time), new CreationBackoff(time), queue);
         var owner = await CreateSecretAsync();
         await _client.Resource<Pod>().CreateAsync(
@@ -24,7 +28,8 @@ public sealed partial class OwnedObjectsTests
         _api.OnWrite = (_, _) => throw ApiErrors.FromResponse(422, []);
 
         Assert.Empty((await owned.ClaimAsync(owner, default)).Objects);
-        time.Advance(Expectations.CheckPeriod);
+        Assert.Equal(0, queue.Count);
+        time.Advance(2 * Expectations.CheckPeriod);
         Assert.Equal((1, "FailedAdopt"), (queue.Count, Assert.Single(events.Reasons)));
     }
 
