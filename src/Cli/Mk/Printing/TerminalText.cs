@@ -17,8 +17,8 @@ public static class TerminalText
     /// <summary>For text that must stay on one line, where a line break could forge a row or an entry.</summary>
     public static string Line(string text) => Escape(text).Replace("\n", @"\n", StringComparison.Ordinal);
 
-    /// <summary>The text that replaces what a terminal shows; in a pipe, a timestamp precedes it and an empty line follows it. Write it
-    /// to <see cref="StandardOutput"/>, which does not escape it.</summary>
+    /// <summary>Formats text to replace the terminal's content. If the output is redirected, adds a timestamp and an empty line instead.
+    /// Write the result to <see cref="StandardOutput"/>, which does not escape it.</summary>
     public static string Screen(string text, DateTimeOffset time) => Console.IsOutputRedirected
         ? string.Create(CultureInfo.InvariantCulture, $"--- {time.ToLocalTime():yyyy-MM-dd HH:mm:ss}\n{Escape(text)}\n")
         : "\e[H\e[2J" + Crop(Escape(text), Console.WindowWidth, Console.WindowHeight);

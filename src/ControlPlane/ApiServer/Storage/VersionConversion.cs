@@ -47,7 +47,7 @@ public static class VersionConversion
             : await ConvertOnceAsync(resource, converter, obj, cancellationToken);
     }
 
-    /// <summary>Converts the object again, because the webhook may have been repaired, and a write would store its old mistake.
+    /// <summary>Converts the object again, so that a write does not store a wrong result from a webhook that has since been fixed.
     /// If this fails, lists and watches keep the remembered conversion.</summary>
     /// <param name="sharesGrown">Whether to use a large result that other requests have in memory.</param>
     public static async ValueTask<StoredObject> ToServedAfreshAsync(this ResourceDescriptor resource, StoredObject obj, bool sharesGrown,

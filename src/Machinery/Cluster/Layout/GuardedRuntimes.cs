@@ -17,6 +17,9 @@ public static class GuardedRuntimes
 
     private const string MountCheck = "check-mounts.awk";
 
+    /// <summary>A shell function that fails, and writes the reason to the log from which containerd reads it.</summary>
+    private const string Refuse = """refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }""";
+
     /// <summary>The maximum number of terminals per container. By default, all containers of a machine share 3,072.</summary>
     private const int MaxTerminals = 1024;
 
@@ -30,7 +33,7 @@ public static class GuardedRuntimes
     /// </summary>
     private static string Script(string runtime, ClusterPaths paths) => $$"""
         #!/bin/sh
-        refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }
+        {{Refuse}}
         discard() { {{runtime}} --root "$root" delete --force "$last"; refuse "$1"; }
         lock() { exec 9>>runtime.lock && flock "$1" --wait 60 9 || refuse "another process of the pod has not finished starting"; }
         arrange() { "{{paths.Binary("mk")}}" {{Command}} {{runtime}} "$bundle" || refuse "$1"; }
@@ -62,11 +65,11 @@ public static class GuardedRuntimes
 
         """;
 
-    /// <summary>gVisor's overlay would keep a file in the root folder open, so that containerd could not remove a container that failed.
-    /// Its cache would keep the old versions of Secrets. A pod can make it write to its own logs, which nothing rotates.</summary>
+    /// <summary>Disables gVisor's overlay, which prevents containerd from removing failed containers, and its file cache, which keeps old
+    /// versions of Secrets in memory. Also limits gVisor's own logs, because a pod can fill them and they are not rotated.</summary>
     private static string RunscScript(ClusterPaths paths) => $$"""
         #!/bin/sh
-        refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }
+        {{Refuse}}
         option= bundle=
         for last; do
           case $option in

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
-/// <summary>A program with which containerd runs pods in another way, such as gVisor's <c>containerd-shim-runsc-v1</c>.</summary>
+/// <summary>A containerd shim for an additional runtime, such as gVisor's <c>containerd-shim-runsc-v1</c>.</summary>
 /// <param name="Name">The <c>handler</c> of a RuntimeClass.</param>
 public sealed partial record RuntimeShim(string Name, string Version, string File)
 {
@@ -18,7 +18,7 @@ public sealed partial record RuntimeShim(string Name, string Version, string Fil
             .DistinctBy(shim => shim.Name).OrderBy(shim => shim.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>The path must need no escapes in TOML.</summary>
+    /// <summary>Excludes paths with characters that would have to be escaped in TOML.</summary>
     [GeneratedRegex("""^[^"\\\p{Cc}]*/containerd-shim-([a-z0-9-]+)-(v[0-9]+)\z""")]
     private static partial Regex Pattern();
 }

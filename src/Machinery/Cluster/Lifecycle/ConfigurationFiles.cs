@@ -30,12 +30,12 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         GuardedRuntimes.Write(n, _paths);
         await File.WriteAllTextAsync(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths),
             cancellationToken).ConfigureAwait(false);
-        // A node in a container can change its file, and must not be able to delay mk by refusing to stop.
+        // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, shims: shims),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The file is written last, so that the next run still sees the change if this one is interrupted.</summary>
+    /// <summary>Stops the process before writing its file, so that an interrupted run cannot leave it with the old settings.</summary>
     private async Task ReplaceAsync(string file, string text, Func<ClusterProcess, bool> isReader, CancellationToken cancellationToken)
     {
         if (cluster.Processes.FirstOrDefault(isReader) is { IsRunning: true } reader

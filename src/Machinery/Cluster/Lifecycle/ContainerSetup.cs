@@ -9,8 +9,8 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Waits for the containers of the control plane. Those of nodes are required only in a new cluster, because in another
-    /// one, only the API can tell whether a node is locked out.</summary>
+    /// <summary>Waits for the containers of the control plane. In a new cluster, also waits for the nodes. In an existing
+    /// cluster, a node may be locked out, which is known only when the API responds.</summary>
     /// <exception cref="ClusterException">One of them is not running.</exception>
     public Task WaitAsync(bool isNew, CancellationToken cancellationToken) =>
         WaitForAsync([.. cluster.Containers.Where(c => isNew || cluster.NodeNumber(c.Name) == 0)], cancellationToken);

@@ -25,8 +25,8 @@ internal static class BridgeScripts
         {Port(spec.Network.ControlPlane, MachinePort)}
         """;
 
-    /// <summary>A disconnected node stays so, because it may have been stolen. Duplicate address detection of IPv6 would keep each new pod
-    /// without connections for a second or two.</summary>
+    /// <summary>Does not reconnect a disconnected node, because it may have been stolen. Disables duplicate address detection of IPv6,
+    /// which would delay the connections of each new pod by a second or two.</summary>
     public static string Node(ClusterSpec spec, int n) => $"""
         if [ ! -e /run/netns/{ClusterNetwork.NodeNamespace(n)} ]; then
           ip netns add {ClusterNetwork.NodeNamespace(n)}

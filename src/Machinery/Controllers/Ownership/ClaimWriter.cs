@@ -62,7 +62,7 @@ internal sealed class ClaimWriter<TOwner, T>(KubeClient client, string? finalize
         }
         catch (StatusException e) when (e.IsInvalid)
         {
-            // A policy may require an owner. As in Kubernetes, the object is replaced all the same.
+            // A policy may require an owner. As in Kubernetes, the object is still replaced.
         }
     }
 

@@ -108,7 +108,7 @@ public sealed class OwnedObjects<TOwner, T>
     private void AdoptionRefused(TOwner owner, T orphan, StatusException refusal)
     {
         _events.Event(owner, "Warning", "FailedAdopt", $"Error adopting {_kind} {orphan.Name}: {refusal.Message}");
-        // No event tells when a webhook or a policy stops refusing.
+        // Retry later, because there is no event when a webhook or a policy starts to allow the adoption.
         _queue.AddAfter(owner.Key, Expectations.CheckPeriod);
     }
 

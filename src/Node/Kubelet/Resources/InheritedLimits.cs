@@ -1,16 +1,16 @@
 namespace MiniKube.Node.Kubelet.Resources;
 
-/// <summary>A container without a CPU or memory limit gets that of its pod, because programs size their heaps and thread pools by
+/// <summary>A container without a CPU or memory limit inherits the pod's limit, because programs size their heaps and thread pools by
 /// the limits of their own cgroup. Pure.</summary>
 public static class InheritedLimits
 {
     private static readonly Dictionary<string, Quantity> None = [];
 
-    /// <summary>The requests and limits that the runtime is given for the container.</summary>
+    /// <summary>Returns the requests and limits to pass to the runtime.</summary>
     public static ResourceRequirements Effective(Pod pod, Container container) =>
         WithLimits(container.Resources ?? new(), Names(pod, container), pod.Spec?.Resources?.Limits);
 
-    /// <summary>Effective resources without the inherited limits, as the container's status reports them.</summary>
+    /// <summary>Removes the inherited limits, which are not reported in the container's status.</summary>
     public static ResourceRequirements RemoveFrom(ResourceRequirements effective, Pod pod, Container container) =>
         WithLimits(effective, Names(pod, container), container.Resources?.Limits);
 

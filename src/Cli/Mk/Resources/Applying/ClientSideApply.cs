@@ -47,7 +47,7 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
         }
     }
 
-    /// <summary>Whatever refused the patch may refuse the new object too. The original is then created again.</summary>
+    /// <summary>Deletes the object and creates it from the manifest. If the new object is refused, restores the original.</summary>
     private async Task<AppliedObject> RecreateAsync(JsonObject manifest, JsonObject original, ObjectAddress address,
         CancellationToken cancellationToken)
     {

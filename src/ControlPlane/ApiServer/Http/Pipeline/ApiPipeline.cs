@@ -28,7 +28,7 @@ public sealed class ApiPipeline
     /// <summary>Null if nothing is audited.</summary>
     public Auditor? Auditor { get; init; }
 
-    /// <summary>Whether a request for health or version is answered without looking at its credentials, unless it impersonates.</summary>
+    /// <summary>Whether a health or version path is served without authentication. This does not apply to impersonation.</summary>
     public Func<PathString, bool> IsOpen { get; init; } = _ => true;
 
     public required Func<HttpContext, UserInfo, CancellationToken, ValueTask<UserInfo>> Impersonate { get; init; }

@@ -48,7 +48,7 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
         }
     }
 
-    /// <summary>A bookmark as a Table. Its one row has empty cells and always an object, where clients look for the annotations.</summary>
+    /// <summary>Writes a bookmark as a Table with one empty row. Clients read the annotations from the object of that row.</summary>
     public void WriteBookmarkTable(IBufferWriter<byte> output, byte[] json, bool withColumns)
     {
         output.Write(Head(JsonMember.Text(JsonMember.Metadata(json), "resourceVersion"u8), null, null, withColumns));

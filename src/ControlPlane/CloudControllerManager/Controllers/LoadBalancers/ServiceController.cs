@@ -12,7 +12,7 @@ namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.LoadBalancers
 
 /// <summary>Gives each Service of type LoadBalancer a load balancer of the cloud, keeps it up to date with the Service and the nodes, and
 /// deletes it with the Service.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle is not used holds nothing.")]
+[SuppressMessage("Design", "CA1001", Justification = "SemaphoreSlim needs disposal only if its wait handle is used.")]
 public sealed class ServiceController : KeyedController
 {
     private static readonly RetryBackoff Backoff = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
@@ -24,8 +24,8 @@ public sealed class ServiceController : KeyedController
     private readonly ConcurrentDictionary<string, Ensured> _ensured = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, int> _failures = new(StringComparer.Ordinal);
 
-    /// <summary>Keeps the reserved workers within <c>--concurrent-service-syncs</c>, because a provider may need one call at a time to
-    /// allocate addresses.</summary>
+    /// <summary>Limits concurrent calls to the cloud provider to <c>--concurrent-service-syncs</c>, because its address allocation may not
+    /// be safe for concurrent use.</summary>
     private readonly SemaphoreSlim _cloudCalls;
 
     public ServiceController(ControllerContext context, ILoadBalancers balancers, CloudControllerManagerOptions options)

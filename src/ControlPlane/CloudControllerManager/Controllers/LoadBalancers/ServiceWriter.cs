@@ -7,9 +7,8 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.LoadBalancers;
 
-/// <summary>Patches what the controller manages of a Service: its finalizer, and the addresses and the condition in its status.
-/// The finalizer and addresses are added only to the version that was read. Otherwise they could land on a Service that no longer wants
-/// them, and an address could be released while a status has it that the cache does not show yet.</summary>
+/// <summary>Patches the finalizer, the addresses and the condition of a Service. The finalizer and addresses are added only if the Service
+/// has not changed since it was read. Otherwise a stale cache could release an address that a Service still uses.</summary>
 internal sealed class ServiceWriter(KubeClient client)
 {
     /// <summary>Keeps a deleted Service until its load balancer is deleted.</summary>

@@ -3,8 +3,8 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
-/// <summary>Remembers the owners whose dependents were orphaned recently, for the dependents that <see cref="StoredDependents"/>
-/// cannot find, such as those of an aggregated API server that is down. Safe for concurrent use.</summary>
+/// <summary>Remembers the owners that were recently deleted with orphaning. This protects dependents that <see cref="StoredDependents"/>
+/// cannot find, such as those of an unavailable aggregated API server. Safe for concurrent use.</summary>
 public sealed class OrphanedOwners(TimeProvider time)
 {
     public const int Size = 10_000;

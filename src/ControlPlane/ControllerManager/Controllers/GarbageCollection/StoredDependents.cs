@@ -7,15 +7,15 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
-/// <summary>Lists the dependents of owners that wait for orphaning, because the graph lacks those whose watch lags. Waiting for the watches
-/// would take a minute: an idle one reports its progress only that often. Safe for concurrent use.</summary>
+/// <summary>Lists an owner's dependents before they are orphaned, because the graph may be out of date. Waiting for the watches to catch
+/// up would be too slow: an idle watch reports its progress once a minute. Safe for concurrent use.</summary>
 internal sealed class StoredDependents(KubeClient client, ResourceMonitors monitors, OwnershipGraph graph, TimeProvider time, ILogger log)
 {
     /// <summary>How long after its deletion an owner waits for a resource that cannot be listed.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
     private static readonly ListOptions FirstPage = new() { Limit = 500, SkipConversion = true };
 
-    /// <summary>By the uid of the owner. A search takes a request per resource, so it serves all waiting owners of a namespace.</summary>
+    /// <summary>Results by owner UID. A search takes one request per resource, so the waiting owners of a namespace share it.</summary>
     private readonly ConcurrentDictionary<string, List<PartialObject>> _found = new(StringComparer.Ordinal);
 
     /// <summary>The dependents in the store at some time after the owner's deletion. Aggregated API servers are not asked.</summary>

@@ -125,7 +125,7 @@ public sealed class PersistentVolumeBinder : KeyedController
         if (plan.VolumeStatus is { } phase)
             await volumes.UpdateStatusAsync((volume ?? phase) with { Status = phase.Status }, cancellationToken);
         var claim = plan.Claim is null ? null : await claims.UpdateAsync(plan.Claim, cancellationToken);
-        // A webhook may have named another volume. That one is checked only as long as the claim is not Bound.
+        // If a webhook has changed the volume name, leave the claim pending so that the new volume is checked.
         if (plan.ClaimStatus is { } status && claim?.Spec?.VolumeName == plan.Claim?.Spec?.VolumeName)
             await claims.UpdateStatusAsync((claim ?? status) with { Status = status.Status }, cancellationToken);
         if (plan.Event is { } e) Events.Event(about, e.Type, e.Reason, e.Message);
