@@ -73,6 +73,7 @@ internal static class ObjectChange
         if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed, a.OldObject, a.Context.Hold);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();
         if (changed.HasSameContent(a.Object)) return false;
+        a.Object.BeforeMutation ??= new ApiObject(a.Object.Json);
         a.Object.Set(changed.Json);
         return true;
     }

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Types.Rbac;
 
@@ -19,13 +20,20 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
     private static readonly PolicyRule[] FullAuthority =
         [new() { Verbs = ["*"], ApiGroups = ["*"], Resources = ["*"] }, new() { Verbs = ["*"], NonResourceURLs = ["*"] }];
 
+    private static readonly string[] Grants = ["rules", "aggregationRule", "subjects", "roleRef"];
+
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
 
     public async ValueTask ValidateAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        if (a.Resource.Group != Group || a.Object is not { } obj || a.User.InGroup(UserInfo.Masters)) return;
+        if (a.Resource.Group != Group || a.Object is not { } obj) return;
+        // A webhook can make the garbage collector write any object that it matches, and must not get its permissions that way.
+        if (obj.BeforeMutation is { } sent && RequestShares.IsControlPlane(a.User)
+            && Array.Find(Grants, m => !JsonNode.DeepEquals(obj.Document[m], sent.Document[m])) is { } changed)
+            throw a.Forbidden($"a mutating webhook or policy cannot change {changed} in a request of the control plane");
+        if (a.User.InGroup(UserInfo.Masters)) return;
         if (a.OldObject is { } old && JsonNode.DeepEquals(GrantingPart(obj), GrantingPart(old))) return;
         switch (a.Resource.Resource)
         {

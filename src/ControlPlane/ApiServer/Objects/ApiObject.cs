@@ -54,6 +54,9 @@ public sealed partial class ApiObject : ITypedObject
     /// possible.</summary>
     public JsonArray? PendingOwners { get; set; }
 
+    /// <summary>The object before a webhook or a policy first changed it; null if none has.</summary>
+    public ApiObject? BeforeMutation { get; set; }
+
     public ObjectMetadata Metadata => field ??= new ObjectMetadata(this);
 
     public JsonExtent Extent => _extent ??= JsonExtent.Of(Document);

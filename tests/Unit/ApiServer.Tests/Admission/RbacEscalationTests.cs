@@ -1,7 +1,9 @@
+using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Admission;
@@ -67,6 +69,24 @@ public sealed class RbacEscalationTests
             Requests.Write(_objects, "rolebindings",
                 """{"metadata":{"name":"b"},"roleRef":{"kind":"ClusterRole","name":"all"},"subjects":[{"kind":"User","name":"alice"}]}""",
                 Group), default);
+    }
+
+    [Theory]
+    [InlineData("system:kube-controller-manager", "roles", "rules", """[{"verbs":["get"],"apiGroups":["*"],"resources":["*"]}]""", 403)]
+    [InlineData("system:kube-controller-manager", "rolebindings", "subjects", """[{"kind":"User","name":"eve"}]""", 403)]
+    [InlineData("system:kube-controller-manager", "roles", "metadata", """{"name":"r","labels":{"a":"b"}}""", null)]
+    [InlineData("alice", "rolebindings", "subjects", """[{"kind":"User","name":"eve"}]""", null)]
+    public async Task A_webhook_cannot_grant_the_permissions_of_a_controller(
+        string user, string resource, string member, string value, int? code)
+    {
+        const string Empty = """{"metadata":{"name":"r"}}""";
+        var write = Requests.Write(_objects, resource, Empty, Group, Empty, AdmissionOperation.Update, user: Requests.User(user));
+        var mutated = Requests.Json(Empty);
+        mutated[member] = JsonNode.Parse(value);
+        ObjectChange.Set(write, new ApiObject(mutated), write.Resource.Schema);
+        var plugin = new RbacEscalation(new RbacAuthorizer(_objects), new FixedAuthorizer(AuthorizationDecision.Allow()));
+        var error = await Record.ExceptionAsync(() => plugin.ValidateAsync(write, default).AsTask());
+        Assert.Equal(code, (error as StatusException)?.Code);
     }
 
     private async Task CheckAsync(string resource, string body, string? old, string? refusal)
