@@ -12,13 +12,20 @@ public sealed class ObjectFilter
     private readonly (int Index, string Value, bool Negated)[] _fields;
     private readonly (int Index, string Value, bool Negated)[] _converted;
 
+    /// <summary>The objects whose labels are matched only after the conversion. Null if a webhook cannot affect the result.</summary>
+    private readonly Func<StoredObject, bool>? _defersLabels;
+
     /// <param name="ns">Empty for all.</param>
     /// <param name="isWatch">The feed applies the filter, and must not read the fields of <see cref="DeferredObjects"/>.</param>
+    /// <param name="skipsConversion">Labels are matched as they are stored.</param>
     /// <exception cref="FormatException">The kind does not support selecting by a field.</exception>
-    public ObjectFilter(ResourceDescriptor resource, string ns, Selector labels, FieldSelector fieldSelector, bool isWatch = false)
+    public ObjectFilter(ResourceDescriptor resource, string ns, Selector labels, FieldSelector fieldSelector, bool isWatch = false,
+        bool skipsConversion = false)
     {
         _ns = ns;
         _labels = labels;
+        if (resource.StoredAs?.Converter is not null && !labels.IsEverything && !skipsConversion)
+            _defersLabels = isWatch ? static _ => true : resource.NeedsWebhook;
         var terms = new List<(int Index, string Value, bool Negated)>();
         string[] names = [.. resource.Strategy.SelectableFields.Keys];
         foreach (FieldRequirement r in fieldSelector.Requirements)
@@ -49,15 +56,15 @@ public sealed class ObjectFilter
     /// <summary>Everything in the namespace matches.</summary>
     public bool IsEverything => _name is null && _labels.IsEverything && _fields.Length == 0 && !NeedsConversion;
 
-    /// <summary>Some fields exist only after the object has been converted. Only <see cref="MatchesConverted"/> looks at
+    /// <summary>Some fields or labels are known only after the object has been converted. <see cref="MatchesConverted"/> looks at
     /// them.</summary>
-    public bool NeedsConversion => _converted.Length > 0;
+    public bool NeedsConversion => _converted.Length > 0 || _defersLabels is not null;
 
     /// <summary>The exclusive end of the namespace's key range ('0' follows '/'). Null for all namespaces.</summary>
     private string? End => _ns.Length == 0 ? null : _ns + "0";
 
-    public bool MatchesConverted(StoredObject served) =>
-        _converted.All(t => string.Equals(served.Fields[t.Index], t.Value, StringComparison.Ordinal) != t.Negated);
+    public bool MatchesConverted(StoredObject served) => (_defersLabels is null || _labels.Matches(served.Labels))
+        && _converted.All(t => string.Equals(served.Fields[t.Index], t.Value, StringComparison.Ordinal) != t.Negated);
 
     public bool Matches(StoredObject obj)
     {
@@ -81,7 +88,7 @@ public sealed class ObjectFilter
             if (string.Equals(actual, value, StringComparison.Ordinal) == negated)
                 return false;
         }
-        return _labels.IsEverything || _labels.Matches(obj.Labels);
+        return _labels.IsEverything || _labels.Matches(obj.Labels) || _defersLabels?.Invoke(obj) == true;
     }
 
     /// <summary>The matching objects of a snapshot, in order.</summary>

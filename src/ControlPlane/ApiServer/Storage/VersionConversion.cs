@@ -37,6 +37,10 @@ public static class VersionConversion
     /// <summary>Converted objects that are too large to cache. Concurrent requests share them through weak references.</summary>
     private static readonly ConditionalWeakTable<StoredObject, WeakReference<StoredObject>> Grown = new();
 
+    /// <summary>Whether only a webhook can tell what the object, and its labels, look like in the version of the resource.</summary>
+    public static bool NeedsWebhook(this ResourceDescriptor resource, StoredObject obj) =>
+        resource.StoredAs?.Converter is not null && !IsServed(resource, obj);
+
     /// <summary>A cached object in the version of its resource.</summary>
     public static async ValueTask<StoredObject> ToServedAsync(this ResourceDescriptor resource, StoredObject obj,
         CancellationToken cancellationToken)

@@ -21,7 +21,7 @@ using MiniKube.Machinery.Api.Types.ApiExtensions;
 namespace MiniKube.ApiServer.Tests.CustomResources;
 
 /// <summary>Objects are stored as v1 with <c>hostPort</c>, and served as v2 with <c>host</c> and <c>port</c>, too.</summary>
-public sealed class WebhookConversionTests : IAsyncLifetime
+public sealed partial class WebhookConversionTests : IAsyncLifetime
 {
     private readonly InMemoryObjects _objects = new();
     private Func<JsonObject, string, JsonObject> _convert = Convert;

@@ -36,9 +36,11 @@ internal sealed class PolicyParams(IObjectReader objects, ServedResources served
         {
             var selector = Selector.From(reference.Selector);
             var all = await objects.SnapshotAsync(resource, cancellationToken);
-            StoredObject[] selected = [.. all.InNamespace(space).Where(o => selector.Matches(o.Labels))];
+            StoredObject[] selected = [.. all.InNamespace(space).Where(o => selector.Matches(o.Labels) || resource.NeedsWebhook(o))];
+            if (resource.StoredAs?.Converter is not null)
+                selected = [.. (await resource.ToServedAsync(selected, cancellationToken)).Where(o => selector.Matches(o.Labels))];
             // Parsed one at a time: users may be able to create any number of them.
-            if (selected.Length > 0) return (await resource.ToServedAsync(selected, cancellationToken)).Select(Parse);
+            if (selected.Length > 0) return selected.Select(Parse);
         }
 
         return found.Count > 0 || reference.ParameterNotFoundAction != "Deny"

@@ -32,7 +32,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
     public async ValueTask<ListPage> PageAsync(ApiRequest request, ListQuery query, bool skipsConversion = false)
     {
         Selection.Check(query);
-        ObjectFilter filter = Selection.Filter(request, query);
+        ObjectFilter filter = Selection.Filter(request, query, skipsConversion);
         ListPage page = await FindAsync(request, query, filter);
         if (skipsConversion && !filter.NeedsConversion)
             return page;

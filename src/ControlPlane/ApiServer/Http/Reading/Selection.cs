@@ -9,7 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 public static class Selection
 {
     /// <exception cref="StatusException">400: a selector is invalid, or the kind does not support a field.</exception>
-    public static ObjectFilter Filter(ApiRequest request, ListQuery query)
+    public static ObjectFilter Filter(ApiRequest request, ListQuery query, bool skipsConversion = false)
     {
         try
         {
@@ -17,7 +17,7 @@ public static class Selection
             if (request.Context.Name.Length > 0)
                 fields = fields.And("metadata.name", request.Context.Name);
             return new ObjectFilter(request.Resource, request.Context.Namespace, Selector.Parse(query.LabelSelector), fields,
-                isWatch: request.Context.Verb == "watch");
+                isWatch: request.Context.Verb == "watch", skipsConversion);
         }
         catch (FormatException e)
         {

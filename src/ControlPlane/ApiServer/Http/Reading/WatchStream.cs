@@ -109,7 +109,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             await FlushAsync();
     }
 
-    /// <summary>The event for a watcher that selects by converted fields; null if there is none.</summary>
+    /// <summary>The event for a watcher that selects by converted fields or labels; null if there is none.</summary>
     private async ValueTask<WatchItem?> SelectAsync(WatchItem item, ObjectFilter fields)
     {
         bool now = await MatchesAsync(item.Object!);

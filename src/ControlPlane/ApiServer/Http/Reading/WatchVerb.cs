@@ -34,7 +34,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             throw ApiErrors.NotAcceptable("application/json");
         Selection.Check(query);
         IncludeObject include = ObjectResponse.Include(request.Http);
-        ObjectFilter filter = Selection.Filter(request, query);
+        ObjectFilter filter = Selection.Filter(request, query, request.SkipsConversion(format));
         KindCache cache = caches.For(request.Resource);
         await FreshenAsync(request, cache, query.Revision);
         ObjectResponse.AddWarnings(request.Http, request.Context);

@@ -1,0 +1,54 @@
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
+using MiniKube.Machinery.Api.Types.AdmissionRegistration;
+
+namespace MiniKube.ApiServer.Tests.CustomResources;
+
+public sealed partial class WebhookConversionTests
+{
+    [Theory]
+    [InlineData("keep", false, "converted")]
+    [InlineData("keep", true, "converted")]
+    [InlineData("!keep", false, "served")]
+    [InlineData("!keep", true, "served")]
+    public async Task Labels_are_selected_after_the_conversion(string selector, bool isWatch, string expected)
+    {
+        LabelOnConversion();
+        var filter = new ObjectFilter(_v2, "", Selector.Parse(selector), FieldSelector.Everything, isWatch);
+        StoredObject[] stored =
+            [Stored("converted", "example.com/v1", "\"hostPort\":\"x:1\""), Stored("served", "example.com/v2", "\"host\":\"x\"")];
+        var served = await _v2.ToServedAsync([.. stored.Where(filter.Matches)], default);
+        Assert.True(filter.NeedsConversion);
+        Assert.Equal(expected, Assert.Single(served, filter.MatchesConverted).Name);
+    }
+
+    [Fact]
+    public void A_label_selector_does_not_make_a_request_convert_what_it_wants_as_stored() => Assert.False(
+        new ObjectFilter(_v2, "", Selector.Parse("keep"), FieldSelector.Everything, skipsConversion: true).NeedsConversion);
+
+    [Fact]
+    public async Task Parameters_are_selected_after_the_conversion()
+    {
+        LabelOnConversion();
+        _objects.With(_v2, """
+            {"apiVersion":"example.com/v1","kind":"Peer","metadata":{"name":"a","namespace":"default"},"hostPort":"x:1"}
+            """);
+        var selector = new LabelSelector { MatchLabels = new Dictionary<string, string> { ["keep"] = "yes" } };
+        var found = await new PolicyParams(_objects, new ServedResources(null!, [_v1, _v2])).FindAsync(
+            new ParamKind { ApiVersion = "example.com/v2", Kind = "Peer" }, new ParamRef { Selector = selector },
+            new AdmissionAttributes { Context = Context(_v1), Operation = AdmissionOperation.Create }, default);
+        Assert.Single(found);
+    }
+
+    private void LabelOnConversion() => _convert = (obj, version) =>
+    {
+        var converted = Convert(obj, version);
+        converted["metadata"]!["labels"] = new JsonObject { ["keep"] = "yes" };
+        return converted;
+    };
+}
