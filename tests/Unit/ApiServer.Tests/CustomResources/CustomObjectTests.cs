@@ -55,7 +55,7 @@ public sealed partial class CustomObjectTests
         var original = Thing($"\"a\":{Nested(depth)},\"b\":[{string.Join(',', Enumerable.Repeat(0, values))}]").Document;
         var grown = $"{original.ToJsonString()[..^1]},\"c\":{Nested(depth + 20)}}}";
         var response = """{"response":{"result":{"status":"Success"},"convertedObjects":[""" + grown + "]}}";
-        var converted = Assert.Single(ConversionReviews.Read(Encoding.UTF8.GetBytes(response), "v1beta1", ""));
+        var converted = Assert.Single(ConversionReviews.Read(Encoding.UTF8.GetBytes(response), "v1beta1", "").EnumerateArray());
         Assert.True(ConversionReviews.Accept(converted, original, "example.com/v1").ContainsKey("c"));
     }
 

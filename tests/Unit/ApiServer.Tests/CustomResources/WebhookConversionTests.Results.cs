@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Meta;
@@ -43,6 +45,17 @@ public sealed partial class WebhookConversionTests
             new ParamKind { ApiVersion = "example.com/v2", Kind = "Peer" }, new ParamRef { Selector = selector },
             new AdmissionAttributes { Context = Context(_v1), Operation = AdmissionOperation.Create }, default);
         Assert.Single(found);
+    }
+
+    [Fact]
+    public void Converted_objects_are_not_parsed_one_by_one_before_they_are_counted()
+    {
+        byte[] answer = Encoding.UTF8.GetBytes($$"""
+            {"response":{"result":{"status":"Success"},"convertedObjects":[{{string.Join(',', new int[500_000])}}]} }
+            """);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        _ = ConversionReviews.Read(answer, "v1beta1", "");
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 35L * answer.Length);
     }
 
     private void LabelOnConversion() => _convert = (obj, version) =>

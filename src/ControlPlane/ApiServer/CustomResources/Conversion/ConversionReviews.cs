@@ -37,8 +37,9 @@ internal static class ConversionReviews
         return text.Written.ToArray();
     }
 
+    /// <returns>The array of converted objects. A document for each would take seventy times the size of small ones.</returns>
     /// <exception cref="WebhookException">The response is not an answer to this request, or reports a failure.</exception>
-    public static IReadOnlyList<JsonElement> Read(ReadOnlySpan<byte> json, string version, string uid)
+    public static JsonElement Read(ReadOnlySpan<byte> json, string version, string uid)
     {
         ConversionReview review;
         try
@@ -59,7 +60,7 @@ internal static class ConversionReviews
             throw new WebhookException(response.Result?.Message is { Length: > 0 } why
                 ? why
                 : $"response.result.status was '{response.Result?.Status}', not 'Success'");
-        return response.ConvertedObjects ?? [];
+        return response.ConvertedObjects is { ValueKind: JsonValueKind.Array } objects ? objects : JsonElement.Parse("[]");
     }
 
     /// <summary>A converted object with the metadata of the original. A webhook may change labels and annotations only.</summary>
@@ -115,8 +116,7 @@ internal static class ConversionReviews
 
 internal sealed record ConversionReview(string? ApiVersion = null, string? Kind = null, ConversionResponse? Response = null);
 
-internal sealed record ConversionResponse(
-    string? Uid = null, IReadOnlyList<JsonElement>? ConvertedObjects = null, ConversionResult? Result = null);
+internal sealed record ConversionResponse(string? Uid = null, JsonElement? ConvertedObjects = null, ConversionResult? Result = null);
 
 internal sealed record ConversionResult(string? Status = null, string? Message = null);
 

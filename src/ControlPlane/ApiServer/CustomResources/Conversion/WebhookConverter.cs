@@ -50,10 +50,10 @@ internal sealed class WebhookConverter(string kind, string storedVersion, IReadO
 
         JsonObject[] Read(byte[] answer)
         {
-            IReadOnlyList<JsonElement> converted = ConversionReviews.Read(answer, _reviewVersion, uid);
-            if (converted.Count != batch.Count)
-                throw Failure($"conversion webhook for {from}, Kind={kind} returned {converted.Count} objects, expected {batch.Count}");
-            return [.. converted.Select((obj, i) => Accept(obj, objects[batch[i]], apiVersion, i))];
+            JsonElement converted = ConversionReviews.Read(answer, _reviewVersion, uid);
+            if (converted.GetArrayLength() is var count && count != batch.Count)
+                throw Failure($"conversion webhook for {from}, Kind={kind} returned {count} objects, expected {batch.Count}");
+            return [.. converted.EnumerateArray().Select((obj, i) => Accept(obj, objects[batch[i]], apiVersion, i))];
         }
     }
 
