@@ -116,6 +116,8 @@ public static class VersionConversion
         if (resource.StoredAs is not { Converter: { } converter } form)
             return document;
         JsonObject stored = await ConvertAsync(converter, document, converter.StoredVersion, hold, cancellationToken);
+        if (!ReferenceEquals(stored, document) && form.SchemaOf(converter.StoredVersion) is { } schema)
+            Pruner.Prune(stored, schema);
         byte[] json = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue).Json;
         if (json.Length > SmallBytes)
             await Parallel.ForEachAsync(form.ServedVersions.Where(version => version != converter.StoredVersion),
@@ -144,8 +146,7 @@ public static class VersionConversion
         }
     }
 
-    /// <summary>Whether a conversion has failed at a limit that Kubernetes does not have. Users can cause that with a large object.
-    /// </summary>
+    /// <summary>Whether a conversion has failed at a limit that Kubernetes does not have. A large object can cause that.</summary>
     public static bool ExceededLimit(StatusException failure) =>
         failure is { Code: 429 } or { InnerException: WebhookException { IsTooLarge: true } };
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
@@ -56,6 +57,13 @@ public sealed partial class WebhookConversionTests
         long before = GC.GetAllocatedBytesForCurrentThread();
         _ = ConversionReviews.Read(answer, "v1beta1", "");
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 35L * answer.Length);
+    }
+
+    [Fact]
+    public async Task What_the_stored_version_lacks_is_not_stored()
+    {
+        var document = Requests.Json("""{"apiVersion":"example.com/v2","kind":"Peer","metadata":{"name":"a"},"host":"x","port":"1"}""");
+        Assert.Equal(["apiVersion", "kind", "metadata", "hostPort"], (await StoreAsync(_v2, document)).Select(m => m.Key));
     }
 
     private void LabelOnConversion() => _convert = (obj, version) =>
