@@ -14,6 +14,7 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader reader, IObjectWriter writer, TimeProvider time)
 {
     private const int Parallel = 8;
+    private const string Failed = "InstanceDeletionFailed";
 
     /// <summary>By the uid of the definition.</summary>
     private readonly Dictionary<string, Task<bool>> _running = new(StringComparer.Ordinal);
@@ -117,14 +118,17 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
     {
         if (obj.Metadata.Uid != definition.Object.Metadata!.Uid)
             return; // another server has released it, and this is a new one
+        var current = obj.As<CustomResourceDefinition>();
+        // Each write starts another pass, so an error whose text varies must not cause one.
+        string? reported = current.Status?.Conditions?.FirstOrDefault(c => c.Reason == Failed)?.Message;
         var (reason, message) = (left, failure) switch
         {
             (0, _) => ("InstanceDeletionCompleted", "removed all instances"),
             (_, null) => ("InstanceDeletionInProgress",
                 $"CustomResource deletion is in progress: {left} objects wait for their finalizers"),
-            _ => ("InstanceDeletionFailed", $"could not issue all deletes: {failure}"),
+            _ => (Failed, reported ?? $"could not issue all deletes: {failure}"),
         };
-        obj.Set(obj.As<CustomResourceDefinition>().With(DefinitionStatus.Terminating, left > 0, reason, message, time.GetUtcNow()));
+        obj.Set(current.With(DefinitionStatus.Terminating, left > 0, reason, message, time.GetUtcNow()));
         if (left == 0)
             obj.Metadata.Finalizers = [.. obj.Metadata.Finalizers.Where(f => f != DefinitionStatus.Finalizer)];
     }

@@ -70,6 +70,21 @@ public sealed class DefinitionDeletionTests : IDisposable
     }
 
     [Fact]
+    public async Task An_error_that_varies_is_reported_once()
+    {
+        _objects.With(await ServeAsync("bad", 1, "dead"), """{"metadata":{"name":"x"}}""");
+        foreach (string error in (string[])["first", "second"])
+        {
+            var writer = new FailingDeletes(_objects, "bad", Task.FromException(ApiErrors.ServiceUnavailable(error)));
+            await new DefinitionCleanup(_serving, _objects, writer, TimeProvider.System) { MaxWait = Timeout.InfiniteTimeSpan }
+                .RunAsync(await SnapshotAsync(), default);
+        }
+
+        var bad = (await SnapshotAsync()).Find("", "bad.example.com")!.Parse();
+        Assert.Equal("could not issue all deletes: first", (string)bad["status"]!["conditions"]![1]!["message"]!);
+    }
+
+    [Fact]
     public async Task A_webhook_that_does_not_answer_does_not_delay_the_deletion_of_other_definitions()
     {
         _objects.With(await ServeAsync("bad", 1, "slow"), """{"metadata":{"name":"x"}}""");
