@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Etcdserverpb;
+using Google.Protobuf;
 using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
@@ -12,6 +14,7 @@ public sealed class OtherVersionTests : IAsyncLifetime
     private const string App = "/apis/example.com/v1/namespaces/default/apps/a";
     private const string AppV2 = "/apis/example.com/v2/namespaces/default/apps/a";
     private const string Spec = """{"replicas":1,"image":"i"}""";
+    private const string OnlyInV1 = ""","image":{"type":"string"},"free":{"x-kubernetes-preserve-unknown-fields":true}""";
     private const string AbsentWebhook = """
         {"strategy":"Webhook","webhook":{"conversionReviewVersions":["v1"],"clientConfig":{"service":{"namespace":"a","name":"b"}}}}
         """;
@@ -106,6 +109,25 @@ public sealed class OtherVersionTests : IAsyncLifetime
         Assert.Equal(500, (await _server.GetAsync($"{one}?skipConversion=true")).Code);
     }
 
+    [Fact]
+    public async Task An_object_that_a_webhook_has_made_too_deep_can_be_replaced()
+    {
+        await DefineAndCreateAsync(conversion: AbsentWebhook);
+        JsonNode app = (await _server.GetAsync(App)).Body;
+        app["metadata"]!.AsObject().Remove("resourceVersion");
+        app["spec"]!["free"] = JsonNode.Parse(new string('[', 59) + new string(']', 59));
+        await new KV.KVClient(_etcd.Channel).PutAsync(new PutRequest
+        {
+            Key = ByteString.CopyFromUtf8("/registry/example.com/apps/default/a"),
+            Value = ByteString.CopyFromUtf8(app.ToJsonString()),
+        });
+
+        app = (await _server.GetAsync(App)).Body;
+        app["metadata"]!["finalizers"] = new JsonArray("a.example.com/b");
+
+        Assert.NotNull((await SendAsync(HttpMethod.Put, App, app.ToJsonString())).Body["spec"]!["free"]);
+    }
+
     private static string Scale(int replicas) =>
         $$$"""{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"a"},"spec":{"replicas":{{{replicas}}}}}""";
 
@@ -134,7 +156,7 @@ public sealed class OtherVersionTests : IAsyncLifetime
         await SendAsync(HttpMethod.Post, Definitions, $$$"""
             {"metadata":{"name":"apps.example.com"},"spec":{"group":"example.com","scope":"Namespaced",
              "names":{"plural":"apps","kind":"App"},"conversion":{{{conversion}}},
-             "versions":[{{{Version("v1", "replicas", ""","image":{"type":"string"}""")}}},{{{Version("v2", "size", "")}}}]}}
+             "versions":[{{{Version("v1", "replicas", OnlyInV1)}}},{{{Version("v2", "size", "")}}}]}}
             """);
         await foreach (var (_, definition) in _server.WatchAsync($"{Definitions}?watch=true&timeoutSeconds=60"))
         {

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Schema;
@@ -11,8 +10,6 @@ internal static class PathSteps
 {
     /// <summary>A step is printed again for each path below it.</summary>
     private const int LongestPrinted = 400;
-
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static string Field(string name) => "f:" + name;
 
@@ -88,5 +85,5 @@ internal static class PathSteps
         _ => value?.DeepClone(),
     };
 
-    private static string Text(JsonNode? value) => value?.ToJsonString(Plain) ?? "null";
+    private static string Text(JsonNode? value) => value?.ToJsonString(ApiJson.Options) ?? "null";
 }

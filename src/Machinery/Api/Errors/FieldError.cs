@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
@@ -11,8 +10,6 @@ namespace MiniKube.Machinery.Api.Errors;
 public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Value, string Detail)
 {
     private const int LongestValue = 10_000;
-
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Stands for a value that the message does not show.</summary>
     public static object NoValue { get; } = new();
@@ -73,7 +70,7 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
     public StatusCause ToCause() => new() { Reason = Type.Reason(), Message = Body, Field = Path.ToString() };
 
     /// <summary>A double-quoted string with its quotes, backslashes and control characters escaped.</summary>
-    internal static string Quote(string text) => JsonSerializer.Serialize(text, Plain);
+    internal static string Quote(string text) => JsonSerializer.Serialize(text, ApiJson.Options);
 
     /// <summary>Go escapes these characters whenever it writes JSON.</summary>
     public static string GoJson(string json) => json.Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026");
@@ -86,8 +83,8 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
         null => "null",
         string s => Quote(Shorten(s)),
         bool b => b ? "true" : "false",
-        JsonValue scalar => Shorten(scalar.ToJsonString(Plain)),
-        JsonNode node => Shorten(GoJson(node.ToJsonString(Plain))),
+        JsonValue scalar => Shorten(scalar.ToJsonString(ApiJson.Options)),
+        JsonNode node => Shorten(GoJson(node.ToJsonString(ApiJson.Options))),
         IntOrString { Text: null } number => Format(number.Int),
         IEnumerable<string> texts => Shorten($"[{string.Join(',', texts.Select(Quote))}]"),
         Quantities.Quantity or IntOrString or Time or MicroTime => Quote(value.ToString() ?? ""),

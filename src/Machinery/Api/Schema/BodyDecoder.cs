@@ -16,14 +16,15 @@ public static class BodyDecoder
     /// <param name="schema">Of a top-level kind. Absent <c>kind</c> and <c>apiVersion</c> are filled in from it, except for a
     /// custom resource.</param>
     /// <param name="warn">Called for each dropped field under <see cref="FieldValidation.Warn"/>.</param>
+    /// <param name="stored">The extent of the object that the body replaces, if that may be beyond the limits.</param>
     /// <exception cref="StatusException">400: not JSON, another kind or version, a type that does not fit, or strict validation
     /// failed.</exception>
     public static JsonObject Decode(ReadOnlySpan<byte> body, bool isYaml, SchemaNode schema, FieldValidation validation,
-        Action<string>? warn = null)
+        Action<string>? warn = null, JsonExtent? stored = null)
     {
         var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
         if (isYaml) body = FromYaml(body, kind);
-        var decoded = Read(body, schema, kind, out var dataVersion, out var dataKind);
+        var decoded = Read(body, schema, kind, out var dataVersion, out var dataKind, stored);
         if (schema.IsStructural && dataKind.Length == 0) throw ApiErrors.BadRequest(Unrecognized(kind, "Object 'Kind' is missing", body));
         if (schema.IsStructural && dataVersion.Length == 0) throw OtherVersion(dataVersion, kind);
         return Finish(decoded, kind, validation, warn);
@@ -99,13 +100,13 @@ public static class BodyDecoder
     }
 
     private static Decoded Read(ReadOnlySpan<byte> body, SchemaNode schema, ApiKindAttribute kind, out string dataVersion,
-        out string dataKind)
+        out string dataKind, JsonExtent? stored = null)
     {
         (dataVersion, dataKind) = Peek(body);
         CheckKind(dataVersion, dataKind, kind, schema);
         try
         {
-            return StrictDecoder.Decode(body, schema);
+            return StrictDecoder.Decode(body, schema, stored);
         }
         catch (DecodeException e) when (e.IsSyntax)
         {
@@ -159,7 +160,7 @@ public static class BodyDecoder
         var (version, kind) = ("", "");
         try
         {
-            var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = ApiLimits.ObjectDepth });
+            var reader = new Utf8JsonReader(body, ApiJson.Reading);
             if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return (version, kind);
             while ((version.Length == 0 || kind.Length == 0) && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {

@@ -21,6 +21,10 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
     /// resourceVersion and marked it for deletion.</summary>
     public bool IsDecodable => Depth <= ApiLimits.ObjectDepth && Values <= ApiLimits.ObjectValues - AddedByServer;
 
+    /// <summary>Whether it has grown in a dimension in which it is beyond the limits of <see cref="IsDecodable"/>.</summary>
+    public bool ExceedsLimitsMoreThan(JsonExtent before) =>
+        Depth > Math.Max(ApiLimits.ObjectDepth, before.Depth) || Values > Math.Max(ApiLimits.ObjectValues - AddedByServer, before.Values);
+
     /// <summary>The limits of depth and values for an update. Conversions and new defaults can take a stored object beyond the usual ones,
     /// and it must still be able to lose its finalizers.</summary>
     public static JsonExtent MostAfter(JsonExtent? stored) =>

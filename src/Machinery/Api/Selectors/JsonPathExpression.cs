@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -8,8 +7,6 @@ namespace MiniKube.Machinery.Api.Selectors;
 /// <summary>One path such as <c>.items[*].spec.containers[?(@.name=="web")].image</c>: a list of steps, each from nodes to nodes.</summary>
 public sealed class JsonPathExpression
 {
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     private readonly IReadOnlyList<Func<JsonNode?, IEnumerable<JsonNode?>>> _steps;
     private readonly bool _fromRoot;
 
@@ -70,7 +67,7 @@ public sealed class JsonPathExpression
     {
         null => "",
         JsonValue value when value.GetValueKind() == JsonValueKind.String => (string)value!,
-        _ => node.ToJsonString(Plain),
+        _ => node.ToJsonString(ApiJson.Options),
     };
 
     /// <summary>The closing brace of an action that opens at <paramref name="open"/>, past quoted text.</summary>

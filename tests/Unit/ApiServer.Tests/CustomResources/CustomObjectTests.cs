@@ -144,12 +144,12 @@ public sealed partial class CustomObjectTests
     }
 
     [Fact]
-    public void An_object_beyond_the_limits_can_be_changed_but_not_grow()
+    public void An_object_beyond_the_limits_can_be_changed_but_not_exceed_them_further()
     {
         var things = Describe("""{"spec":{"x-kubernetes-preserve-unknown-fields":true}}""");
         var old = Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth)}");
         var patched = BodyDecoder.Decode(old.Document, things.Schema, FieldValidation.Strict, stored: JsonExtent.Of(old.Document));
-        DocumentRules.Default(things, new ApiObject(patched), old);
+        DocumentRules.Default(things, new ApiObject(patched) { Metadata = { Finalizers = ["a/b"] } }, old);
         Assert.Throws<StatusException>(() => DocumentRules.Default(things, Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth + 1)}"), old));
     }
 

@@ -13,6 +13,13 @@ public sealed class CustomResourceTableTests
     public void A_row_is_not_much_larger_than_its_object() =>
         Assert.Equal(3, Row($$"""{"a":"{{new string('x', 100_000)}}"}""", [.. Enumerable.Repeat(".a", 10)]).Count(c => c is not null));
 
+    [Fact]
+    public void A_value_that_conversion_has_made_deep_is_printed()
+    {
+        string deep = new string('[', 100) + new string(']', 100);
+        Assert.Equal(deep, (string?)Row($$"""{"a":{{deep}}}""", ".a")[^1]);
+    }
+
     private static JsonArray Row(string json, params string[] paths)
     {
         using var row = new MemoryStream();

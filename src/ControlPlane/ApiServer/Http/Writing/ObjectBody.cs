@@ -12,7 +12,7 @@ public static class ObjectBody
     private static readonly string[] Accepted = ["application/json", "application/yaml", ProtobufBody.MediaType];
 
     /// <exception cref="StatusException">400 or 415.</exception>
-    public static ApiObject Read(ApiRequest request, SchemaNode schema, FieldValidation validation)
+    public static ApiObject Read(ApiRequest request, SchemaNode schema, FieldValidation validation, JsonExtent? stored = null)
     {
         string type = MediaType(request);
         if (type is not ("" or "application/json" or "application/yaml" or ProtobufBody.MediaType)
@@ -20,7 +20,7 @@ public static class ObjectBody
             throw ApiErrors.UnsupportedMediaType(Accepted);
         var obj = new ApiObject(type == ProtobufBody.MediaType
             ? BodyDecoder.Decode(FromProtobuf(request.Body, schema), schema, validation, request.Context.AddWarning)
-            : BodyDecoder.Decode(request.Body, type == "application/yaml", schema, validation, request.Context.AddWarning));
+            : BodyDecoder.Decode(request.Body, type == "application/yaml", schema, validation, request.Context.AddWarning, stored));
         request.Context.Audit?.SetRequest(obj.Document);
         return obj;
     }

@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Writing;
 
@@ -11,22 +13,30 @@ public sealed class UpdateVerb(ObjectRegistry registry, IAdmissionGate admission
     public async Task HandleAsync(ApiRequest request, WriteQuery query)
     {
         _ = request.Format(forms: true);
-        ApiObject body = Read(request, query);
+        ApiObject? body = null;
+        try
+        {
+            body = Read(request, query);
+        }
+        catch (StatusException e) when (e.InnerException is DecodeException && request.Resource.StoredAs?.Converter is not null)
+        {
+            // A webhook may have taken the stored object beyond the limits. The body is read again with the extent of that.
+        }
         var update = new UpdateRequest
         {
             Namespace = request.Context.Namespace,
             Name = request.Context.Name,
             MayCreate = request.Resource.Strategy.AllowCreateOnUpdate && request.Context.Subresource.Length == 0,
-            Change = _ => ValueTask.FromResult(body.Copy()),
+            Change = old => ValueTask.FromResult(body?.Copy() ?? Read(request, query, old?.Extent)),
         };
         UpdateResult result = await registry.UpdateAsync(request.Context, update, admission, request.Aborted);
         int status = result.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK;
         await ObjectResponse.WriteAsync(request, status, result.Object);
     }
 
-    private static ApiObject Read(ApiRequest request, WriteQuery query)
+    private static ApiObject Read(ApiRequest request, WriteQuery query, JsonExtent? stored = null)
     {
-        ApiObject body = ObjectBody.Read(request, request.Resource.Schema, query.Validation);
+        ApiObject body = ObjectBody.Read(request, request.Resource.Schema, query.Validation, stored);
         ObjectBody.RequireName(request, body);
         ObjectBody.CheckIdentity(request, body, named: true);
         return body;

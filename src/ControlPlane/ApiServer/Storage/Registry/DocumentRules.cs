@@ -64,9 +64,9 @@ public static class DocumentRules
         if (ExpensiveSchemas.Default(obj.Document, resource.Schema, hold))
             obj.Edit();
         JsonExtent extent = obj.Extent;
-        if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
+        if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && (old is null || bytes > old.Extent.Bytes))
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
-        if (!extent.IsDecodable && HasGrown())
+        if (!extent.IsDecodable && (old is null || extent.ExceedsLimitsMoreThan(old.Extent)))
             throw ApiErrors.RequestEntityTooLarge(
                 $"the object has more than {ApiLimits.ObjectDepth} levels or {ApiLimits.ObjectValues} values with its defaults");
         // The server adds managedFields and finalizers after this check, so a stored list can be longer.
@@ -81,9 +81,6 @@ public static class DocumentRules
         if (obj.Changes != changes)
             obj.Normalize(resource.Schema);
         return extent;
-
-        bool HasGrown() => old is null || (old.Extent is var before
-            && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
     }
 
     /// <summary>Counts a custom object towards the memory of its user. Call it before the text is parsed or converted.</summary>
