@@ -74,6 +74,16 @@ public sealed class AutoscalerAnnotationsTests
         Assert.True(JsonNode.DeepEquals(stored, back), back.ToJsonString());
     }
 
+    [Theory]
+    [InlineData("[]", 80)]
+    [InlineData("""[{"type":"Pods"}]""", null)]
+    public void Admission_sees_the_default_target(string metrics, int? expected)
+    {
+        var obj = new ApiObject(WithMetrics(metrics));
+        HorizontalPodAutoscalerResource.V1.Strategy.Default(obj);
+        Assert.Equal(expected, (int?)obj.Document["spec"]!["targetCPUUtilizationPercentage"]);
+    }
+
     private static JsonObject WithMetrics(string metrics) => new()
     {
         ["apiVersion"] = "autoscaling/v1",

@@ -45,6 +45,12 @@ public static class HorizontalPodAutoscalerForm
             : StatusToV2(obj.Status ?? new(), obj.Annotations),
     };
 
+    /// <summary>Sets the target that the conversion would add, so that admission sees it.</summary>
+    internal static HorizontalPodAutoscalerV1 WithDefaultTarget(HorizontalPodAutoscalerV1 obj) =>
+        obj.Spec is { TargetCPUUtilizationPercentage: null } spec && OtherMetrics(obj.Annotations).Count == 0
+            ? obj with { Spec = spec with { TargetCPUUtilizationPercentage = DefaultUtilization } }
+            : obj;
+
     /// <summary>Restores the annotations that this write cannot change: those of the spec, or those of the status.</summary>
     internal static HorizontalPodAutoscalerV1 KeepOtherPart(HorizontalPodAutoscalerV1 obj, ObjectMeta? old, bool writesStatus)
     {
@@ -99,7 +105,7 @@ public static class HorizontalPodAutoscalerForm
     private static HorizontalPodAutoscalerSpec SpecToV2(HorizontalPodAutoscalerSpecV1 spec,
         IReadOnlyDictionary<string, string> annotations)
     {
-        IReadOnlyList<MetricSpec> others = Parse<HorizontalPodAutoscalerSpec>(annotations, Metrics, "metrics")?.Metrics ?? [];
+        IReadOnlyList<MetricSpec> others = OtherMetrics(annotations);
         int? utilization = spec.TargetCPUUtilizationPercentage ?? (others.Count == 0 ? DefaultUtilization : null);
         var cpu = new ResourceMetricSource { Name = Cpu, Target = new() { Type = "Utilization", AverageUtilization = utilization } };
         return new HorizontalPodAutoscalerSpec
@@ -112,6 +118,9 @@ public static class HorizontalPodAutoscalerForm
             Behavior = Parse<HorizontalPodAutoscalerSpec>(annotations, Behavior, "behavior")?.Behavior,
         };
     }
+
+    private static IReadOnlyList<MetricSpec> OtherMetrics(IReadOnlyDictionary<string, string> annotations) =>
+        Parse<HorizontalPodAutoscalerSpec>(annotations, Metrics, "metrics")?.Metrics ?? [];
 
     private static HorizontalPodAutoscalerStatus StatusToV2(HorizontalPodAutoscalerStatusV1 status,
         IReadOnlyDictionary<string, string> annotations)

@@ -93,7 +93,7 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
         };
 }
 
-public sealed class HorizontalPodAutoscalerV1Strategy : TypedStrategy<HorizontalPodAutoscalerV1>
+public sealed class HorizontalPodAutoscalerV1Strategy : DefaultingStrategy<HorizontalPodAutoscalerV1>
 {
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
@@ -106,6 +106,9 @@ public sealed class HorizontalPodAutoscalerV1Strategy : TypedStrategy<Horizontal
         base.PrepareForSubresourceUpdate(c, subresource, obj, old);
         KeepOtherPart(obj, old, writesStatus: true);
     }
+
+    protected override HorizontalPodAutoscalerV1 Default(HorizontalPodAutoscalerV1 obj) =>
+        HorizontalPodAutoscalerForm.WithDefaultTarget(obj);
 
     protected override HorizontalPodAutoscalerV1 PrepareForCreate(RequestContext c, HorizontalPodAutoscalerV1 obj) =>
         HorizontalPodAutoscalerForm.KeepOtherPart(obj, null, writesStatus: false);
