@@ -132,7 +132,8 @@ public abstract class KeyedController(ControllerContext context, string name, in
         Queue.AddAfter(key, wait > TimeSpan.Zero ? wait : TimeSpan.FromMilliseconds(1));
     }
 
-    /// <summary>Acts on all objects before it throws the first refusal, so that one tenant's object does not block the others.</summary>
+    /// <summary>Acts on all objects before it throws the first refusal, so that one of them does not block the others. It waits
+    /// for each, so objects of different namespaces need their own keys instead.</summary>
     protected static async Task ForEachAsync<T>(IEnumerable<T> objects, Func<T, Task> act)
     {
         StatusException? refusal = null;

@@ -11,7 +11,7 @@ using MiniKube.Machinery.Controllers.Pods;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 
 /// <summary>Detects nodes that no longer report, updates their conditions and those of their pods, and taints nodes according to their
-/// conditions. Keys are nodes. The empty key stands for all nodes that are not ready.</summary>
+/// conditions. Keys are nodes and pods. The empty key stands for all nodes that are not ready.</summary>
 public sealed class NodeLifecycleController : KeyedController
 {
     private const string NotReady = "";
@@ -43,6 +43,11 @@ public sealed class NodeLifecycleController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
+        if (key.StartsWith(PodPrefix, StringComparison.Ordinal))
+        {
+            await MarkAsync(key[PodPrefix.Length..], cancellationToken);
+            return;
+        }
         if (key == NotReady)
         {
             foreach (var other in _nodes.List().Where(n => !n.IsReady)) Queue.Add(other.Name);
@@ -70,8 +75,8 @@ public sealed class NodeLifecycleController : KeyedController
             EnqueueAfter(key, deadline - SteadyNow);
         }
         if (node.IsReady || isSilent) _marked.TryRemove(key, out _);
-        var marking = node.IsReady ? Task.CompletedTask : MarkPodsAsync(node, cancellationToken);
-        await Task.WhenAll(marking, TaintAsync(node, cancellationToken));
+        if (!node.IsReady) EnqueuePods(node);
+        await TaintAsync(node, cancellationToken);
     }
 
     private async Task TaintAsync(Node node, CancellationToken cancellationToken)
@@ -107,28 +112,34 @@ public sealed class NodeLifecycleController : KeyedController
         }
     }
 
-    /// <summary>Marks the pods of a node that is not ready as not ready, so that Services no longer use them. While the node still reports,
-    /// a pod is marked once for each change of the node's condition, because the kubelet reverts the mark at once.</summary>
-    private Task MarkPodsAsync(Node node, CancellationToken cancellationToken)
+    /// <summary>Each pod has its own key, because a webhook of its namespace can delay the write. While the node still reports, a pod is
+    /// marked once for each change of the node's condition, because the kubelet reverts the mark at once.</summary>
+    private void EnqueuePods(Node node)
     {
         var ready = node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready");
         var failure = (ready?.Status, ready?.LastTransitionTime?.Value);
         if (!_marked.TryGetValue(node.Name, out var marked) || marked.Failure != failure) _marked[node.Name] = marked = new(failure, []);
         var pods = _pods.OnNode(node.Name);
-        marked.Uids.IntersectWith(pods.Select(p => p.Uid));
-        return ForEachAsync(pods.Where(p => p.IsReady && !marked.Uids.Contains(p.Uid)), async pod =>
+        foreach (var gone in marked.Uids.Keys.Except(pods.Select(p => p.Uid))) marked.Uids.TryRemove(gone, out _);
+        foreach (var pod in pods.Where(p => p.IsReady && !marked.Uids.ContainsKey(p.Uid))) Queue.Add(PodPrefix + pod.Key);
+    }
+
+    /// <summary>Marks a pod as not ready if its node is not ready, so that Services no longer use it.</summary>
+    private async Task MarkAsync(string key, CancellationToken cancellationToken)
+    {
+        if (_pods.Get(key) is not { IsReady: true, Spec.NodeName: { } node } pod
+            || !_marked.TryGetValue(node, out var marked) || marked.Uids.ContainsKey(pod.Uid))
+            return;
+        try
         {
-            try
-            {
-                await _writer.MarkNotReadyAsync(pod, Now, cancellationToken);
-                marked.Uids.Add(pod.Uid);
-                Events.Event(pod, "Warning", "NodeNotReady", "Node is not ready");
-            }
-            catch (StatusException e) when (e.IsNotFound || e.IsConflict)
-            {
-                // The pod was deleted or changed. Its event enqueues the node again.
-            }
-        });
+            await _writer.MarkNotReadyAsync(pod, Now, cancellationToken);
+            marked.Uids[pod.Uid] = true;
+            Events.Event(pod, "Warning", "NodeNotReady", "Node is not ready");
+        }
+        catch (StatusException e) when (e.IsNotFound || e.IsConflict)
+        {
+            // The pod was deleted or changed. Its event enqueues the node again.
+        }
     }
 
     private void NodeAdded(Node node)
@@ -163,5 +174,5 @@ public sealed class NodeLifecycleController : KeyedController
             Queue.Add(name);
     }
 
-    private sealed record MarkedPods((string? Status, DateTimeOffset? Since) Failure, HashSet<string> Uids);
+    private sealed record MarkedPods((string? Status, DateTimeOffset? Since) Failure, ConcurrentDictionary<string, bool> Uids);
 }

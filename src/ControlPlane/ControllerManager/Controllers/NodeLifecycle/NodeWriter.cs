@@ -41,11 +41,12 @@ internal sealed class NodeWriter(KubeClient client)
         return _nodes.PatchAsync(null, node.Name, PatchKind.Merge, patch, null, cancellationToken);
     }
 
+    /// <summary>Fails if the pod changed since it was read, because it may have been marked already.</summary>
     public Task MarkNotReadyAsync(Pod pod, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var patch = new JsonObject
         {
-            ["metadata"] = new JsonObject { ["uid"] = pod.Uid },
+            ["metadata"] = new JsonObject { ["uid"] = pod.Uid, ["resourceVersion"] = pod.ResourceVersion },
             ["status"] = new JsonObject
             {
                 ["conditions"] =

@@ -13,10 +13,12 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodGc;
 
 /// <summary>Deletes pods that no kubelet can delete: pods without a node or whose node is missing or out of service, and terminal
 /// pods above the threshold. Keys are pods, missing nodes with the prefix <c>Node/</c>, and the empty key for terminal pods.
-/// </summary>
+/// The last two enqueue pods as <c>namespace/name/uid/reason</c>, so that a slow webhook delays only its own namespace.</summary>
 public sealed class PodGcController : KeyedController
 {
     private const string Count = "";
+    private const string Surplus = "surplus";
+    private const string Orphaned = "orphaned";
 
     /// <summary>The upper-case letter tells it from the keys of pods, which begin with a namespace.</summary>
     private const string MissingNode = "Node/";
@@ -45,16 +47,26 @@ public sealed class PodGcController : KeyedController
     {
         if (key == Count)
         {
-            await ForEachAsync(PodGcPlan.Surplus(_pods.List(), _threshold), pod => DeleteAsync(pod, cancellationToken));
+            Enqueue(PodGcPlan.Surplus(_pods.List(), _threshold), Surplus);
         }
         else if (key.StartsWith(MissingNode, StringComparison.Ordinal))
         {
             await CollectFromAsync(key[MissingNode.Length..], cancellationToken);
         }
+        else if (key.Split('/') is [var ns, var name, var uid, var reason])
+        {
+            if (_pods.Get(ns, name) is not { } chosen || chosen.Uid != uid) return;
+            await (reason == Surplus ? DeleteAsync(chosen, cancellationToken) : EndOrphanAsync(chosen, cancellationToken));
+        }
         else if (_pods.Get(key) is { } pod && IsAbandoned(pod))
         {
             await EndAsync(pod, [], cancellationToken);
         }
+    }
+
+    private void Enqueue(IEnumerable<Pod> pods, string reason)
+    {
+        foreach (var pod in pods) Queue.Add($"{pod.Key}/{pod.Uid}/{reason}");
     }
 
     private bool IsAbandoned(Pod pod) => pod.IsBeingDeleted && PodGcPlan.IsAbandoned(pod, _nodes.Get(null, pod.Spec?.NodeName ?? ""));
@@ -83,7 +95,7 @@ public sealed class PodGcController : KeyedController
         if (pod.Spec?.NodeName is { Length: > 0 } node && _nodes.Get(null, node) is null) Queue.AddAfter(MissingNode + node, Quarantine);
     }
 
-    /// <summary>Deletes the pods of a node that does not exist. The API server is asked, because the cache may not be up to date.</summary>
+    /// <summary>Enqueues the pods of a node that does not exist. The API server is asked, because the cache can be behind.</summary>
     private async Task CollectFromAsync(string node, CancellationToken cancellationToken)
     {
         // The timer may have been set before the node's latest deletion.
@@ -94,9 +106,14 @@ public sealed class PodGcController : KeyedController
         }
         _quarantineEnds.TryRemove(KeyValuePair.Create(node, end));
         if ((_nodes.Get(null, node) ?? await Client.Resource<Node>().FindAsync(null, node, cancellationToken)) is not null) return;
-        await ForEachAsync(_pods.OnNode(node),
-            pod => EndAsync(pod, [DisruptionTarget.Patch(pod, "DeletionByPodGC", "PodGC: node no longer exists", Now)], cancellationToken));
+        Enqueue(_pods.OnNode(node), Orphaned);
     }
+
+    /// <summary>Does nothing if the node has returned since the pod was enqueued.</summary>
+    private Task EndOrphanAsync(Pod pod, CancellationToken cancellationToken) =>
+        pod.Spec?.NodeName is { } node && _nodes.Get(null, node) is null && !_quarantineEnds.ContainsKey(node)
+            ? EndAsync(pod, [DisruptionTarget.Patch(pod, "DeletionByPodGC", "PodGC: node no longer exists", Now)], cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>Sets the phase of the pod to Failed before deleting it, because its controller may wait for that.</summary>
     private async Task EndAsync(Pod pod, JsonArray conditions, CancellationToken cancellationToken)
