@@ -81,6 +81,9 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
 
     public Func<PodInfo, Exception?> BindFails { get; set; } = _ => null;
 
+    /// <summary>Bindings and evictions in the namespace <c>slow</c> wait for this.</summary>
+    public TaskCompletionSource Webhook { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     public IReadOnlyCollection<PodDisruptionBudget> Budgets { get; set; } = [];
 
     public World Nodes(params Node[] nodes)
@@ -109,18 +112,18 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         return await Loop.ScheduleOneAsync(next, _slots, CancellationToken.None);
     }
 
-    public Task BindAsync(PodInfo pod, string node, CancellationToken cancellationToken)
+    public async Task BindAsync(PodInfo pod, string node, CancellationToken cancellationToken)
     {
+        if (pod.Namespace == "slow") await Webhook.Task.WaitAsync(cancellationToken);
         if (BindFails(pod) is { } error) throw error;
         cancellationToken.ThrowIfCancellationRequested();
         Bound[pod.Name] = node;
-        return Task.CompletedTask;
     }
 
     public Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken)
     {
         Evicted.AddRange(victims.Select(v => v.Name));
-        return Task.CompletedTask;
+        return victims.Any(v => v.Namespace == "slow") ? Webhook.Task.WaitAsync(cancellationToken) : Task.CompletedTask;
     }
 
     public Task WithdrawAsync(PodInfo nominated, CancellationToken cancellationToken)

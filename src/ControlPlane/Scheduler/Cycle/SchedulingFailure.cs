@@ -13,20 +13,20 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
     // Stands for a cluster without nodes: any event may help.
     private static readonly HashSet<string> NoNodes = ["NoNodes"];
 
-    public async Task NoNodeAsync(Profile profile, CycleState state, QueuedPod queued, NodeChoice choice,
-        CancellationToken cancellationToken)
+    /// <summary>The returned task ends when the pod is back in the queue, and never throws.</summary>
+    public Task NoNodeAsync(Profile profile, CycleState state, QueuedPod queued, NodeChoice choice, CancellationToken cancellationToken)
     {
         if (choice.Diagnosis is not { } diagnosis)
         {
             Rejected(queued, choice.Fault ?? PluginStatus.Error("no node was found"));
-            return;
+            return Task.CompletedTask;
         }
 
-        string? nominated = null;
-        if (diagnosis.Snapshot.Nodes.Count > 0)
-            nominated = await MakeRoomAsync(profile, state, queued.Pod, diagnosis, cancellationToken);
-        if (nominated is not null) parts.Queue.Nominate(queued, nominated);
-        PutBack(queued, diagnosis.Snapshot.Nodes.Count == 0 ? NoNodes : diagnosis.Plugins, Unschedulable, diagnosis.Describe(), nominated);
+        var hasNodes = diagnosis.Snapshot.Nodes.Count > 0;
+        var room = hasNodes ? MakeRoom(profile, state, queued.Pod, diagnosis, cancellationToken) : null;
+        if (room?.NominatedNode is { } node) parts.Queue.Nominate(queued, node);
+        if (room?.Writes is { IsCompleted: false }) parts.Queue.Waits(queued);
+        return PutBackAfterAsync(room, queued, hasNodes ? diagnosis.Plugins : NoNodes, diagnosis.Describe(), cancellationToken);
     }
 
     /// <summary>A plugin rejected the pod after a node was chosen, or an error occurred.</summary>
@@ -37,18 +37,39 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
             status.Plugin.Length > 0 ? $"running {status.Plugin} plugin: {status.Message}" : status.Message, null);
     }
 
-    private async Task<string?> MakeRoomAsync(Profile profile, CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
+    private PostFilterResult? MakeRoom(Profile profile, CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
         CancellationToken cancellationToken)
     {
         if (profile.PostFilter.Count > 0) parts.Metrics.PreemptionAttempted();
         foreach (var plugin in profile.PostFilter)
         {
-            var result = await plugin.PostFilterAsync(state, pod, diagnosis, cancellationToken);
+            var result = plugin.PostFilter(state, pod, diagnosis, cancellationToken);
             if (result.Status.Reasons.Count > 0) diagnosis.PostFilterMessage = result.Status.Message;
-            if (result.Status.IsSuccess || result.NominatedNode is not null) return result.NominatedNode;
+            if (result.Status.IsSuccess || result.NominatedNode is not null) return result;
         }
 
         return null;
+    }
+
+    /// <summary>The pod stays out of the queue until its victims are evicted, so that it does not choose further ones.</summary>
+    private async Task PutBackAfterAsync(PostFilterResult? room, QueuedPod queued, IReadOnlySet<string> rejectedBy, string message,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (room?.Writes is { } writes) await writes;
+            PutBack(queued, rejectedBy, Unschedulable, message, room?.NominatedNode);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            parts.Queue.Nominate(queued, "");
+            parts.Queue.Reject(queued, new HashSet<string>());
+        }
+        catch (Exception e)
+        {
+            SchedulerLog.CycleFailed(parts.Log, e, queued.Pod.Key);
+            PutBack(queued, new HashSet<string>(), SchedulerError, e.Message, room?.NominatedNode);
+        }
     }
 
     private void PutBack(QueuedPod queued, IReadOnlySet<string> rejectedBy, string reason, string message, string? nominated)

@@ -7,13 +7,13 @@ namespace MiniKube.ControlPlane.Scheduler.Cycle;
 /// <summary>Takes pods from the queue one by one, finds a node for each, and binds it while the next one is being scheduled.</summary>
 public sealed class SchedulingLoop
 {
-    private const int MaxBindings = 64;
+    private const int MaxBindings = 2 * SchedulingQueue.SharedBindings;
     private readonly SchedulingParts _parts;
     private readonly NodeSearch _search;
     private readonly BindingCycle _binding;
     private readonly SchedulingFailure _failure;
 
-    // Pods that wait for volumes or for a Permit plugin, which may take minutes, do not keep others from being bound.
+    // Pods that wait for volumes, a Permit plugin or evictions, which may take minutes, do not keep others from being bound.
     private readonly List<Task> _waiting = [];
 
     public SchedulingLoop(SchedulingParts parts)
@@ -58,10 +58,10 @@ public sealed class SchedulingLoop
         var choice = _search.Select(profile, state, queued.Pod, _parts.Cache.Snapshot());
         if (choice.Node is not { } node)
         {
-            await _failure.NoNodeAsync(profile, state, queued, choice, cancellationToken);
+            var preemption = _failure.NoNodeAsync(profile, state, queued, choice, cancellationToken);
             _parts.Metrics.Attempted(choice.Fault is null ? "unschedulable" : "error", profile.SchedulerName,
                 _parts.Time.GetElapsedTime(began));
-            return Task.CompletedTask;
+            return preemption.IsCompleted ? preemption : Remember(preemption);
         }
 
         var (status, timeout) = _binding.Begin(profile, state, queued.Pod, node);
@@ -83,11 +83,11 @@ public sealed class SchedulingLoop
         return BindAsync(profile, state, queued, new Choice(node, timeout, began), slots, cancellationToken);
     }
 
-    private Task Remember(Task binding)
+    private Task Remember(Task attempt)
     {
-        _waiting.RemoveAll(b => b.IsCompleted);
-        _waiting.Add(binding);
-        return binding;
+        _waiting.RemoveAll(a => a.IsCompleted);
+        _waiting.Add(attempt);
+        return attempt;
     }
 
     private async Task ScheduleAsync(QueuedPod pod, SemaphoreSlim slots, CancellationToken cancellationToken)
@@ -118,6 +118,7 @@ public sealed class SchedulingLoop
     private async Task BindAsync(Profile profile, CycleState state, QueuedPod queued, Choice choice, SemaphoreSlim? slots,
         CancellationToken cancellationToken)
     {
+        if (slots is not null) _parts.Queue.BindingStarted(queued.Pod.Namespace);
         await Task.Yield();
         try
         {
@@ -141,6 +142,7 @@ public sealed class SchedulingLoop
         }
         finally
         {
+            if (slots is not null) _parts.Queue.BindingEnded(queued.Pod.Namespace);
             slots?.Release();
         }
     }

@@ -55,13 +55,13 @@ public interface IFilterPlugin : IPlugin
 /// <summary>Tries to make the pod schedulable, for example by preemption. Called if no node can run it.</summary>
 public interface IPostFilterPlugin : IPlugin
 {
-    ValueTask<PostFilterResult> PostFilterAsync(CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
-        CancellationToken cancellationToken);
+    PostFilterResult PostFilter(CycleState state, PodInfo pod, FilterDiagnosis diagnosis, CancellationToken cancellationToken);
 }
 
 /// <param name="NominatedNode">The node on which the pod will fit soon. Null if there is none, empty to clear an earlier
 /// nomination.</param>
-public sealed record PostFilterResult(PluginStatus Status, string? NominatedNode);
+/// <param name="Writes">The requests that make room on that node. Other pods are scheduled while they run.</param>
+public sealed record PostFilterResult(PluginStatus Status, string? NominatedNode, Task? Writes = null);
 
 /// <summary>Prepares the scoring of the nodes that can run the pod.</summary>
 public interface IPreScorePlugin : IPlugin

@@ -16,8 +16,7 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
 
     public string Name => PluginName;
 
-    public async ValueTask<PostFilterResult> PostFilterAsync(CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
-        CancellationToken cancellationToken)
+    public PostFilterResult PostFilter(CycleState state, PodInfo pod, FilterDiagnosis diagnosis, CancellationToken cancellationToken)
     {
         if (WhyNotEligible(pod, diagnosis) is { } why) return Refused($"not eligible due to {why}.", null);
         var answers = new FilterDiagnosis(diagnosis.Snapshot) { Absent = PluginStatus.Unresolvable(NotHelpful) };
@@ -25,9 +24,9 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
             [.. diagnosis.Snapshot.Nodes.Where(n => diagnosis.For(n.Name).Code == PluginCode.Unschedulable)], answers);
         if (candidates.Count == 0) return Refused(answers.Describe(), "");
         var best = CandidateChoice.Best(candidates);
-        await context.Preemption.EvictAsync(best.Victims, pod, best.Node, cancellationToken);
-        await DisplaceAsync(pod, best.Node, cancellationToken);
-        return new PostFilterResult(PluginStatus.Success, best.Node);
+        var evictions = context.Preemption.EvictAsync(best.Victims, pod, best.Node, cancellationToken);
+        var withdrawals = DisplaceAsync(pod, best.Node, cancellationToken);
+        return new PostFilterResult(PluginStatus.Success, best.Node, Task.WhenAll(evictions, withdrawals));
     }
 
     private static PostFilterResult Refused(string message, string? nominated) =>
@@ -92,12 +91,10 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
     }
 
     // Pods of lower priority lose their nomination for this node.
-    private async Task DisplaceAsync(PodInfo pod, string node, CancellationToken cancellationToken)
+    private Task DisplaceAsync(PodInfo pod, string node, CancellationToken cancellationToken)
     {
-        foreach (var other in context.Nominated.On(node).Where(n => n.Priority < pod.Priority).ToList())
-        {
-            context.Nominated.Remove(other.Uid);
-            await context.Preemption.WithdrawAsync(other, cancellationToken);
-        }
+        var others = context.Nominated.On(node).Where(n => n.Priority < pod.Priority).ToList();
+        foreach (var other in others) context.Nominated.Remove(other.Uid);
+        return Task.WhenAll(others.Select(other => context.Preemption.WithdrawAsync(other, cancellationToken)));
     }
 }

@@ -10,6 +10,8 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
     private static readonly TimeSpan MaxCharge = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Share> _shares = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _bindings = new(StringComparer.Ordinal);
+    private int _allBindings;
     private Share? _current;
     private long _began;
 
@@ -26,6 +28,19 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
         return true;
     }
 
+    public void BindingStarted(string ns)
+    {
+        _allBindings++;
+        _bindings[ns] = _bindings.GetValueOrDefault(ns) + 1;
+    }
+
+    /// <returns>Whether pods may have been waiting for this.</returns>
+    public bool BindingEnded(string ns)
+    {
+        if (--_bindings[ns] == 0) _bindings.Remove(ns);
+        return _allBindings-- >= SchedulingQueue.SharedBindings;
+    }
+
     /// <summary>Charges all the time since <see cref="BeginNext"/> to the namespace that it chose.</summary>
     public void Charge()
     {
@@ -38,8 +53,8 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
     {
         _current?.Lead += Min(time.GetElapsedTime(_began), MaxCharge);
         (_current, _began) = (null, time.GetTimestamp());
-        foreach (var share in _shares.Values)
-            if (share.Pods.Count > 0 && (_current is null || Compare(share, _current) < 0)) _current = share;
+        foreach (var (ns, share) in _shares)
+            if (share.Pods.Count > 0 && MayBind(ns) && (_current is null || Compare(share, _current) < 0)) _current = share;
 
         // Leads are relative to the chosen namespace, so an idle one cannot save up time. They are reset when no pod is waiting.
         var baseline = _current?.Lead ?? TimeSpan.MaxValue;
@@ -50,6 +65,8 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
         }
         return _current?.Pods.Min;
     }
+
+    private bool MayBind(string ns) => _allBindings < SchedulingQueue.SharedBindings || !_bindings.ContainsKey(ns);
 
     private bool IsUnused(Share share) => share != _current && share.Pods.Count == 0 && share.Lead == TimeSpan.Zero;
 

@@ -34,7 +34,7 @@ public sealed class QueuedPod(PodInfo pod, DateTimeOffset added)
     /// <summary>The number of the last event before the pod was taken from the queue.</summary>
     internal long PoppedAt { get; set; }
 
-    /// <summary>Cancelled when the pod is removed from the queue. Null if it has never waited to be bound.</summary>
+    /// <summary>Cancelled when the pod is removed from the queue. Null if it has never had to wait.</summary>
     internal CancellationTokenSource? Removal { get; set; }
 
     /// <summary>The end of the back-off if <see cref="Place"/> is Backoff.</summary>

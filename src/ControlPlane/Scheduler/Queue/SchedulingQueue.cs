@@ -8,6 +8,10 @@ namespace MiniKube.ControlPlane.Scheduler.Queue;
 /// them.</summary>
 public sealed partial class SchedulingQueue : IDisposable
 {
+    /// <summary>While this many bindings are running, only namespaces without one get their turn, because a webhook can delay them.
+    /// </summary>
+    public const int SharedBindings = 64;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, QueuedPod> _pods = new(StringComparer.Ordinal);
     private readonly ActivePods _active;
@@ -91,7 +95,21 @@ public sealed partial class SchedulingQueue : IDisposable
         lock (_gate) _active.Charge();
     }
 
-    /// <summary>The pod has a node, and may wait for minutes before it is bound. Events contain whole pods, so they are not kept for that
+    /// <summary>Counts a binding until <see cref="BindingEnded"/>, even if its pod is removed.</summary>
+    public void BindingStarted(string ns)
+    {
+        lock (_gate) _active.BindingStarted(ns);
+    }
+
+    public void BindingEnded(string ns)
+    {
+        lock (_gate)
+        {
+            if (_active.BindingEnded(ns) && _ready.CurrentCount == 0) _ready.Release();
+        }
+    }
+
+    /// <summary>The pod may wait for minutes for its binding or for evictions. Events contain whole pods, so they are not kept for that
     /// long: if the pod is rejected, it is retried after its back-off.</summary>
     /// <returns>A token that is cancelled when the pod is removed, which may already have happened.</returns>
     public CancellationToken Waits(QueuedPod pod)

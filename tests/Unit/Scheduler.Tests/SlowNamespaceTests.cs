@@ -1,0 +1,65 @@
+using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.Scheduler.Tests;
+
+/// <summary>The writes in the namespace <c>slow</c> wait for a webhook.</summary>
+public sealed class SlowNamespaceTests : IDisposable
+{
+    private readonly World _world = new();
+    private readonly CancellationTokenSource _stop = new(TimeSpan.FromMinutes(5));
+
+    public void Dispose()
+    {
+        _stop.Dispose();
+        _world.Dispose();
+    }
+
+    [Fact]
+    public async Task Its_bindings_do_not_delay_those_of_others()
+    {
+        _world.Nodes(Make.Node("a", pods: 1000));
+        for (var i = 0; i < 200; i++) _world.Watch.PodAdded(Slow(Make.Pod($"p{i}")));
+        var run = _world.Loop.RunAsync(_stop.Token);
+        await UntilAsync(() => _world.Queue.Count(QueuePlace.InFlight) >= 64);
+
+        _world.Watch.PodAdded(Make.Pod("first"));
+        _world.Watch.PodAdded(Make.Pod("second"));
+
+        await UntilAsync(() => _world.Bound.Count == 2);
+        Assert.Equal(200 - 64, _world.Queue.Count(QueuePlace.Active));
+        _world.Webhook.SetResult();
+        await UntilAsync(() => _world.Bound.Count == 202);
+        await _stop.CancelAsync();
+        await Task.WhenAny(run);
+    }
+
+    [Theory]
+    [InlineData(false, "Unschedulable")]
+    [InlineData(true, "SchedulerError")]
+    public async Task Its_victims_delay_only_their_preemptor(bool fails, string reason)
+    {
+        _world.Nodes(Make.Node("a", cpu: "3"));
+        _world.Watch.PodAdded(Slow(Make.Pod("victim", cpu: "2", node: "a")));
+        _world.Watch.PodAdded(Make.Pod("vip", cpu: "2", priority: 9));
+
+        var preemption = await _world.ScheduleNextAsync().WaitAsync(_stop.Token);
+
+        Assert.Equal("vip", Assert.Single(_world.Queue.Nominated.On("a")).Name);
+        Assert.Equal("a", await _world.ScheduleAsync(Make.Pod("other", cpu: "1", priority: 10)));
+        Assert.Empty(_world.Statuses);
+        if (fails) _world.Webhook.SetException(new HttpRequestException("no answer"));
+        else _world.Webhook.SetResult();
+        await preemption;
+        Assert.Equal(("vip", reason, "a"), _world.Statuses.Select(s => (s.Pod, s.Reason, s.Nominated)).Single());
+        Assert.Equal(1, _world.Queue.Count(QueuePlace.Backoff));
+    }
+
+    private static Pod Slow(Pod pod) => pod with { Metadata = pod.Metadata! with { Namespace = "slow" } };
+
+    private async Task UntilAsync(Func<bool> condition)
+    {
+        while (!condition()) await Task.Delay(10, _stop.Token);
+    }
+}
