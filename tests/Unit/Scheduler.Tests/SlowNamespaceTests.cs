@@ -1,3 +1,6 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -54,6 +57,25 @@ public sealed class SlowNamespaceTests : IDisposable
         await preemption;
         Assert.Equal(("vip", reason, "a"), _world.Statuses.Select(s => (s.Pod, s.Reason, s.Nominated)).Single());
         Assert.Equal(1, _world.Queue.Count(QueuePlace.Backoff));
+    }
+
+    [Fact]
+    public async Task Its_conditions_do_not_delay_those_of_others()
+    {
+        var api = new InMemoryApi();
+        using var webhook = new HangingWebhook(api, "slow");
+        await using var client = InMemoryApi.Client("scheduler", webhook);
+        var pod = await client.Resource<Pod>().CreateAsync(Make.Pod("p"), default);
+        var writer = new PodStatusWriter(client, TimeProvider.System, NullLogger.Instance);
+        for (var i = 0; i < 20; i++) writer.Unscheduled(Make.Info(Slow(Make.Pod($"p{i}"))), "Unschedulable", "no", null);
+        var run = writer.RunAsync(_stop.Token);
+        await webhook.Called;
+
+        writer.Unscheduled(Make.Info(pod), "Unschedulable", "no", null);
+
+        await UntilAsync(() => api.All("pods")[0]["status"]?["conditions"] is not null);
+        await _stop.CancelAsync();
+        await run;
     }
 
     private static Pod Slow(Pod pod) => pod with { Metadata = pod.Metadata! with { Namespace = "slow" } };

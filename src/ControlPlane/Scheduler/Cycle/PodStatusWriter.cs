@@ -23,13 +23,16 @@ public interface IPodStatusWriter
 public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogger log) : IPodStatusWriter
 {
     private const string Condition = "PodScheduled";
-    private readonly WorkQueue<string> _queue = new(time);
+
+    /// <summary>Four more are reserved for other namespaces, one each, because a webhook can block writers.</summary>
+    private const int Writers = 2;
+    private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time, groupOf: key => key.Namespace, sharedWorkers: Writers);
     private readonly ConcurrentDictionary<string, Wanted> _wanted = new(StringComparer.Ordinal);
 
     public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)
     {
         _wanted[pod.Uid] = new Wanted(pod, reason, message, nominatedNode ?? _wanted.GetValueOrDefault(pod.Uid)?.NominatedNode);
-        _queue.Add(pod.Uid);
+        _queue.Add((pod.Namespace, pod.Uid));
     }
 
     /// <summary>
@@ -39,7 +42,8 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
     public void Reset() => _wanted.Clear();
 
     /// <summary>Runs while this scheduler leads.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => ReconcileLoop.RunAsync(_queue, 2, WriteAsync, log, cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        ReconcileLoop.RunAsync(_queue, Writers + 4, (key, stop) => WriteAsync(key.Uid, stop), log, cancellationToken);
 
     private async Task WriteAsync(string uid, CancellationToken cancellationToken)
     {
