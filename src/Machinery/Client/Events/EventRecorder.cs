@@ -1,9 +1,9 @@
 using System.Text.Json;
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.WorkQueues;
 using CoreEvent = MiniKube.Machinery.Api.Types.Core.Event;
 
 namespace MiniKube.Machinery.Client.Events;
@@ -12,15 +12,22 @@ namespace MiniKube.Machinery.Client.Events;
 /// counted in one Event, and many similar ones are combined. <see cref="RunAsync"/> does the writing.</summary>
 public sealed class EventRecorder : IEventRecorder
 {
+    /// <summary>As many again are reserved for namespaces that have fewer than <see cref="ReservedPerNamespace"/> in the buffer.</summary>
     private const int BufferSize = 1000;
-    private const int Tries = 4;
-    private readonly Channel<RecordedEvent> _buffer = Channel.CreateBounded<RecordedEvent>(
-        new BoundedChannelOptions(BufferSize) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
+    private const int ReservedPerNamespace = 100;
 
+    /// <summary>A namespace gets one at a time, so its events keep their order, and its webhooks cannot block all writers.</summary>
+    private const int Writers = 5;
+    private const int Tries = 4;
+    private readonly Lock _gate = new();
+    private readonly Lock _correlatorGate = new();
+    private readonly Dictionary<string, Queue<RecordedEvent>> _buffer = new(StringComparer.Ordinal);
+    private readonly WorkQueue<string> _namespaces;
     private readonly ResourceClient<CoreEvent> _client;
     private readonly EventCorrelator _correlator;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
+    private int _count;
 
     /// <param name="component">The source and reporting component: <c>default-scheduler</c>, <c>kubelet</c>.</param>
     /// <param name="host">The node, for components of a node.</param>
@@ -28,30 +35,42 @@ public sealed class EventRecorder : IEventRecorder
     {
         (_client, _time, _log) = (client.Resource<CoreEvent>(), time, log);
         _correlator = new EventCorrelator(component, host, time);
+        _namespaces = new WorkQueue<string>(time);
     }
 
-    public void Event(IKubeObject about, string type, string reason, string message) =>
-        _buffer.Writer.TryWrite(RecordedEvent.Of(about, type, reason, message, _time.GetUtcNow()));
+    public void Event(IKubeObject about, string type, string reason, string message)
+    {
+        var recorded = RecordedEvent.Of(about, type, reason, message, _time.GetUtcNow());
+        var ns = recorded.About.Namespace ?? "";
+        lock (_gate)
+        {
+            var events = _buffer.GetValueOrDefault(ns);
+            if (_count >= (events?.Count >= ReservedPerNamespace ? BufferSize : 2 * BufferSize)) return;
+            if (events is null) _buffer[ns] = events = new Queue<RecordedEvent>();
+            events.Enqueue(recorded);
+            _count++;
+            if (events.Count == 1) _namespaces.Add(ns);
+        }
+    }
 
     /// <summary>Writes recorded events until cancelled, and after that the remaining ones for at most a second.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            await foreach (var recorded in _buffer.Reader.ReadAllAsync(cancellationToken)) await SendAsync(recorded, cancellationToken);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1), _time);
-            while (!soon.IsCancellationRequested && _buffer.Reader.TryRead(out var left)) await SendLastAsync(left, soon.Token);
-        }
+        await ReconcileLoop.RunAsync(_namespaces, Writers, SendNextAsync, _log, cancellationToken);
+        using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1), _time);
+        string[] left;
+        lock (_gate) left = [.. _buffer.Keys];
+        await Task.WhenAll(left.Select(ns => SendLastAsync(ns, soon.Token)));
     }
 
-    private async Task SendLastAsync(RecordedEvent recorded, CancellationToken cancellationToken)
+    private Task SendNextAsync(string ns, CancellationToken cancellationToken) =>
+        Take(ns) is { } next ? SendAsync(next, cancellationToken) : Task.CompletedTask;
+
+    private async Task SendLastAsync(string ns, CancellationToken cancellationToken)
     {
         try
         {
-            await SendAsync(recorded, cancellationToken);
+            while (!cancellationToken.IsCancellationRequested && Take(ns) is { } next) await SendAsync(next, cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -59,14 +78,29 @@ public sealed class EventRecorder : IEventRecorder
         }
     }
 
+    private RecordedEvent? Take(string ns)
+    {
+        lock (_gate)
+        {
+            if (!_buffer.TryGetValue(ns, out var events)) return null;
+            if (events.Count == 1) _buffer.Remove(ns);
+            else _namespaces.Add(ns);
+            _count--;
+            return events.Dequeue();
+        }
+    }
+
     private async Task SendAsync(RecordedEvent recorded, CancellationToken cancellationToken)
     {
-        if (_correlator.Correlate(recorded) is not { } plan) return;
+        EventPlan? plan;
+        lock (_correlatorGate) plan = _correlator.Correlate(recorded);
+        if (plan is null) return;
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                _correlator.Sent(plan, await WriteAsync(plan, cancellationToken));
+                var sent = await WriteAsync(plan, cancellationToken);
+                lock (_correlatorGate) _correlator.Sent(plan, sent);
                 return;
             }
             catch (HttpRequestException e) when (attempt < Tries && e is not WriteRightLostException)
