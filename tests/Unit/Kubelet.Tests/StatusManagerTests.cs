@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using static MiniKube.Kubelet.Tests.Samples;
 
@@ -40,6 +41,38 @@ public sealed class StatusManagerTests
         await api.UntilAsync(() => (string?)api.All("pods")[0]["status"]?["phase"] == "Running", "the status");
         await stop.CancelAsync();
         await run;
+    }
+
+    [Fact]
+    public async Task A_status_that_keeps_changing_is_written_once_a_second()
+    {
+        using var api = new InMemoryApi();
+        await using var client = api.Client("kubelet");
+        using var stop = new CancellationTokenSource();
+        var time = new FakeTimeProvider();
+        var statuses = new StatusManager(client, time, NullLogger.Instance);
+        var pod = await client.Resource<Pod>().CreateAsync(Pod(), default);
+        var other = await client.Resource<Pod>().CreateAsync(pod with { Metadata = new() { Namespace = "b", Name = "b" } }, default);
+        var run = statuses.RunAsync(stop.Token);
+        for (var i = 0; i < 20; i++) await WriteAsync(pod, $"{i}");
+
+        statuses.Publish(pod, new PodStatus { Message = "last" }, deletable: false);
+        for (var i = 0; i < 10; i++) await WriteAsync(other, $"other {i}");
+
+        Assert.False(IsStored("last"));
+        var written = api.UntilAsync(() => IsStored("last"), "the last status");
+        for (; !written.IsCompleted; await Task.Yield()) time.Advance(TimeSpan.FromSeconds(1));
+        await written;
+        await stop.CancelAsync();
+        await run;
+
+        bool IsStored(string message) => api.All("pods").Any(p => (string?)p["status"]?["message"] == message);
+
+        Task WriteAsync(Pod about, string message)
+        {
+            statuses.Publish(about, new PodStatus { Message = message }, deletable: false);
+            return api.UntilAsync(() => IsStored(message), "the status");
+        }
     }
 
     [Fact]

@@ -12,9 +12,13 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
 {
     /// <summary>The same number is reserved for other namespaces, one each, because a webhook can block writers.</summary>
     private const int Writers = 4;
+
+    /// <summary>Slows down the writes for a pod whose status a webhook keeps changing.</summary>
+    private static readonly KeyRate Rate = new(Burst: 20, Interval: TimeSpan.FromSeconds(1));
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time,
-        new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), groupOf: key => key.Namespace, sharedWorkers: Writers);
+        new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)),
+        groupOf: key => key.Namespace, sharedWorkers: Writers, Rate);
 
     /// <param name="Known">The pod as the API server last showed it to us.</param>
     private sealed record Entry(Pod Known, PodStatus Wanted, bool Deletable, bool IsSent);
