@@ -88,9 +88,6 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "static pod {File}: {Problem}")]
     public static partial void StaticPodInvalid(this ILogger log, string file, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "cannot write the mirror pod {Pod}: {Problem}")]
-    public static partial void MirrorPodFailed(this ILogger log, string pod, string problem);
-
     [LoggerMessage(Level = LogLevel.Warning,
         Message = "created the mirror pod {Pod} without its labels, so Services and NetworkPolicies cannot select it by label: {Problem}")]
     public static partial void MirrorPodHasNoLabels(this ILogger log, string pod, string problem);

@@ -163,6 +163,38 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Mirror_pods_whose_deletion_hangs_do_not_delay_those_of_other_namespaces()
+    {
+        using var stop = new CancellationTokenSource();
+        using var api = new InMemoryApi();
+        using var webhook = new HangingWebhook(api, "slow");
+        await using var client = api.Client("test");
+        await using var slowed = InMemoryApi.Client("kubelet", webhook);
+        var node = new Machinery.Api.Types.Core.Node { Metadata = new ObjectMeta { Name = "node-1", Uid = "n" } };
+        var mirror = StaticManifest.Mirror(StaticManifest.Parse(Manifest, "node-1"), node);
+        for (var i = 0; i < 20; i++)
+            await client.Resource<Pod>().CreateAsync(
+                mirror with { Metadata = mirror.Metadata! with { Namespace = "slow", Name = $"m{i}" } }, stop.Token);
+        var services = _world.Services();
+        var checkpoint = new PodCheckpoint(services.Paths, NullLogger.Instance);
+        var pods = new PodManager(services, checkpoint, () => null);
+        pods.Start(stop.Token);
+        var informers = new InformerFactory(client, NullLoggerFactory.Instance, TimeProvider.System);
+        var source = new ApiPodSource(informers, "node-1", pods, checkpoint, TimeProvider.System, NullLogger.Instance);
+        source.Register();
+        var mirrors = new MirrorPods(null, source, pods, slowed, () => node, TimeProvider.System, NullLogger.Instance);
+        var running = Task.WhenAll(informers.RunAsync(stop.Token), source.RunAsync(stop.Token), mirrors.RunAsync(stop.Token));
+        await webhook.Called;
+
+        await client.Resource<Pod>().CreateAsync(mirror, stop.Token);
+
+        await api.UntilAsync(() => api.All("pods").Count == 20, "the deletion of the other mirror pod");
+        await stop.CancelAsync();
+        await Task.WhenAll(running, pods.DrainAsync())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    [Fact]
     public async Task An_unreadable_manifest_keeps_only_static_pods_from_being_collected()
     {
         using var stop = new CancellationTokenSource();

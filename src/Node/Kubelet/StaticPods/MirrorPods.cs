@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Status;
@@ -14,11 +15,33 @@ public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodMana
 {
     private const string LabelsRefused = "mk.dev/labels-refused";
     private const int OrphansAtOnce = 10;
+
+    /// <summary>The same number is reserved for other namespaces, one each, because a webhook can block writers.</summary>
+    private const int Writers = 4;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
     private readonly ResourceClient<Pod> _client = client.Resource<Pod>();
+    private readonly WorkQueue<string> _queue =
+        new(time, new RetryBackoff(RetryPause, RetryPause), groupOf: key => key.Split('/')[0], sharedWorkers: Writers);
+
+    private volatile Dictionary<string, (Pod? Pod, Pod? Mirror, KubeNode Owner)> _pairs = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var writers = ReconcileLoop.RunAsync(_queue, 2 * Writers, ShowAsync, log, stop.Token);
+        try
+        {
+            await EnqueueChangesAsync(cancellationToken);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await writers;
+        }
+    }
+
+    private async Task EnqueueChangesAsync(CancellationToken cancellationToken)
     {
         await api.Synced.WaitAsync(cancellationToken);
         for (object?[] shown = []; ; await Task.Delay(Period, time, cancellationToken))
@@ -29,27 +52,28 @@ public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodMana
             Pod[] wanted = [.. manifests.Select(pod => known.FirstOrDefault(p => p.Uid == pod.Uid) ?? pod)];
             object?[] state = [manifests, .. mirrors, .. wanted.Select(p => p.Status)];
             if (state.SequenceEqual(shown, ReferenceEqualityComparer.Instance)) continue;
-            var results = await Task.WhenAll(Pair(wanted, mirrors)
-                .Select(p => TryAsync((p.Pod ?? p.Mirror)!.Key, ShowAsync(p.Pod, p.Mirror, owner, cancellationToken))));
-            if (results.Contains(false)) await Task.Delay(RetryPause, time, cancellationToken);
-            else shown = state;
+            shown = state;
+            _pairs = Pair(wanted, mirrors).ToDictionary(p => (p.Pod ?? p.Mirror)!.Key, p => (p.Pod, p.Mirror, owner));
+            foreach (var key in _pairs.Keys) _queue.Add(key);
         }
     }
 
-    /// <summary>The static pods with their mirrors, and a few mirrors that have no static pod. Users can create any number of those. A
-    /// mirror that only waits for its finalizers needs no request.</summary>
+    /// <summary>The static pods with their mirrors, and a few mirrors of each namespace that have no static pod. Users can create any
+    /// number of those. A mirror that only waits for its finalizers needs no request.</summary>
     public static IEnumerable<(Pod? Pod, Pod? Mirror)> Pair(IReadOnlyList<Pod> wanted, IReadOnlyList<Pod> mirrors)
     {
         static bool IsDeleted(Pod? mirror) => mirror?.Metadata?.DeletionGracePeriodSeconds == 0;
         foreach (var pod in wanted.DistinctBy(p => p.Key))
             if (mirrors.FirstOrDefault(m => m.Key == pod.Key) is var mirror && !IsDeleted(mirror)) yield return (pod, mirror);
-        foreach (var orphan in mirrors.Where(m => !IsDeleted(m) && wanted.All(p => p.Key != m.Key)).Take(OrphansAtOnce))
-            yield return (null, orphan);
+        var orphans = mirrors.Where(m => !IsDeleted(m) && wanted.All(p => p.Key != m.Key));
+        foreach (var orphan in orphans.GroupBy(m => m.Namespace).SelectMany(g => g.Take(OrphansAtOnce))) yield return (null, orphan);
     }
 
     /// <summary>Takes one step. The watch reports its result, which leads to the next one.</summary>
-    private Task ShowAsync(Pod? pod, Pod? mirror, KubeNode owner, CancellationToken cancellationToken)
+    private Task ShowAsync(string key, CancellationToken cancellationToken)
     {
+        if (!_pairs.TryGetValue(key, out var pair)) return Task.CompletedTask;
+        var (pod, mirror, owner) = pair;
         if (mirror is null) return CreateAsync(StaticManifest.Mirror(pod!, owner), cancellationToken);
         if (pod is null || mirror.IsBeingDeleted || mirror.Annotations[RuntimeLabels.ConfigMirror] != pod.Uid
             || (mirror.IsTerminal && !pod.IsTerminal))
@@ -76,12 +100,5 @@ public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodMana
                 cancellationToken);
             log.MirrorPodHasNoLabels(mirror.Key, e.Message);
         }
-    }
-
-    private async Task<bool> TryAsync(string pod, Task request)
-    {
-        await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (request.Exception?.InnerException is { } error) log.MirrorPodFailed(pod, error.Message);
-        return request.IsCompletedSuccessfully;
     }
 }
