@@ -1,5 +1,7 @@
 using MiniKube.Addons.Storage;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Storage.Tests;
 
@@ -10,9 +12,32 @@ public sealed partial class LocalProvisionerTests
     {
         await StartAsync("n1");
         List<string> names = [await VolumeAsync("a"), await VolumeAsync("b"), await VolumeAsync("c")];
-        _deletions.IsOn = true;
+        _writes.IsOn = true;
         foreach (var name in names) await SetPhaseAsync(name, "Released");
-        await _deletions.TwoHang.Task;
+        await _writes.TwoHang.Task;
+
+        await VolumeAsync("later");
+    }
+
+    [Fact]
+    public async Task The_claims_of_one_namespace_cannot_occupy_all_workers()
+    {
+        await StartAsync("n1");
+        var claims = _client.Resource<PersistentVolumeClaim>();
+        for (var i = 0; i < 8; i++)
+        {
+            var claim = await ClaimAsync($"c{i}", "standard", "n1", ns: "slow");
+            await _api.UntilAsync(() => Volume("pvc-" + claim.Uid) is not null, "a volume");
+        }
+
+        // The provisioner patches the missing capacity into the status.
+        foreach (var claim in _api.All("persistentvolumeclaims").Select(c => ApiJson.FromDocument<PersistentVolumeClaim>(c)))
+        {
+            var bound = await Update(claim with { Spec = claim.Spec! with { VolumeName = "pvc-" + claim.Uid } });
+            await claims.UpdateStatusAsync(bound with { Status = new PersistentVolumeClaimStatus { Phase = "Bound" } }, default);
+        }
+
+        await _writes.TwoHang.Task;
 
         await VolumeAsync("later");
     }
@@ -52,7 +77,8 @@ public sealed partial class LocalProvisionerTests
         }
     }
 
-    private sealed class HangingDeletions : DelegatingHandler
+    /// <summary>Never answers patches of claims in the namespace <c>slow</c>, nor deletions while it is on.</summary>
+    private sealed class HangingWrites : DelegatingHandler
     {
         private int _hanging;
 
@@ -62,7 +88,8 @@ public sealed partial class LocalProvisionerTests
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            if (IsOn && request.Method == HttpMethod.Delete)
+            var isSlow = request.RequestUri!.AbsolutePath.Contains("/slow/persistentvolumeclaims/", StringComparison.Ordinal);
+            if ((IsOn && request.Method == HttpMethod.Delete) || (isSlow && request.Method == HttpMethod.Patch))
             {
                 if (Interlocked.Increment(ref _hanging) == 2) TwoHang.SetResult();
                 await Task.Delay(Timeout.Infinite, cancellationToken);

@@ -24,12 +24,12 @@ public sealed partial class LocalProvisionerTests : IAsyncLifetime
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
     private readonly ShortTurns _time = new();
-    private readonly HangingDeletions _deletions;
+    private readonly HangingWrites _writes;
 
     public LocalProvisionerTests()
     {
-        _deletions = new HangingDeletions { InnerHandler = _api };
-        _client = InMemoryApi.Client("test", _deletions);
+        _writes = new HangingWrites { InnerHandler = _api };
+        _client = InMemoryApi.Client("test", _writes);
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -40,7 +40,7 @@ public sealed partial class LocalProvisionerTests : IAsyncLifetime
         await Task.WhenAll(_running);
         _stop.Dispose();
         await _client.DisposeAsync();
-        _deletions.Dispose();
+        _writes.Dispose();
         _api.Dispose();
         _folder.Delete(recursive: true);
     }
@@ -262,13 +262,14 @@ public sealed partial class LocalProvisionerTests : IAsyncLifetime
     private static StorageClass Class(string name, string policy) =>
         new() { Metadata = new ObjectMeta { Name = name }, Provisioner = Provisioner, ReclaimPolicy = policy };
 
-    private async Task<PersistentVolumeClaim> ClaimAsync(string name, string storageClass, string? node, string mode = "ReadWriteOnce")
+    private async Task<PersistentVolumeClaim> ClaimAsync(string name, string storageClass, string? node, string mode = "ReadWriteOnce",
+        string ns = "default")
     {
         var annotations = new Dictionary<string, string> { [VolumeAnnotations.StorageProvisioner] = Provisioner };
         if (node is not null) annotations[VolumeAnnotations.SelectedNode] = node;
         return await _client.Resource<PersistentVolumeClaim>().CreateAsync(new PersistentVolumeClaim
         {
-            Metadata = new ObjectMeta { Namespace = "default", Name = name, Annotations = annotations },
+            Metadata = new ObjectMeta { Namespace = ns, Name = name, Annotations = annotations },
             Spec = new PersistentVolumeClaimSpec { AccessModes = [mode], StorageClassName = storageClass, Resources = Request("1Gi") },
         }, default);
     }
