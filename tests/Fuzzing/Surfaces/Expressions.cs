@@ -12,6 +12,9 @@ namespace MiniKube.Fuzzing.Tests.Surfaces;
 /// server.</summary>
 internal sealed class Expressions : ISurface
 {
+    /// <summary>Binds a type variable to a deep type around a new variable.</summary>
+    private static readonly string Link = $".map(v, [].map(w, [v, {new string('[', 100)}w{new string(']', 100)}] == [] ? w : w)[0])";
+
     private static readonly SchemaNode Schema = SchemaRegistry.For<Deployment>();
 
     private static readonly CelEnvironment Environment = CelEnvironment.Kubernetes.With(
@@ -39,6 +42,9 @@ internal sealed class Expressions : ISurface
         "url('https://a.b:80/c?d=e').getPort() == '80' && semver('1.2.3').major() == 1 && [3, 1, 2].sort() == [1, 2, 3]",
         "[[1], [2, [3]]].flatten() == [1, 2, [3]] && sets.contains([1, 2], [2]) && lists.range(5).sum() == 10",
         "optional.of(1).optMap(x, x + 1).value() + 0x1F - 2u == r'\\d' || b'\\x00' == b''",
+        $"[].all(a, [a]{Repeat(Link, 5)}.size() == 0 && a.all(x, true))",
+        $"[self]{Repeat(".map(x, {x: x})", 8)}.all(x, size(1, x, x))",
+        $"[object]{Repeat(".map(x, [x, x])", 8)}.all(x, x == x && '%s'.format([x]) != '' && x.flatten(99) != [])",
     }.Select(Encoding.UTF8.GetBytes)];
 
     public IReadOnlyList<string> Words { get; } =
@@ -46,7 +52,8 @@ internal sealed class Expressions : ISurface
         "self", "object", "[", "]", "{", "}", "(", ")", ".", ".?", "[?", "'", "\"\"\"", "\\u0041", "&&", "||", "!", "-", "? 1 : 2", "in", "==", "%",
         ".map(x, [x, x])", ".map(x, x + x)", ".replace('', 'aaaaaaaa')", ".all(x, true)", ".exists(x, x == x)", ".format([1])", ".matches('(a*)*$')",
         ".matches('(a{99}){99}')", ".sortBy(x, x)", ".flatten(9)", "lists.range(999999999)", "9223372036854775807", "1e308", "u", "//", "\n", "dyn(", "type(",
-        new string('(', 300), new string('!', 300), string.Concat(Enumerable.Repeat("1+", 300)), string.Concat(Enumerable.Repeat("[[", 150)),
+        new string('(', 300), new string('!', 300), Repeat("1+", 300), Repeat("[[", 150),
+        Link, Repeat(Link, 100), Repeat(".map(x, {x: x})", 30), Repeat(".map(x, [x, x])", 30), Repeat(".map(x, optional.of([x]))", 100),
     ];
 
     public ValueTask<string> TakeAsync(byte[] input)
@@ -58,4 +65,6 @@ internal sealed class Expressions : ISurface
             ? Refusal.Of(error)
             : $"{program.ResultType.Kind} {outcome.Value.Kind} {outcome.Value.ToString().Length > 100}");
     }
+
+    private static string Repeat(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
 }

@@ -46,6 +46,10 @@ public static class CelLimits
     /// <summary>The types that a type consists of: <c>map(string, int)</c> has three.</summary>
     internal const int TypeParts = 1000;
 
+    /// <summary>How deep type inference follows types and the variables in them. It is a fixed number, so that a stored expression
+    /// compiles to the same program on every server.</summary>
+    internal const int InferenceDepth = 2 * TypeParts;
+
     /// <summary>The steps of type inference for one expression. Types beyond them are taken as dynamic.</summary>
     internal static int InferenceSteps(int length) => Math.Min(2000 + (40 * length), 1_000_000);
 }

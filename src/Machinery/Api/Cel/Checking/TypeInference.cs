@@ -1,7 +1,9 @@
 namespace MiniKube.Machinery.Api.Cel.Checking;
 
 /// <summary>Finds types for the type variables of one expression. Everything fits what is dynamic; of two types that fit each other, the
-/// more general one holds.</summary>
+/// more general one holds.
+/// <para>A type is limited when it is constructed, but binding one of its variables extends it afterwards. So every function that follows
+/// bindings calls <see cref="TryStep"/>.</para></summary>
 internal sealed class TypeInference(int mostSteps)
 {
     private readonly Dictionary<CelType, CelType> _bindings = new(ReferenceEqualityComparer.Instance);
@@ -15,7 +17,7 @@ internal sealed class TypeInference(int mostSteps)
     public bool Fit(IReadOnlyList<CelType> types, IReadOnlyList<CelType> others)
     {
         _changes.Clear();
-        if (types.Count == others.Count && FitEach(types, others)) return true;
+        if (types.Count == others.Count && FitEach(types, others, depth: 0)) return true;
         while (_changes.TryPop(out var change))
         {
             if (change.Before is null) _bindings.Remove(change.Variable);
@@ -29,17 +31,19 @@ internal sealed class TypeInference(int mostSteps)
 
     /// <summary>The type with everything that is known about its variables.</summary>
     /// <param name="isFinal">What is still unknown is dynamic.</param>
-    public CelType Resolve(CelType type, bool isFinal = false)
+    public CelType Resolve(CelType type, bool isFinal = false) => Resolve(type, isFinal, depth: 0);
+
+    private CelType Resolve(CelType type, bool isFinal, int depth)
     {
-        if (++_steps > mostSteps) return CelType.Dyn;
+        if (!TryStep(depth)) return CelType.Dyn;
         if (type.Kind == CelKind.Parameter)
-            return _bindings.TryGetValue(type, out var bound) ? Resolve(bound, isFinal) : isFinal ? CelType.Dyn : type;
+            return _bindings.TryGetValue(type, out var bound) ? Resolve(bound, isFinal, depth + 1) : isFinal ? CelType.Dyn : type;
         if (type.Parameters.Count == 0) return type;
         var parameters = new CelType[type.Parameters.Count];
         var isChanged = false;
         for (var i = 0; i < parameters.Length; i++)
         {
-            parameters[i] = Resolve(type.Parameters[i], isFinal);
+            parameters[i] = Resolve(type.Parameters[i], isFinal, depth + 1);
             isChanged |= !ReferenceEquals(parameters[i], type.Parameters[i]);
         }
 
@@ -59,41 +63,50 @@ internal sealed class TypeInference(int mostSteps)
     }
 
     /// <summary>The type that holds for values of both, which fit each other.</summary>
-    public CelType MoreGeneral(CelType a, CelType b) => IsAtLeastAsGeneral(a, b) ? a : b;
+    public CelType MoreGeneral(CelType a, CelType b) => IsAtLeastAsGeneral(a, b, depth: 0) ? a : b;
 
-    private bool FitEach(IReadOnlyList<CelType> types, IReadOnlyList<CelType> others)
+    /// <summary>Exceeding the depth uses up all steps: a search that was cut short can miss a cycle, which must not be followed
+    /// later.</summary>
+    private bool TryStep(int depth)
+    {
+        if (depth > CelLimits.InferenceDepth) _steps = mostSteps;
+        return ++_steps <= mostSteps;
+    }
+
+    private bool FitEach(IReadOnlyList<CelType> types, IReadOnlyList<CelType> others, int depth)
     {
         for (var i = 0; i < types.Count; i++)
         {
-            if (!FitOne(types[i], others[i])) return false;
+            if (!FitOne(types[i], others[i], depth)) return false;
         }
 
         return true;
     }
 
-    private bool FitOne(CelType a, CelType b)
+    private bool FitOne(CelType a, CelType b, int depth)
     {
-        if (ReferenceEquals(a, b) || ++_steps > mostSteps) return true;
-        if (b.Kind == CelKind.Parameter) return Bind(b, a);
-        if (a.Kind == CelKind.Parameter) return Bind(a, b);
+        if (ReferenceEquals(a, b) || !TryStep(depth)) return true;
+        if (b.Kind == CelKind.Parameter) return Bind(b, a, depth + 1);
+        if (a.Kind == CelKind.Parameter) return Bind(a, b, depth + 1);
         if (a.IsDynamic || b.IsDynamic) return true;
         if (a.Kind == CelKind.Null || b.Kind == CelKind.Null) return a.Kind == b.Kind || IsNullable(a) || IsNullable(b);
         if (a.Kind == CelKind.Type) return b.Kind == CelKind.Type;
-        return a.Kind == b.Kind && a.Name == b.Name && a.Parameters.Count == b.Parameters.Count && FitEach(a.Parameters, b.Parameters);
+        return a.Kind == b.Kind && a.Name == b.Name && a.Parameters.Count == b.Parameters.Count
+            && FitEach(a.Parameters, b.Parameters, depth + 1);
     }
 
     private static bool IsNullable(CelType type) => type.Kind is CelKind.Object or CelKind.Timestamp or CelKind.Duration;
 
-    private bool Bind(CelType variable, CelType type)
+    private bool Bind(CelType variable, CelType type, int depth)
     {
         if (_bindings.TryGetValue(variable, out var bound))
         {
             if (ReferenceEquals(bound, type)) return true;
-            if (!FitOne(type, bound)) return false;
-            type = MoreGeneral(type, bound);
-            if (ReferenceEquals(type, bound) || Contains(type, variable)) return true;
+            if (!FitOne(type, bound, depth)) return false;
+            if (!IsAtLeastAsGeneral(type, bound, depth)) return true;
+            if (Contains(type, variable, depth)) return true;
         }
-        else if (Contains(type, variable))
+        else if (Contains(type, variable, depth))
         {
             // The same variable is a match; a type that contains itself is not.
             return type.Kind == CelKind.Parameter;
@@ -104,28 +117,28 @@ internal sealed class TypeInference(int mostSteps)
         return true;
     }
 
-    private bool Contains(CelType type, CelType variable)
+    private bool Contains(CelType type, CelType variable, int depth)
     {
         if (ReferenceEquals(type, variable)) return true;
-        if (++_steps > mostSteps) return false;
-        if (type.Kind == CelKind.Parameter) return _bindings.TryGetValue(type, out var bound) && Contains(bound, variable);
+        if (!TryStep(depth)) return false;
+        if (type.Kind == CelKind.Parameter) return _bindings.TryGetValue(type, out var bound) && Contains(bound, variable, depth + 1);
         foreach (var parameter in type.Parameters)
         {
-            if (Contains(parameter, variable)) return true;
+            if (Contains(parameter, variable, depth + 1)) return true;
         }
 
         return false;
     }
 
-    private bool IsAtLeastAsGeneral(CelType a, CelType b)
+    private bool IsAtLeastAsGeneral(CelType a, CelType b, int depth)
     {
-        if (a.Kind is CelKind.Dyn or CelKind.Parameter || ++_steps > mostSteps) return true;
+        if (a.Kind is CelKind.Dyn or CelKind.Parameter || !TryStep(depth)) return true;
         if (b.Kind is CelKind.Dyn or CelKind.Parameter || a.Kind != b.Kind || a.Name != b.Name) return false;
         if (a.Kind == CelKind.Type) return true;
         if (a.Parameters.Count != b.Parameters.Count) return false;
         for (var i = 0; i < a.Parameters.Count; i++)
         {
-            if (!IsAtLeastAsGeneral(a.Parameters[i], b.Parameters[i])) return false;
+            if (!IsAtLeastAsGeneral(a.Parameters[i], b.Parameters[i], depth + 1)) return false;
         }
 
         return true;
