@@ -51,9 +51,9 @@ public sealed class CelProgram
             if (value.IsError) value = CelValue.Fail(LongText.Shorten(value.Error!));
             return new CelOutcome(value, frame.Budget.Cost, frame.Budget.Spent);
         }
-        catch (CelLimitException e)
+        catch (Exception e) when (e is CelLimitException or InsufficientExecutionStackException)
         {
-            return new CelOutcome(CelValue.Fail(e.Message), frame.Budget.Cost, frame.Budget.Spent)
+            return new CelOutcome(CelValue.Fail(CelLimitException.Text), frame.Budget.Cost, frame.Budget.Spent)
             {
                 ExceededOwnLimit = frame.Budget.ExactCost <= CelLimits.CostOfCall,
             };

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace MiniKube.Machinery.Api.Patterns;
 
@@ -132,6 +133,7 @@ internal sealed partial class PatternParser(string text)
         if (Skip("?P<") || Skip("?<")) SkipName(start);
         else if (Skip("?") && ReadFlags(start) == ')') return null;
         if (++_depth > MostDepth) throw Error("expression nests too deeply", text);
+        RuntimeHelpers.EnsureSufficientExecutionStack();
         var node = Choice();
         (_flags, _depth) = (outer, _depth - 1);
         return Skip(")") ? node : throw Error("missing closing )", text);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MiniKube.Machinery.Api.Patterns;
 
 /// <summary>In three groups, whose order matters: those at which a path waits, jumps, and conditions for a place in the text.</summary>
@@ -39,6 +41,7 @@ internal sealed class PatternProgram
 
     private static void Write(List<Instruction> code, PatternNode node)
     {
+        RuntimeHelpers.EnsureSufficientExecutionStack(); // an expression can use a pattern deep in its own recursion
         switch (node)
         {
             case AtomNode atom: code.Add(atom.Instruction); break;

@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
+using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Values;
 
 namespace MiniKube.Api.Tests.Cel;
@@ -147,6 +149,18 @@ public sealed class HostileExpressionTests
         Assert.InRange(outcome.Cost, 1, 1000);
         Assert.InRange(outcome.Spent, 500_000, 1_000_000);
     }
+
+    [Fact]
+    public void A_deep_expression_checks_the_stack()
+    {
+        var program = Compile(string.Concat(Enumerable.Repeat("dyn(", 100)) + "true" + new string(')', 100));
+        Assert.True(program.Evaluate([default]).Value.IsTrue);
+        Assert.Equal(CelLimitException.Text, AtEndOfStack(() => program.Evaluate([default]).Value.Error));
+    }
+
+    /// <summary>The concatenation prevents a tail call.</summary>
+    private static string AtEndOfStack(Func<string?> action) =>
+        string.Concat(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? AtEndOfStack(action) : action(), string.Empty);
 
     private static CelProgram Compile(string expression)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MiniKube.Machinery.Api.Cel.Values;
 
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
@@ -13,6 +14,16 @@ internal abstract class Node
     /// object.</summary>
     protected static bool IsAbsentIn(in CelValue target, Frame frame) =>
         frame.Budget.IsKubernetes && target.Kind is not (CelKind.List or CelKind.Map);
+}
+
+/// <summary>An evaluation can start with little stack left: a variable of a policy is evaluated where another expression uses it.</summary>
+internal sealed class StackCheckNode(Node inner) : Node
+{
+    public override CelValue Evaluate(Frame frame)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        return inner.Evaluate(frame);
+    }
 }
 
 internal sealed class ConstantNode(CelValue value) : Node

@@ -5,7 +5,13 @@ namespace MiniKube.Machinery.Api.Cel.Evaluation;
 /// <summary>Makes the tree that is evaluated from one that was checked.</summary>
 internal static class Planner
 {
-    public static Node Plan(Expression expression) => expression switch
+    /// <summary>This many levels fit into the stack space that a successful check leaves.</summary>
+    private const int UncheckedDepth = 32;
+
+    public static Node Plan(Expression expression) =>
+        expression.Depth > UncheckedDepth ? new StackCheckNode(NodeOf(expression)) : NodeOf(expression);
+
+    private static Node NodeOf(Expression expression) => expression switch
     {
         LiteralExpression literal => new ConstantNode(literal.Value),
         NameExpression name => Plan(name.Symbol!),
