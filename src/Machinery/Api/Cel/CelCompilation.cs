@@ -7,6 +7,7 @@ public sealed class CelCompilation
 {
     private readonly string _text;
     private readonly List<CelIssue> _issues = [];
+    private int _length;
 
     internal CelCompilation(string text) => _text = text;
 
@@ -23,7 +24,10 @@ public sealed class CelCompilation
 
     internal void Report(int offset, string message)
     {
-        if (_issues.Count < CelLimits.Issues) _issues.Add(CelIssue.At(_text, offset, message));
+        if (_issues.Count == CelLimits.Issues || _length > CelLimits.IssuesLength) return;
+        var issue = CelIssue.At(_text, offset, message);
+        _issues.Add(issue);
+        _length += message.Length + issue.SourceLine.Length + issue.Column;
     }
 
     internal CelCompilation Fail(string message)

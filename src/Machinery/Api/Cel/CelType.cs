@@ -1,3 +1,7 @@
+using System.Security.Cryptography;
+using System.Text;
+using MiniKube.Machinery.Api.Errors;
+
 namespace MiniKube.Machinery.Api.Cel;
 
 /// <summary>The type of an expression or a variable. Types are compared by <see cref="Matches"/>; what they say about sizes counts only for
@@ -75,7 +79,13 @@ public sealed class CelType
 
     /// <param name="fields">Returns null for a field that does not exist. Asked while an expression is checked, so types may refer to
     /// themselves.</param>
-    public static CelType Object(string name, Func<string, CelType?> fields) => new(CelKind.Object, name) { Fields = fields };
+    public static CelType Object(string name, Func<string, CelType?> fields) => new(CelKind.Object, LimitName(name)) { Fields = fields };
+
+    /// <summary>Names contain the path in a schema, and are copied and compared often. The end of a long one is replaced with a hash, so
+    /// that different names stay different.</summary>
+    public static string LimitName(string name) => name.Length <= CelLimits.TypeLength
+        ? name
+        : LongText.Cut(name, CelLimits.TypeLength / 2) + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
     /// <summary>The parameter of a generic function. Within a signature, the same instance stands for the same type.</summary>
     public static CelType Parameter(string name) => new(CelKind.Parameter, name);
@@ -83,8 +93,13 @@ public sealed class CelType
     /// <summary>The same type for values of limited size.</summary>
     public CelType WithMaxSize(long? size) => new(Kind, Name, [.. Parameters]) { MaxSize = size, Fields = Fields };
 
-    /// <summary>As in messages of the checker: <c>list(int)</c>, <c>map(string, dyn)</c>.</summary>
-    public override string ToString() => Parameters.Count == 0 ? Name : $"{Name}({string.Join(", ", Parameters)})";
+    /// <summary>As in messages of the checker: <c>list(int)</c>, <c>map(string, dyn)</c>. A long text is cut.</summary>
+    public override string ToString()
+    {
+        var text = new StringBuilder();
+        AppendTo(text);
+        return LongText.Cut(text.ToString(), CelLimits.TypeLength);
+    }
 
     internal CelType With(CelType[] parameters) => new(Kind, Name, parameters) { MaxSize = MaxSize, Fields = Fields };
 
@@ -100,5 +115,13 @@ public sealed class CelType
         }
 
         return true;
+    }
+
+    private void AppendTo(StringBuilder text)
+    {
+        text.Append(Name);
+        for (var i = 0; i < Parameters.Count && text.Length <= CelLimits.TypeLength; i++)
+            Parameters[i].AppendTo(text.Append(i == 0 ? "(" : ", "));
+        if (Parameters.Count > 0 && text.Length <= CelLimits.TypeLength) text.Append(')');
     }
 }

@@ -13,7 +13,7 @@ public sealed class HostileTypeTests
         var text = $"f({string.Join(", ", links)}, v0.all(x, true))";
         for (var i = 0; i <= 150; i += 2) text = $"{{}}.all(v{i}, v{i + 1}, {text})";
         var compilation = CelEnvironment.Kubernetes.Compile($"[].all(a, [{DeepList("a")}].all(t, {text}))".PadRight(30_000));
-        Assert.Contains(compilation.Issues, i => i.Message.StartsWith("undeclared reference to 'f'", StringComparison.Ordinal));
+        Assert.Contains("undeclared reference to 'f'", compilation.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -25,6 +25,27 @@ public sealed class HostileTypeTests
         var text = $"[].all(a, [a]{string.Concat(Enumerable.Repeat(link, links))}.size() == 0 && a.all(x, true))";
         Assert.Equal(isDynamic ? CelKind.Dyn : CelKind.Bool, CelEnvironment.Kubernetes.Compile(text).Program?.ResultType.Kind);
     }
+
+    [Fact]
+    public void A_large_type_is_cut_in_messages()
+    {
+        var issue = Assert.Single(CelEnvironment.Kubernetes.Compile($"{DeepList("1")}.a".PadRight(10_000)).Issues);
+        Assert.StartsWith("type 'list(list(", issue.Message, StringComparison.Ordinal);
+        Assert.InRange(issue.Message.Length, 500, 600);
+    }
+
+    [Fact]
+    public void Long_names_are_cut_and_stay_different()
+    {
+        static CelType Named(char last) => CelType.Object(new string('n', 20_000) + last, _ => null);
+        Assert.InRange(Named('a').Name.Length, 1, 500);
+        Assert.True(Named('a').Matches(Named('a')));
+        Assert.False(Named('a').Matches(Named('b')));
+    }
+
+    [Fact]
+    public void A_long_line_is_not_quoted_for_every_error() =>
+        Assert.InRange(CelEnvironment.Kubernetes.Compile(string.Join("||", Enumerable.Repeat("x", 3000))).Message.Length, 9000, 40_000);
 
     private static string Nest(string value) => new string('[', 190) + value + new string(']', 190);
 

@@ -42,6 +42,7 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
     private static RuleTree? Build(SchemaNode schema, string name, FieldPath path, double? cardinality, bool hasOld, ref double total,
         PatternSet patterns, List<FieldError> errors)
     {
+        name = CelType.LimitName(name);
         var fields = new Dictionary<string, RuleTree>(StringComparer.Ordinal);
         foreach (SchemaField field in schema.Fields.Concat(schema.Restrictions?.Fields ?? []).Where(f => f.Node.Document is not null))
         {

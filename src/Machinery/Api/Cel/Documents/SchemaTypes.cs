@@ -56,6 +56,7 @@ public static class SchemaTypes
 
     private static CelType ObjectType(SchemaNode schema, string name)
     {
+        name = CelType.LimitName(name); // each field's name starts with it
         var types = new ConcurrentDictionary<string, CelType?>(StringComparer.Ordinal);
         return CelType.Object(name, field => types.GetOrAdd(field, f => FieldType(schema, f, name))).WithMaxSize(0);
     }
