@@ -158,6 +158,15 @@ public sealed class HostileExpressionTests
         Assert.Equal(CelLimitException.Text, AtEndOfStack(() => program.Evaluate([default]).Value.Error));
     }
 
+    [Fact]
+    public void The_brackets_of_formatted_lists_are_counted()
+    {
+        var program = Compile($"'%s'.format([[]]{string.Concat(Enumerable.Repeat(".map(x, [x, x])", 40))})");
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal(CelLimitException.Text, program.Evaluate([default]).Value.Error);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 64_000_000);
+    }
+
     /// <summary>The concatenation prevents a tail call.</summary>
     private static string AtEndOfStack(Func<string?> action) =>
         string.Concat(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? AtEndOfStack(action) : action(), string.Empty);

@@ -90,7 +90,7 @@ internal static class TextFormat
 
     private static string? AppendText(StringBuilder result, in CelValue value, CelBudget budget)
     {
-        budget.Work(1);
+        budget.Work(4); // brackets and a separator
         switch (value.Kind)
         {
             case CelKind.List:
