@@ -83,6 +83,24 @@ public sealed class DocumentTests
         Assert.Equal(isEqual, program.Evaluate([With(1), With(first)]).Value.IsTrue);
     }
 
+    [Theory]
+    [InlineData("dyn(self.spec.free).all(k, true)")]
+    [InlineData("'%s'.format([self.spec.free]) != ''")]
+    [InlineData("[1].transformMapEntry(k, v, dyn(self.spec.free)).size() == 0")]
+    [InlineData("self.spec.free == self.spec.free")]
+    public void Skipping_unknown_fields_is_counted(string expression)
+    {
+        var free = new JsonObject(Enumerable.Range(0, 2000).Select(i => KeyValuePair.Create($"k{i}", (JsonNode?)0)));
+        var self = CelDocument.Of(new JsonObject { ["spec"] = new JsonObject { ["free"] = free } }, Schema);
+        var outcome = Environment.Compile(expression).Program!.Evaluate([self, self]);
+        Assert.True(outcome.Value.IsTrue);
+        Assert.InRange(outcome.Spent, 2000, 4000);
+    }
+
+    [Fact]
+    public void An_error_does_not_read_the_fields_of_an_object() =>
+        Assert.Equal("no such key: {...}", Environment.Compile("{1: 1}[dyn(self.spec.free)]").Program!.Evaluate(Inputs).Value.Error);
+
     [Fact]
     public void A_long_text_with_a_format_is_parsed_once()
     {

@@ -111,7 +111,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
         {
             if (operation.Kind != CelKind.Map) throw new FormatException($"{operation} is not a JSONPatch");
             var members = new JsonObject();
-            foreach (var name in operation.AsMap.Keys)
+            foreach (var name in operation.AsMap.Keys(budget: null))
             {
                 if (operation.AsMap.TryGet(name, out var value)) members[name.ToString()] = writer.Add(value);
             }

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
+using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Cel.Values;
 using MiniKube.Machinery.Api.Errors;
@@ -123,7 +124,7 @@ internal sealed class PolicyScope
 
         public override int Count => scope._policy.Variables.Count;
 
-        public override IEnumerable<CelValue> Keys => scope._policy.Variables.Keys.Select(k => (CelValue)k);
+        public override IEnumerable<CelValue> Keys(CelBudget? budget) => scope._policy.Variables.Keys.Select(k => (CelValue)k);
 
         public override bool TryGet(in CelValue key, out CelValue value)
         {

@@ -15,8 +15,16 @@ internal sealed class DocumentMap(JsonObject members, SchemaNode? schema) : CelM
 
     private JsonObject Members => members;
 
-    public override IEnumerable<CelValue> Keys =>
-        members.Where(m => !IsHidden(m)).Select(m => (CelValue)(_hasFields ? FieldNames.Escape(m.Key) ?? m.Key : m.Key));
+    internal override bool HidesMembers => _hasFields;
+
+    public override IEnumerable<CelValue> Keys(CelBudget? budget)
+    {
+        foreach (var member in members)
+        {
+            if (IsHidden(member)) budget?.Work(CelLimits.WorkPerCost + CelBudget.StepsToRead(member.Key));
+            else yield return _hasFields ? FieldNames.Escape(member.Key) ?? member.Key : member.Key;
+        }
+    }
 
     public override bool TryGet(in CelValue key, out CelValue value)
     {
@@ -44,7 +52,6 @@ internal sealed class DocumentMap(JsonObject members, SchemaNode? schema) : CelM
     /// <summary>Members that expressions cannot see are compared too, so <c>self == oldSelf</c> protects them.</summary>
     internal override bool IsEqualTo(CelMap other, CelBudget? budget)
     {
-        budget?.Work(Count); // hidden members are skipped one by one
         if (!base.IsEqualTo(other, budget)) return false;
         if (!_hasFields) return true;
         foreach (var (name, node) in members.Where(IsHidden))

@@ -50,7 +50,7 @@ public sealed class DocumentWriter
             throw new FormatException(
                 $"type mismatch: unexpected type name \"{created.Type}\", expected \"{path}\", which matches field name path from root Object type");
         var result = new JsonObject();
-        foreach (var key in map.Keys)
+        foreach (var key in map.Keys(budget: null))
         {
             if (key.Kind != CelKind.String) throw new FormatException($"map key \"{key}\" is not a string");
             if (!map.TryGet(key, out var value)) continue;

@@ -39,7 +39,7 @@ internal sealed class LoopNode(LoopExpression loop, Node range, Node? filter, No
 
     private CelValue OverMap(Frame frame, CelMap map, LoopResult result)
     {
-        foreach (var key in map.Keys)
+        foreach (var key in map.Keys(frame.Budget))
         {
             CelValue value = default;
             if (_second >= 0) map.TryGet(key, out value);

@@ -79,7 +79,7 @@ internal abstract class LoopResult
             if (value.IsError) return value;
             if (!areEntries) return Insert(element, value, budget);
             if (value.Kind != CelKind.Map) return CelValue.Fail("no such overload");
-            foreach (var key in value.AsMap.Keys)
+            foreach (var key in value.AsMap.Keys(budget))
             {
                 value.AsMap.TryGet(key, out var entry);
                 if (Insert(key, entry, budget) is { } error) return error;

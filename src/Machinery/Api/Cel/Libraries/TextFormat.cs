@@ -119,7 +119,7 @@ internal static class TextFormat
     private static string? AppendMap(StringBuilder result, CelMap map, CelBudget budget)
     {
         var entries = new List<(string Key, string Value)>();
-        foreach (var key in map.Keys)
+        foreach (var key in map.Keys(budget))
         {
             map.TryGet(key, out var value);
             var text = new StringBuilder();

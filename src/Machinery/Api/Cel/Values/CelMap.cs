@@ -7,8 +7,12 @@ public abstract class CelMap
 {
     public abstract int Count { get; }
 
+    /// <summary>Whether it can have members that are not among its keys.</summary>
+    internal virtual bool HidesMembers => false;
+
     /// <summary>In the order in which they are iterated.</summary>
-    public abstract IEnumerable<CelValue> Keys { get; }
+    /// <param name="budget">Counts the hidden members that are skipped. The caller counts the keys.</param>
+    public abstract IEnumerable<CelValue> Keys(CelBudget? budget);
 
     public abstract bool TryGet(in CelValue key, out CelValue value);
 
@@ -18,7 +22,7 @@ public abstract class CelMap
     internal virtual bool IsEqualTo(CelMap other, CelBudget? budget)
     {
         if (Count != other.Count) return false;
-        foreach (var key in Keys)
+        foreach (var key in Keys(budget))
         {
             budget?.Read(key);
             if (!TryGet(key, out var mine) || !other.TryGet(key, out var theirs) || !Equality.AreEqual(mine, theirs, budget)) return false;
@@ -33,7 +37,7 @@ internal class DictionaryMap(Dictionary<CelValue, CelValue> entries) : CelMap
 {
     public override int Count => entries.Count;
 
-    public override IEnumerable<CelValue> Keys => entries.Keys;
+    public override IEnumerable<CelValue> Keys(CelBudget? budget) => entries.Keys;
 
     /// <summary>What cannot be a key is not hashed: a list can take any time and any depth of the stack.</summary>
     public override bool TryGet(in CelValue key, out CelValue value)

@@ -93,9 +93,8 @@ internal static class Equality
 
     private static int HashMap(CelMap map, CelBudget? budget)
     {
-        budget?.Work(map.Count); // also the members that are not among its keys
         var sum = map.Count;
-        foreach (var key in map.Keys)
+        foreach (var key in map.Keys(budget))
         {
             if (map.TryGet(key, out var value)) sum = unchecked(sum + HashCode.Combine(Hash(key, budget), Hash(value, budget)));
         }

@@ -44,10 +44,14 @@ internal static class ValueText
                 Append(text.Append(separator), value.AsList[i]);
             text.Append(']');
         }
+        else if (value.Kind == CelKind.Map && value.AsMap.HidesMembers)
+        {
+            text.Append("{...}"); // there is no budget here to count the hidden members
+        }
         else if (value.Kind == CelKind.Map)
         {
             text.Append('{');
-            foreach (var key in value.AsMap.Keys)
+            foreach (var key in value.AsMap.Keys(budget: null))
             {
                 value.AsMap.TryGet(key, out var entry);
                 Append(text.Append(separator).Append(LongText.Cut(Of(key))).Append(": "), entry);
