@@ -167,6 +167,10 @@ public sealed class HostileExpressionTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 64_000_000);
     }
 
+    [Fact]
+    public void Parsing_a_duration_is_counted() =>
+        Assert.InRange(Compile("duration(self)").Evaluate([string.Concat(Enumerable.Repeat("1s", 1000))]).Spent, 2000, 2100);
+
     /// <summary>The concatenation prevents a tail call.</summary>
     private static string AtEndOfStack(Func<string?> action) =>
         string.Concat(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? AtEndOfStack(action) : action(), string.Empty);

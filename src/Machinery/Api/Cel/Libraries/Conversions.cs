@@ -28,7 +28,8 @@ internal static class Conversions
         Global("string", [CelType.Bytes], CelType.String, c => ToText(c[0])) with { Cost = CelCosts.Transform },
         Global("bytes", [CelType.Bytes], CelType.Bytes, c => c[0]),
         Global("bytes", [CelType.String], CelType.Bytes, c => Encoding.UTF8.GetBytes(c[0].AsString)) with { Cost = CelCosts.Transform },
-        .. From("duration", CelType.Duration, ToDuration, CelType.Duration, CelType.String, CelType.Int),
+        .. From("duration", CelType.Duration, ToDuration, CelType.Duration, CelType.Int),
+        Global("duration", [CelType.String], CelType.Duration, ParseDuration),
         .. From("timestamp", CelType.Timestamp, ToTimestamp, CelType.Timestamp, CelType.String, CelType.Int),
     ];
 
@@ -101,12 +102,14 @@ internal static class Conversions
     private static CelValue ToText(in CelValue value) =>
         Utf8.IsValid(value.AsBytes.Span) ? value.ToString() : CelValue.Fail("invalid UTF-8 in bytes, cannot convert to string");
 
-    private static CelValue ToDuration(CelValue value) => value.Kind switch
+    private static CelValue ToDuration(CelValue value) => value.Kind == CelKind.Int ? CelValue.FromDuration(value.AsInt) : value;
+
+    private static CelValue ParseDuration(CelCall call)
     {
-        CelKind.Duration => value,
-        CelKind.Int => CelValue.FromDuration(value.AsInt),
-        _ => CelDuration.TryParse(value.AsString, out var nanoseconds) ? CelValue.FromDuration(nanoseconds) : Failed(value, "duration"),
-    };
+        var text = call[0].AsString;
+        call.Budget.Work(CelLimits.WorkPerCost * text.Length); // decimal arithmetic for each part
+        return CelDuration.TryParse(text, out var nanoseconds) ? CelValue.FromDuration(nanoseconds) : Failed(call[0], "duration");
+    }
 
     private static CelValue ToTimestamp(CelValue value) => value.Kind switch
     {
