@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
@@ -63,17 +64,22 @@ internal sealed class CharacterSet
         _ => null,
     };
 
-    public bool Contains(Rune c) => _isNegated != (Has(c) || (_ignoresCase && HasOtherCase(c)));
+    public bool Contains(Rune c) => _isNegated != (IsInRanges(c) || IsInCategories(c) || (_ignoresCase && HasOtherCase(c)));
 
-    /// <summary>The long s and the Kelvin sign are further cases of two ASCII letters.</summary>
-    private bool HasOtherCase(Rune c) => c.Value switch
+    /// <summary>The parser has already added the other cases to the categories.</summary>
+    private bool HasOtherCase(Rune c)
     {
-        0x17F => Has(new Rune('s')) || Has(new Rune('S')),
-        0x212A => Has(new Rune('k')) || Has(new Rune('K')),
-        _ => Has(Rune.ToLowerInvariant(c)) || Has(Rune.ToUpperInvariant(c)),
-    };
+        foreach (var other in LetterCases.Of(c))
+        {
+            if (other != c && IsInRanges(other)) return true;
+        }
 
-    private bool Has(Rune c)
+        return false;
+    }
+
+    private bool IsInCategories(Rune c) => _categories != 0 && (_categories & (1u << (int)Rune.GetUnicodeCategory(c))) != 0;
+
+    private bool IsInRanges(Rune c)
     {
         var (low, high) = (0, _ranges.Length);
         while (low < high)
@@ -84,7 +90,7 @@ internal sealed class CharacterSet
             else return true;
         }
 
-        return _categories != 0 && (_categories & (1u << (int)Rune.GetUnicodeCategory(c))) != 0;
+        return false;
     }
 
     private static (int, int)[] Merge(List<(int First, int Last)> ranges)
@@ -99,4 +105,23 @@ internal sealed class CharacterSet
 
         return [.. merged];
     }
+}
+
+/// <summary>Unicode's simple case folding, as in Go. A letter can have more than two cases: Σ, σ and ς.</summary>
+internal static class LetterCases
+{
+    /// <summary>Only the first two planes have letters with cases.</summary>
+    private const int CodePoints = 0x20000;
+    private const int LongS = 0x17F;
+
+    private static readonly FrozenDictionary<int, Rune[]> Cases = Enumerable.Range(0, CodePoints)
+        .Where(Rune.IsValid).Select(c => new Rune(c)).Where(c => Fold(c) != c)
+        .GroupBy(Fold, Rune[] (folded, others) => [folded, .. others])
+        .SelectMany(cases => cases.Select(c => KeyValuePair.Create(c.Value, cases))).ToFrozenDictionary();
+
+    /// <summary>All cases of the letter, including itself; empty if it has no other.</summary>
+    public static Rune[] Of(Rune c) => Cases.TryGetValue(c.Value, out var cases) ? cases : [];
+
+    /// <summary>.NET does not map the long s.</summary>
+    private static Rune Fold(Rune c) => c.Value == LongS ? new Rune('s') : Rune.ToLowerInvariant(Rune.ToUpperInvariant(c));
 }

@@ -81,6 +81,8 @@ internal sealed partial class PatternParser
     /// <param name="pairs">The first and the last character of each range, sorted.</param>
     private void AddRanges(string pairs, bool isNegated)
     {
+        // The long s and the Kelvin sign are cases of ASCII letters, so a negated class of letters must not contain them.
+        if (isNegated && Has(Flags.IgnoreCase) && pairs.Chunk(2).Any(p => p is [<= 's', >= 's'])) pairs += "\u017F\u017F\u212A\u212A";
         var next = 0;
         for (var i = 0; i < pairs.Length; i += 2)
         {
