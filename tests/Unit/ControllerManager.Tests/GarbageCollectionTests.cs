@@ -16,7 +16,7 @@ public sealed class GarbageCollectionTests
 {
     private static readonly ResourceType Kind = new() { Group = "apps", Version = "v1", Plural = "things", Kind = "Thing" };
 
-    private static PartialObject Item(string uid, string[]? owners = null, string[]? finalizers = null, bool deleting = false,
+    internal static PartialObject Item(string uid, string[]? owners = null, string[]? finalizers = null, bool deleting = false,
         bool blocks = true) =>
             new(Kind, new ObjectMeta
             {
@@ -91,22 +91,9 @@ public sealed class GarbageCollectionTests
         var deleting = Item("owner", finalizers: ["foregroundDeletion"], deleting: true);
         Assert.Equal(["a", "b", "owner"], graph.Upsert(deleting).Check.Order(StringComparer.Ordinal));
         Assert.Empty(graph.Upsert(deleting).Check);
-        Assert.Equal(["a"], graph.Blocking("owner").Select(n => n.Uid));
+        Assert.False(graph.CanRelease("owner"));
         Assert.Equal(["owner"], graph.Remove(Kind.GroupResource, "a").Check);
-        Assert.Empty(graph.Blocking("owner"));
-    }
-
-    [Theory]
-    [InlineData("a:a", "a")]
-    [InlineData("a:c b:a c:b", "a b c")]
-    [InlineData("a:c b:a c:b d:b", "a c d")]
-    [InlineData("a:b,d b:a c:d d:c", "a b c")]
-    public void WhatWaitsInACircleDoesNotBlock(string owned, string free)
-    {
-        var graph = new OwnershipGraph();
-        string[][] items = [.. owned.Split(' ').Select(o => o.Split(':'))];
-        foreach (var item in items) graph.Upsert(Item(item[0], item[1].Split(','), ["foregroundDeletion"], deleting: true));
-        Assert.Equal(free, string.Join(' ', items.Select(i => i[0]).Where(uid => graph.Blocking(uid).Count == 0)));
+        Assert.True(graph.CanRelease("owner"));
     }
 
     [Theory]
@@ -122,7 +109,7 @@ public sealed class GarbageCollectionTests
         var stranger = new PartialObject(Kind,
             new ObjectMeta { Namespace = ns, Name = "stranger", Uid = "stranger", OwnerReferences = [reference] });
         Assert.Equal(["stranger"], graph.Upsert(stranger).Check);
-        Assert.Empty(graph.Blocking("owner"));
+        Assert.True(graph.CanRelease("owner"));
     }
 
     [Fact]

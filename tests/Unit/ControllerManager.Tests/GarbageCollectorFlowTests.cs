@@ -106,6 +106,22 @@ public sealed class GarbageCollectorFlowTests
             warning.Message);
     }
 
+    [Fact]
+    public async Task A_foreground_deletion_of_objects_that_own_each_other_ends()
+    {
+        await using var world = new ControllerWorld();
+        var owner = await CreateOwnerAsync(world);
+        var data = await world.CreateAsync(DependentOf(owner, "default"));
+        await world.Client.Resource<ConfigMap>().UpdateAsync(
+            owner with { Metadata = owner.Metadata! with { OwnerReferences = [ControllerReference.To(data)] } }, default);
+        await world.UntilCollectorHasSeenAsync(m => new ConfigMap { Metadata = m });
+        await world.UntilCollectorHasSeenAsync(m => new Secret { Metadata = m });
+
+        await world.Client.Resource<ConfigMap>().DeleteAsync("default", "owner", new() { PropagationPolicy = "Foreground" }, default);
+
+        await world.Api.UntilAsync(() => world.All<ConfigMap>().Count + world.All<Secret>().Count == 0, "the deletion of both");
+    }
+
     private static async Task<ConfigMap> CreateOwnerAsync(ControllerWorld world)
     {
         var owner = await world.CreateAsync(new ConfigMap { Metadata = new() { Namespace = "default", Name = "owner" } });

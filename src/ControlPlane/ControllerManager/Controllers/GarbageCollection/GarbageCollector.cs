@@ -20,6 +20,9 @@ public sealed class GarbageCollector : KeyedController
 
     /// <summary>How long a new monitor usually takes to list its resource.</summary>
     private static readonly TimeSpan FirstList = TimeSpan.FromSeconds(1);
+
+    /// <summary>All changes within this time share one search for circles.</summary>
+    private static readonly TimeSpan CircleSearchDelay = TimeSpan.FromSeconds(1);
     private readonly OwnershipGraph _graph = new();
     private readonly AbsentOwners _absent = new();
     private readonly OrphanedOwners _orphaned;
@@ -32,6 +35,7 @@ public sealed class GarbageCollector : KeyedController
     /// <summary>Objects that need many requests have a separate queue with four workers, at most one per namespace, so that they do
     /// not delay all others: users can refer to any number of owners that do not exist.</summary>
     private readonly WorkQueue<string> _slow;
+    private readonly WorkQueue<string> _circles;
     private readonly GroupWorkers _groups;
     private HashSet<GroupKind> _kinds = [];
 
@@ -41,6 +45,7 @@ public sealed class GarbageCollector : KeyedController
         _time = context.Time;
         _orphaned = new OrphanedOwners(context.Time);
         _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: 1);
+        _circles = new WorkQueue<string>(context.Time);
         _client = new MetadataClient(Client);
         _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), NamespaceOf, context.Time, Log);
         // A rate limit of their own, so that the lists of many failing resources do not delay deletions.
@@ -55,6 +60,7 @@ public sealed class GarbageCollector : KeyedController
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => new LoopGroup(_time)
         .Add("monitors", MonitorAsync)
         .Add("slow workers", stop => ReconcileLoop.RunAsync(_slow, 4, ReconcileAsync, Log, stop))
+        .Add("circles", stop => ReconcileLoop.RunAsync(_circles, 1, (_, _) => BreakCirclesAsync(), Log, stop))
         .RunAsync(cancellationToken);
 
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
@@ -134,14 +140,16 @@ public sealed class GarbageCollector : KeyedController
         else QueueOf(node.Uid).AddAfter(node.Uid, Unseen);
     }
 
-    /// <summary>
-    /// Lets an owner that is deleted in the foreground go when no dependent blocks it any more, and deletes its dependents until then.
-    /// </summary>
+    private Task BreakCirclesAsync()
+    {
+        Enqueue(_graph.BreakCircles());
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Lets an owner that is deleted in the foreground go when no dependent blocks it any more.</summary>
     private async Task ReleaseOwnerAsync(GraphNode node, CancellationToken cancellationToken)
     {
-        var blocking = _graph.Blocking(node.Uid);
-        foreach (var dependent in blocking.Where(d => d.Object is { IsBeingDeleted: false })) QueueOf(dependent.Uid).Add(dependent.Uid);
-        if (blocking.Count > 0) return;
+        if (!_graph.CanRelease(node.Uid)) return;
         if (await LatestAsync(node.Object!, cancellationToken) is { } latest
             && latest.Finalizers.Contains(OwnershipGraph.ForegroundFinalizer))
             await _client.RemoveFinalizerAsync(latest, OwnershipGraph.ForegroundFinalizer, cancellationToken);
@@ -159,7 +167,7 @@ public sealed class GarbageCollector : KeyedController
             var state = await StateOfAsync(owner, latest.Namespace, cancellationToken);
             owners.Add(state == OwnerState.Absent && _orphaned.Contains(owner, latest.Namespace) ? OwnerState.Orphaned : state);
         }
-        var plan = CollectionPlan.For(latest, owners, _graph.DependentsOf(node.Uid).Count > 0);
+        var plan = CollectionPlan.For(latest, owners, _graph.HasDependents(node.Uid));
         if (plan.Step == CollectionStep.DropReferences)
         {
             await _client.KeepOwnersAsync(latest, plan.Keep, cancellationToken);
@@ -261,5 +269,6 @@ public sealed class GarbageCollector : KeyedController
         _objects.Set(_graph.Count);
         foreach (var uid in work.Check) QueueOf(uid).Add(uid);
         foreach (var uid in work.Orphan) OrphaningQueueOf(uid).Add(Orphaning + uid);
+        if (work.MayHaveCircles) _circles.AddAfter("circles", CircleSearchDelay);
     }
 }

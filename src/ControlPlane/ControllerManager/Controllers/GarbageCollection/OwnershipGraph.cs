@@ -29,11 +29,6 @@ public sealed record GraphNode
     /// <summary>Whether the object is being deleted in the foreground, so that it waits until its dependents are gone.</summary>
     public bool WaitsForDependents => Object is { IsBeingDeleted: true } && Object.Finalizers.Contains(OwnershipGraph.ForegroundFinalizer);
 
-    /// <summary>Whether this object blocks a foreground deletion of the other.</summary>
-    public bool Blocks(GraphNode owner) =>
-        Object is { } dependent && owner.Object is { } named
-            && dependent.Owners.Any(r => r.BlockOwnerDeletion == true && OwnerIdentity.Of(named).IsNamedBy(r, dependent.Namespace));
-
     public bool WaitsForOrphaning => Object is { IsBeingDeleted: true } && Object.Finalizers.Contains(OwnershipGraph.OrphanFinalizer);
 }
 
@@ -43,6 +38,9 @@ public sealed record GraphWork
     public List<string> Check { get; } = [];
 
     public List<string> Orphan { get; } = [];
+
+    /// <summary>Whether <see cref="OwnershipGraph.BreakCircles"/> must be called.</summary>
+    public bool MayHaveCircles { get; set; }
 }
 
 /// <summary>
@@ -55,6 +53,7 @@ public sealed class OwnershipGraph
     private readonly Lock _gate = new();
     private readonly Dictionary<string, GraphNode> _nodes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, HashSet<string>> _dependents = new(StringComparer.Ordinal);
+    private readonly WaitingOwners _waiting = new();
 
     public GraphNode? Find(string uid)
     {
@@ -66,17 +65,24 @@ public sealed class OwnershipGraph
         lock (_gate) return _dependents.TryGetValue(uid, out var all) ? [.. all.Select(d => _nodes[d])] : [];
     }
 
-    /// <summary>The dependents that an owner has to wait for when it is deleted in the foreground. A dependent that waits for the owner
-    /// itself, directly or indirectly, does not count, because objects that own each other would never be deleted. A dependent whose
-    /// reference names another object than the owner does not count either.</summary>
-    public IReadOnlyList<GraphNode> Blocking(string uid)
+    public bool HasDependents(string uid)
     {
-        lock (_gate)
-        {
-            if (!_nodes.TryGetValue(uid, out var owner) || !_dependents.TryGetValue(uid, out var all)) return [];
-            var waiting = WaitingFor(owner);
-            return [.. all.Where(d => !waiting.Contains(d)).Select(d => _nodes[d]).Where(d => d.Blocks(owner))];
-        }
+        lock (_gate) return _dependents.ContainsKey(uid);
+    }
+
+    /// <summary>Whether this owner is being deleted in the foreground and no dependent blocks it.</summary>
+    public bool CanRelease(string uid)
+    {
+        lock (_gate) return _waiting.CanRelease(uid);
+    }
+
+    /// <summary>Lets one owner in each circle stop waiting for the next, because objects that own each other would never be deleted.
+    /// It may visit all waiting owners, so do not call it for each change.</summary>
+    public GraphWork BreakCircles()
+    {
+        var work = new GraphWork();
+        lock (_gate) work.Check.AddRange(_waiting.BreakCircles());
+        return work;
     }
 
     public int Count
@@ -128,11 +134,10 @@ public sealed class OwnershipGraph
             Relink(before?.Object?.Owners ?? [], now, work);
             if (before is { IsVirtual: true }) work.Check.AddRange(NamingAnother(now));
             if (node.WaitsForOrphaning && before is not { WaitsForOrphaning: true }) work.Orphan.Add(node.Uid);
-            if (node.WaitsForDependents && before is not { WaitsForDependents: true })
-            {
-                work.Check.AddRange(_dependents.GetValueOrDefault(node.Uid) ?? []);
-                work.Check.Add(node.Uid);
-            }
+            UpdateBlocked(before?.Object, now, work);
+            if (!node.WaitsForDependents) _waiting.Remove(node.Uid);
+            else if (_waiting.Add(node.Uid)) StartWaiting(node.Uid, work);
+            work.MayHaveCircles = _waiting.MayHaveCircles;
         }
         return work;
     }
@@ -157,6 +162,7 @@ public sealed class OwnershipGraph
         lock (_gate)
         {
             if (IsOfAnother(resource, uid) || !_nodes.Remove(uid, out var node)) return work;
+            _waiting.Remove(uid);
             foreach (var owner in node.Object?.Owners ?? []) Unlink(owner.Uid, uid, work);
             // The dependents still refer to the object and remain linked to it until each of them is processed.
             work.Check.AddRange(_dependents.GetValueOrDefault(uid) ?? []);
@@ -177,21 +183,36 @@ public sealed class OwnershipGraph
                 && dependent.Owners.Any(r => r.Uid == owner.Uid && !identity.IsNamedBy(r, dependent.Namespace)));
     }
 
-    /// <summary>The uids of objects that are being deleted in the foreground and wait for this object, directly or indirectly.</summary>
-    private HashSet<string> WaitingFor(GraphNode node)
+    /// <summary>A reference that names another object than the owner of its uid does not block.</summary>
+    private bool Blocks(OwnerReference reference, string ns) => reference.BlockOwnerDeletion == true && _waiting.Contains(reference.Uid)
+        && OwnerIdentity.Of(_nodes[reference.Uid].Object!).IsNamedBy(reference, ns);
+
+    private void StartWaiting(string owner, GraphWork work)
     {
-        var found = new HashSet<string>(StringComparer.Ordinal);
-        var open = new Stack<GraphNode>([node]);
-        while (open.TryPop(out var dependent))
+        foreach (var uid in _dependents.GetValueOrDefault(owner) ?? [])
         {
-            foreach (var reference in dependent.Object?.Owners ?? [])
-            {
-                if (_nodes.GetValueOrDefault(reference.Uid) is { WaitsForDependents: true } owner && dependent.Blocks(owner)
-                    && found.Add(owner.Uid))
-                    open.Push(owner);
-            }
+            var dependent = _nodes[uid].Object!;
+            if (dependent.Owners.Any(r => r.Uid == owner && Blocks(r, dependent.Namespace))) _waiting.Block(owner, uid);
+            work.Check.Add(uid);
         }
-        return found;
+        work.Check.Add(owner);
+    }
+
+    /// <summary>Only a reference that starts to block is added, so that an update does not restore a circle that was broken.</summary>
+    private void UpdateBlocked(PartialObject? before, PartialObject now, GraphWork work)
+    {
+        var blocked = BlockedBy(now).ToList();
+        foreach (var owner in blocked.Except(BlockedBy(before))) _waiting.Block(owner, now.Uid);
+        foreach (var owner in BlockedBy(before).Except(blocked)) Unblock(owner, now.Uid, work);
+        if (blocked.Count > 0 && !now.IsBeingDeleted) work.Check.Add(now.Uid);
+    }
+
+    private IEnumerable<string> BlockedBy(PartialObject? dependent) =>
+        dependent?.Owners.Where(r => Blocks(r, dependent.Namespace)).Select(r => r.Uid) ?? [];
+
+    private void Unblock(string owner, string dependent, GraphWork work)
+    {
+        if (_waiting.Unblock(owner, dependent)) work.Check.Add(owner);
     }
 
     private void Relink(IReadOnlyList<OwnerReference> before, PartialObject now, GraphWork work)
@@ -202,7 +223,13 @@ public sealed class OwnershipGraph
         {
             if (!_dependents.TryGetValue(owner.Uid, out var siblings)) _dependents[owner.Uid] = siblings = [];
             var isNew = siblings.Add(now.Uid);
-            if (!_nodes.TryGetValue(owner.Uid, out var known))
+            var known = _nodes.GetValueOrDefault(owner.Uid);
+            if (known is null && (!isNew || now.IsBeingDeleted))
+            {
+                // A virtual node for an owner that is known to be absent would have all of its dependents checked for each event.
+                work.Check.Add(now.Uid);
+            }
+            else if (known is null)
             {
                 _nodes[owner.Uid] = new GraphNode
                 {
@@ -224,11 +251,6 @@ public sealed class OwnershipGraph
                 // Only the first reference to a virtual node is verified, and it may be one that cannot be resolved.
                 work.Check.Add(now.Uid);
             }
-            else if (known.WaitsForDependents)
-            {
-                // If the dependent no longer blocks the owner, the owner can be deleted. If it is new, it must be deleted, too.
-                work.Check.Add(owner.Uid);
-            }
         }
     }
 
@@ -236,12 +258,9 @@ public sealed class OwnershipGraph
     {
         if (!_dependents.TryGetValue(owner, out var siblings)) return;
         siblings.Remove(dependent);
-        var node = _nodes.GetValueOrDefault(owner);
-        if (siblings.Count == 0)
-        {
-            _dependents.Remove(owner);
-            if (node is { IsVirtual: true }) _nodes.Remove(owner);
-        }
-        if (node is { WaitsForDependents: true }) work.Check.Add(owner);
+        Unblock(owner, dependent, work);
+        if (siblings.Count > 0) return;
+        _dependents.Remove(owner);
+        if (_nodes.GetValueOrDefault(owner) is { IsVirtual: true }) _nodes.Remove(owner);
     }
 }
