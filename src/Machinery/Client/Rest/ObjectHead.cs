@@ -69,7 +69,8 @@ internal sealed record ObjectHead(string Namespace, string Name, string Uid, str
         {
             var name = reader.GetString()!;
             reader.Read();
-            if (reader.TokenType == JsonTokenType.String) found[name] = reader.GetString()!;
+            var isWanted = name is "namespace" or "name" or "uid" or "resourceVersion";
+            if (isWanted && reader.TokenType == JsonTokenType.String) found[name] = reader.GetString()!;
             else reader.Skip();
         }
     }

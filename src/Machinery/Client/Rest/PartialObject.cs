@@ -61,14 +61,23 @@ public sealed record PartialObject : IKubeObject
 
     /// <summary>Reads an object in JSON, whole or partial. Malformed metadata is ignored, because the object exists nevertheless. If one of
     /// its owners is malformed, the object has none, so that it is not garbage collected.</summary>
-    /// <exception cref="JsonException">The text is not an object, or not valid Unicode.</exception>
+    /// <exception cref="JsonException">The text is not an object or not valid Unicode, or its owners or finalizers are longer than any
+    /// stored object.</exception>
     public static PartialObject Read(ResourceType resource, ReadOnlySpan<byte> json)
     {
+        // A JsonDocument can take many times the memory of its text.
         var reader = new Utf8JsonReader(json, ApiJson.Reading);
-        using var document = JsonDocument.ParseValue(ref reader);
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) throw new JsonException("expected an object");
         try
         {
-            return new PartialObject(resource, MetadataIn(Member(document.RootElement, "metadata", JsonValueKind.Object)));
+            ObjectMeta? metadata = null;
+            while (NextMember(ref reader) is { } member)
+            {
+                if (member == "metadata" && reader.TokenType == JsonTokenType.StartObject) metadata = ReadMetadata(ref reader, json);
+                else reader.Skip();
+            }
+
+            return new PartialObject(resource, metadata ?? new ObjectMeta());
         }
         catch (InvalidOperationException e)
         {
@@ -76,19 +85,27 @@ public sealed record PartialObject : IKubeObject
         }
     }
 
-    private static ObjectMeta MetadataIn(JsonElement? metadata) =>
-        new()
+    private static ObjectMeta ReadMetadata(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
+    {
+        var metadata = new ObjectMeta();
+        while (NextMember(ref reader) is { } member)
         {
-            Namespace = SharedValues.Of(Text(metadata, "namespace")),
-            Name = SharedValues.Of(Text(metadata, "name")),
-            Uid = SharedValues.Of(Text(metadata, "uid")),
-            ResourceVersion = SharedValues.Of(Text(metadata, "resourceVersion")),
-            OwnerReferences = OwnersIn(Member(metadata, "ownerReferences", JsonValueKind.Array)),
-            Finalizers = SharedValues.List([.. Elements(Member(metadata, "finalizers", JsonValueKind.Array))
-                .Where(f => f.ValueKind == JsonValueKind.String)
-                .Select(f => f.GetString()!)]),
-            DeletionTimestamp = TimeIn(Text(metadata, "deletionTimestamp")),
-        };
+            metadata = (member, reader.TokenType) switch
+            {
+                ("namespace", JsonTokenType.String) => metadata with { Namespace = SharedValues.Of(reader.GetString()) },
+                ("name", JsonTokenType.String) => metadata with { Name = SharedValues.Of(reader.GetString()) },
+                ("uid", JsonTokenType.String) => metadata with { Uid = SharedValues.Of(reader.GetString()) },
+                ("resourceVersion", JsonTokenType.String) => metadata with { ResourceVersion = SharedValues.Of(reader.GetString()) },
+                ("deletionTimestamp", JsonTokenType.String) => metadata with { DeletionTimestamp = TimeIn(reader.GetString()!) },
+                ("ownerReferences", JsonTokenType.StartArray) => metadata with { OwnerReferences = OwnersIn(ReadValue(ref reader, json)) },
+                ("finalizers", JsonTokenType.StartArray) => metadata with { Finalizers = FinalizersIn(ReadValue(ref reader, json)) },
+                _ => metadata,
+            };
+            reader.Skip();
+        }
+
+        return metadata;
+    }
 
     private static Time? TimeIn(string text)
     {
@@ -96,24 +113,58 @@ public sealed record PartialObject : IKubeObject
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) ? time : DateTimeOffset.UnixEpoch;
     }
 
-    private static IReadOnlyList<OwnerReference> OwnersIn(JsonElement? list)
+    private static OwnerReference[] OwnersIn(ReadOnlySpan<byte> list)
     {
+        List<OwnerReference> owners = [];
+        var reader = new Utf8JsonReader(list, ApiJson.Reading);
+        reader.Read();
         try
         {
-            var owners = Elements(list).Where(o => o.ValueKind != JsonValueKind.Null).Select(ApiJson.FromElement<OwnerReference>);
-            IReadOnlyList<OwnerReference> all = SharedValues.List([.. owners.Select(o => o with { UnknownFields = null })]);
-            return all.Any(o => string.IsNullOrEmpty(o.Name)) ? [] : all;
+            while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+            {
+                if (reader.TokenType == JsonTokenType.Null) continue;
+                var owner = ApiJson.Deserialize<OwnerReference>(ReadValue(ref reader, list));
+                if (owner.Name.Length == 0) return [];
+                owners.Add(owner with { UnknownFields = null });
+            }
         }
         catch (JsonException)
         {
             return [];
         }
+
+        return SharedValues.List(owners.ToArray());
     }
 
-    private static IEnumerable<JsonElement> Elements(JsonElement? list) => list?.EnumerateArray().AsEnumerable() ?? [];
+    private static string[] FinalizersIn(ReadOnlySpan<byte> list)
+    {
+        List<string> finalizers = [];
+        var reader = new Utf8JsonReader(list, ApiJson.Reading);
+        reader.Read();
+        while (reader.Read())
+        {
+            if (reader.TokenType == JsonTokenType.String) finalizers.Add(reader.GetString()!);
+            else reader.Skip();
+        }
 
-    private static string Text(JsonElement? parent, string name) => Member(parent, name, JsonValueKind.String)?.GetString() ?? "";
+        return SharedValues.List(finalizers.ToArray());
+    }
 
-    private static JsonElement? Member(JsonElement? parent, string name, JsonValueKind kind) =>
-        parent is { ValueKind: JsonValueKind.Object } o && o.TryGetProperty(name, out var value) && value.ValueKind == kind ? value : null;
+    /// <summary>Moves to the value of the next member and returns its name. Null at the end of the object.</summary>
+    private static string? NextMember(ref Utf8JsonReader reader)
+    {
+        if (!reader.Read() || reader.TokenType != JsonTokenType.PropertyName) return null;
+        var name = reader.GetString();
+        reader.Read();
+        return name;
+    }
+
+    private static ReadOnlySpan<byte> ReadValue(scoped ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
+    {
+        var start = (int)reader.TokenStartIndex;
+        reader.Skip();
+        return reader.BytesConsumed - start <= ApiLimits.ObjectBytes
+            ? json[start..(int)reader.BytesConsumed]
+            : throw new JsonException($"the owner references or finalizers are longer than {ApiLimits.ObjectBytes} bytes");
+    }
 }
