@@ -274,6 +274,16 @@ public sealed class GarbageCollectionTests
     }
 
     [Theory]
+    [InlineData("apps/v1beta1", "Thing", "v1beta1")]
+    [InlineData("apps/v1beta1", "thing", "v1beta1")]
+    [InlineData("apps/v2", "Thing", "v1")]
+    public void AnOwnerIsLookedForInTheVersionOfItsReferenceIfThatIsServed(string apiVersion, string kind, string expected)
+    {
+        var beta = new ResourceType { Group = "apps", Version = "v1beta1", Plural = "things", Kind = "Thing" };
+        Assert.Equal(expected, new DiscoveredResources([Kind, beta], []).ForKind(apiVersion, kind)?.Version);
+    }
+
+    [Theory]
     [InlineData("thing", true)]
     [InlineData("THING", false)]
     public void AReferenceMayNameTheKindInLowerCase(string kind, bool isFollowed)

@@ -81,14 +81,15 @@ public sealed record DiscoveredResources(IReadOnlyList<ResourceType> All, IReadO
     /// <summary>Each resource once, in the preferred version of its group.</summary>
     public IEnumerable<ResourceType> Preferred => All.DistinctBy(r => r.GroupResource);
 
-    /// <summary>The resource that serves a kind, in whatever version; null if there is none. As in client-go, the kind may be in
-    /// lower case.</summary>
+    /// <summary>The resource that serves a kind; null if there is none. The given version is preferred, because another server may serve
+    /// the other ones. As in client-go, the kind may be in lower case.</summary>
     public ResourceType? ForKind(string apiVersion, string kind)
     {
         var group = apiVersion.Contains('/', StringComparison.Ordinal)
             ? apiVersion[..apiVersion.IndexOf('/', StringComparison.Ordinal)]
             : "";
-        return All.FirstOrDefault(r => r.Group == group && r.Kind == kind)
-            ?? All.FirstOrDefault(r => r.Group == group && string.Equals(r.Kind.ToLowerInvariant(), kind, StringComparison.Ordinal));
+        return All
+            .Where(r => r.Group == group && (r.Kind == kind || string.Equals(r.Kind.ToLowerInvariant(), kind, StringComparison.Ordinal)))
+            .OrderBy(r => (r.ApiVersion != apiVersion, r.Kind != kind)).FirstOrDefault();
     }
 }
