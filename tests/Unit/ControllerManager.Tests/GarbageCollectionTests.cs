@@ -208,6 +208,7 @@ public sealed class GarbageCollectionTests
         var deleting = Item("owner", finalizers: ["orphan"], deleting: true);
         Assert.Equal(["owner"], graph.Upsert(deleting).Orphan);
         Assert.Empty(graph.Upsert(deleting).Orphan);
+        Assert.Equal(["owner"], graph.WorkOf("example.com").Orphan);
     }
 
     [Fact]

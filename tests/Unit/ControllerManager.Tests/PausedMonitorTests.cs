@@ -9,12 +9,13 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControllerManager.Tests;
 
-/// <summary>What the controllers do while the monitor of an aggregated resource is paused, and when it resumes.</summary>
+/// <summary>What the controllers do while an aggregated server misbehaves or its monitor is paused, and when it resumes.</summary>
 public sealed class PausedMonitorTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
@@ -33,10 +34,7 @@ public sealed class PausedMonitorTests
             await server.AskedForUnlisted.Task.WaitAsync(Patience);
             Assert.Empty(server.Patched);
 
-            var maps = client.Resource<ConfigMap>();
-            await maps.CreateAsync(
-                new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = "other", Finalizers = ["orphan"] } }, default);
-            await maps.DeleteAsync("default", "other", null, default);
+            await CreateOrphaningAsync(client, "other");
             await _api.UntilAsync(() => _api.All("configmaps").Count == 0, "the owner in another group is deleted");
 
             await ResumeAsync(server, () => server.Patched.Contains("owner"));
@@ -62,6 +60,36 @@ public sealed class PausedMonitorTests
         });
 
         string? Used() => _api.All("resourcequotas").Single()["status"]?["used"]?[Constraint]?.ToString();
+    }
+
+    [Fact]
+    public async Task Orphaning_does_not_wait_for_the_aggregated_dependent_of_another_owner()
+    {
+        await using var client = _api.Client("test");
+        var owner = await CreateOrphaningAsync(client, "first");
+        using var server = new Things(_api,
+            ("hanging", $$""" "ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"first","uid":"{{owner.Uid}}"}]"""));
+        await RunAsync(server, c => new GarbageCollector(c), async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await CreateOrphaningAsync(client, "second");
+            try
+            {
+                await _api.UntilAsync(() => _api.All("configmaps").Count == 1, "the second owner is deleted");
+            }
+            finally
+            {
+                server.Recovers.SetResult();
+            }
+        });
+    }
+
+    private static async Task<ConfigMap> CreateOrphaningAsync(KubeClient client, string name)
+    {
+        var owner = await client.Resource<ConfigMap>().CreateAsync(
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = name, Finalizers = ["orphan"] } }, default);
+        await client.Resource<ConfigMap>().DeleteAsync("default", name, null, default);
+        return owner;
     }
 
     private static string OwnedBy(string name) =>
@@ -112,6 +140,10 @@ public sealed class PausedMonitorTests
 
         public TaskCompletionSource AskedForUnlisted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+        public TaskCompletionSource Hangs { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Recovers { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public ConcurrentQueue<string> Patched { get; } = new();
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -120,6 +152,7 @@ public sealed class PausedMonitorTests
             if (path == "/apis") return Answer(Groups);
             if (name == "apiservices") return Answer("""{"items":[{"spec":{"group":"example.com","service":{}}}]}""");
             if (!path.StartsWith("/apis/example.com/", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
+            if (name == "hanging" && Hangs.TrySetResult()) await Recovers.Task; // not even the client's timeout ends it
             if (request.RequestUri.Query.Contains("watch", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
             if (request.Method == HttpMethod.Patch)
             {

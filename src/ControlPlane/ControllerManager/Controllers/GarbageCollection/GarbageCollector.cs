@@ -66,12 +66,12 @@ public sealed class GarbageCollector : KeyedController
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
         ReconcileAsync(key, mayWait: false, cancellationToken);
 
-    /// <param name="mayWait">Whether this worker may ask aggregated API servers for owners. They may never respond.</param>
+    /// <param name="mayWait">Whether this worker may ask aggregated API servers for objects. They may never respond.</param>
     private async Task ReconcileAsync(string key, bool mayWait, CancellationToken cancellationToken)
     {
         // Before every resource was listed, an unknown owner may simply not have been listed yet.
         await _monitors.Synced.WaitAsync(cancellationToken);
-        if (OwnerToOrphan(key) is { } owner) await OrphanDependentsAsync(owner, cancellationToken);
+        if (OwnerToOrphan(key) is { } owner) await OrphanDependentsAsync(owner, mayWait, cancellationToken);
         else if (_graph.Find(key) is { } node) await CheckAsync(node, mayWait, cancellationToken);
     }
 
@@ -122,11 +122,13 @@ public sealed class GarbageCollector : KeyedController
         return node.Object!.IsBeingDeleted ? Task.CompletedTask : CollectAsync(node, mayWait, cancellationToken);
     }
 
-    /// <summary>Gives the key to the worker of an aggregated API group, if one of the owners is in such a group.</summary>
-    private bool PassOn(string uid, IEnumerable<OwnerReference> owners)
+    private bool PassOn(string uid, IEnumerable<OwnerReference> owners) => PassOn(uid, owners.Select(o => OwnerIdentity.Of(o, "").Group));
+
+    /// <summary>Gives the key to the worker of an aggregated API group, if one of these groups is aggregated.</summary>
+    private bool PassOn(string key, IEnumerable<string> groups)
     {
-        var queue = owners.Select(o => _groups.QueueOf(OwnerIdentity.Of(o, "").Group)).FirstOrDefault(q => q is not null);
-        queue?.Add(uid);
+        var queue = groups.Select(_groups.QueueOf).FirstOrDefault(q => q is not null);
+        queue?.Add(key);
         return queue is not null;
     }
 
@@ -189,7 +191,7 @@ public sealed class GarbageCollector : KeyedController
             + $"does not exist in namespace \"{ns}\"");
     }
 
-    private async Task OrphanDependentsAsync(PartialObject owner, CancellationToken cancellationToken)
+    private async Task OrphanDependentsAsync(PartialObject owner, bool mayWait, CancellationToken cancellationToken)
     {
         // A dependent that has not been reported would keep its reference and be deleted later. Only the owner's own group is considered,
         // so that an aggregated API server cannot block deletions in other groups.
@@ -201,8 +203,10 @@ public sealed class GarbageCollector : KeyedController
 
         var stored = await _stored.OfAsync(owner, cancellationToken);
         // Skip objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the deletion.
-        foreach (var known in _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>().UnionBy(stored, d => d.Uid)
-            .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace))
+        var dependents = _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>().UnionBy(stored, d => d.Uid)
+            .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace).ToList();
+        if (!mayWait && PassOn(Orphaning + owner.Uid, dependents.Select(d => d.Resource.Group))) return;
+        foreach (var known in dependents)
         {
             if (await LatestAsync(known, cancellationToken) is { } latest && latest.Owners.Any(o => o.Uid == owner.Uid))
                 await _client.KeepOwnersAsync(latest, [.. latest.Owners.Where(o => o.Uid != owner.Uid)], cancellationToken);

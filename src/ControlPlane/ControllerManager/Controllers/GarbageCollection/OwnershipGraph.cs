@@ -106,17 +106,15 @@ public sealed class OwnershipGraph
         static GroupKind KindOf(OwnerReference owner) => new(OwnerIdentity.Of(owner, "").Group, owner.Kind);
     }
 
-    /// <summary>All work that can be pending for the nodes of an API group, and for those that name an owner in it.</summary>
+    /// <summary>All work that can be pending for the worker of an API group: the nodes in it, those that name an owner in it, and any
+    /// orphaning deletion.</summary>
     public GraphWork WorkOf(string group)
     {
         var work = new GraphWork();
         lock (_gate)
         {
-            foreach (var node in _nodes.Values.Where(n => n.Group == group || n.HasOwnerIn(group)))
-            {
-                work.Check.Add(node.Uid);
-                if (node.WaitsForOrphaning) work.Orphan.Add(node.Uid);
-            }
+            work.Check.AddRange(_nodes.Values.Where(n => n.Group == group || n.HasOwnerIn(group)).Select(n => n.Uid));
+            work.Orphan.AddRange(_nodes.Values.Where(n => n.WaitsForOrphaning).Select(n => n.Uid));
         }
         return work;
     }
