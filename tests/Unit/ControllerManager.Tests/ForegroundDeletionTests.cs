@@ -12,6 +12,20 @@ public sealed class ForegroundDeletionTests
     private readonly OwnershipGraph _graph = new();
     private int _reads;
 
+    [Fact]
+    public void Dependents_are_checked_first_and_the_owner_again_when_they_are_gone()
+    {
+        _graph.Upsert(Item("owner"));
+        _graph.Upsert(Item("a", ["owner"]));
+        _graph.Upsert(Item("b", ["owner"], blocks: false));
+        var deleting = Waiting("owner");
+        Assert.Equal(["a", "b", "owner"], _graph.Upsert(deleting).Check.Order(StringComparer.Ordinal));
+        Assert.Empty(_graph.Upsert(deleting).Check);
+        Assert.False(_graph.CanRelease("owner"));
+        Assert.Equal(["owner"], _graph.Remove(deleting.Resource.GroupResource, "a").Check);
+        Assert.True(_graph.CanRelease("owner"));
+    }
+
     [Theory]
     [InlineData("a:a")]
     [InlineData("a:c b:a c:b")]

@@ -49,6 +49,17 @@ public sealed class GarbageCollectionTests
     }
 
     [Fact]
+    public void AStoredObjectReplacesAnAggregatedOneThatWasReportedFirst()
+    {
+        var (graph, owner) = (new OwnershipGraph(), Item("owner"));
+        var foreign = owner with { Resource = Kind with { Group = "example.com" } };
+        graph.Upsert(foreign, isAggregated: true);
+        graph.Upsert(owner);
+        graph.Upsert(foreign, isAggregated: true);
+        Assert.Same(owner, graph.Find("owner")!.Object);
+    }
+
+    [Fact]
     public void DeletedOwnerBringsItsDependentsUp()
     {
         var graph = new OwnershipGraph();
@@ -79,21 +90,6 @@ public sealed class GarbageCollectionTests
         graph.Upsert(Item("b", ["owner", .. Enumerable.Range(0, 100).Select(i => $"made-up-{i}")]));
         Assert.Equal(["b"], graph.Remove(Kind.GroupResource, "owner").Check.Where(uid => graph.Find(uid)!.IsSlow));
         Assert.True(graph.Find("made-up-5")!.IsSlow);
-    }
-
-    [Fact]
-    public void ForegroundDeletionLooksAtDependentsAndAgainWhenTheyGo()
-    {
-        var graph = new OwnershipGraph();
-        graph.Upsert(Item("owner"));
-        graph.Upsert(Item("a", ["owner"]));
-        graph.Upsert(Item("b", ["owner"], blocks: false));
-        var deleting = Item("owner", finalizers: ["foregroundDeletion"], deleting: true);
-        Assert.Equal(["a", "b", "owner"], graph.Upsert(deleting).Check.Order(StringComparer.Ordinal));
-        Assert.Empty(graph.Upsert(deleting).Check);
-        Assert.False(graph.CanRelease("owner"));
-        Assert.Equal(["owner"], graph.Remove(Kind.GroupResource, "a").Check);
-        Assert.True(graph.CanRelease("owner"));
     }
 
     [Theory]

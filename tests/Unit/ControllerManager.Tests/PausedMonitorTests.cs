@@ -84,6 +84,18 @@ public sealed class PausedMonitorTests
         });
     }
 
+    [Fact]
+    public async Task An_object_that_claims_the_uid_of_another_cannot_orphan_its_dependents()
+    {
+        await using var client = _api.Client("test");
+        var reference = new OwnerReference { ApiVersion = "other.com/v1", Kind = "Database", Name = "owner", Uid = "owner" };
+        await client.Resource<ConfigMap>().CreateAsync(
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = "a", OwnerReferences = [reference] } }, default);
+        using var server = new Things(_api, ("owner", """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"]"""));
+        await RunAsync(server, c => new GarbageCollector(c), () => ResumeAsync(server, () => server.Patched.Contains("owner")));
+        Assert.Equal([reference], (await client.Resource<ConfigMap>().GetAsync("default", "a", default)).Metadata!.OwnerReferences);
+    }
+
     private static async Task<ConfigMap> CreateOrphaningAsync(KubeClient client, string name)
     {
         var owner = await client.Resource<ConfigMap>().CreateAsync(

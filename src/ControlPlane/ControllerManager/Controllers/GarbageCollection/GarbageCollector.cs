@@ -208,8 +208,10 @@ public sealed class GarbageCollector : KeyedController
         if (!mayWait && PassOn(Orphaning + owner.Uid, dependents.Select(d => d.Resource.Group))) return;
         foreach (var known in dependents)
         {
-            if (await LatestAsync(known, cancellationToken) is { } latest && latest.Owners.Any(o => o.Uid == owner.Uid))
-                await _client.KeepOwnersAsync(latest, [.. latest.Owners.Where(o => o.Uid != owner.Uid)], cancellationToken);
+            if (await LatestAsync(known, cancellationToken) is not { } latest) continue;
+            // The uid alone is not enough, because an aggregated API server can claim that of another object.
+            var kept = latest.Owners.Where(o => !OwnerIdentity.Of(owner).IsNamedBy(o, latest.Namespace)).ToList();
+            if (kept.Count < latest.Owners.Count) await _client.KeepOwnersAsync(latest, kept, cancellationToken);
         }
         if (await LatestAsync(owner, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
         {
@@ -249,9 +251,10 @@ public sealed class GarbageCollector : KeyedController
     {
         _absent.Forget(now, before: _graph.Find(now.Uid)?.Object);
         _orphaned.Forget(now);
-        Enqueue(_graph.Upsert(now));
+        var queueOfGroup = _groups.QueueOf(now.Resource.Group);
+        Enqueue(_graph.Upsert(now, isAggregated: queueOfGroup is not null));
         // The keys of objects that are gone stay in the queue until the worker reaches them.
-        if (_groups.QueueOf(now.Resource.Group) is { Count: > LongestQueueOfGroup })
+        if (queueOfGroup is { Count: > LongestQueueOfGroup })
             throw new TooMuchMetadataException($"more than {LongestQueueOfGroup} objects are waiting to be checked");
     }
 

@@ -19,6 +19,9 @@ public sealed record GraphNode
     /// <summary>The API group of the object or, if the node is virtual, of the dependent that has named it.</summary>
     public string Group { get; init; } = "";
 
+    /// <summary>Whether an aggregated API server has reported the object.</summary>
+    public bool IsAggregated { get; init; }
+
     public bool IsVirtual => Object is null;
 
     public bool HasOwnerIn(string group) => (Object?.Owners ?? [Reference!]).Any(o => OwnerIdentity.Of(o, "").Group == group);
@@ -119,15 +122,19 @@ public sealed class OwnershipGraph
         return work;
     }
 
-    /// <summary>Adds or updates an object.</summary>
-    public GraphWork Upsert(PartialObject now)
+    /// <summary>Adds or updates an object. A stored object replaces an aggregated one that has claimed its uid.</summary>
+    public GraphWork Upsert(PartialObject now, bool isAggregated = false)
     {
         var work = new GraphWork();
         lock (_gate)
         {
-            if (IsOfAnother(now.Resource.GroupResource, now.Uid)) return work;
+            if (IsOfAnother(now.Resource.GroupResource, now.Uid))
+            {
+                if (isAggregated || !_nodes[now.Uid].IsAggregated) return work;
+                Remove(now.Uid, work);
+            }
             var before = _nodes.GetValueOrDefault(now.Uid);
-            var node = new GraphNode { Uid = now.Uid, Object = now, Group = now.Resource.Group };
+            var node = new GraphNode { Uid = now.Uid, Object = now, Group = now.Resource.Group, IsAggregated = isAggregated };
             _nodes[now.Uid] = node;
             Relink(before?.Object?.Owners ?? [], now, work);
             if (before is { IsVirtual: true }) work.Check.AddRange(NamingAnother(now));
@@ -159,13 +166,18 @@ public sealed class OwnershipGraph
         var work = new GraphWork();
         lock (_gate)
         {
-            if (IsOfAnother(resource, uid) || !_nodes.Remove(uid, out var node)) return work;
-            _waiting.Remove(uid);
-            foreach (var owner in node.Object?.Owners ?? []) Unlink(owner.Uid, uid, work);
-            // The dependents still refer to the object and remain linked to it until each of them is processed.
-            work.Check.AddRange(_dependents.GetValueOrDefault(uid) ?? []);
+            if (!IsOfAnother(resource, uid)) Remove(uid, work);
         }
         return work;
+    }
+
+    private void Remove(string uid, GraphWork work)
+    {
+        if (!_nodes.Remove(uid, out var node)) return;
+        _waiting.Remove(uid);
+        foreach (var owner in node.Object?.Owners ?? []) Unlink(owner.Uid, uid, work);
+        // The dependents still refer to the object and remain linked to it until each of them is processed.
+        work.Check.AddRange(_dependents.GetValueOrDefault(uid) ?? []);
     }
 
     /// <summary>An aggregated API server can report any uid, including that of an object in another group.</summary>
