@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
@@ -56,7 +57,7 @@ public static class NamespaceConditions
             Type = type,
             Status = status,
             Reason = bad ? badReason : goodReason,
-            Message = bad ? badMessage : goodMessage,
+            Message = bad ? LongText.Shorten(badMessage) : goodMessage,
             LastTransitionTime = before is not null && before.Status == status ? before.LastTransitionTime : now,
         };
     }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -63,9 +64,9 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
             // The kind was removed after discovery, or cannot be listed: there are no objects of it here.
             // For a deletion these codes prove nothing, because a webhook can refuse it with any code.
         }
-        catch (Exception e) when (e is StatusException or TooMuchMetadataException)
+        catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException)
         {
-            progress.Failures.Add($"{resource.GroupResource}: {e.Message}");
+            progress.Failures.Add($"{resource.GroupResource}: {LongText.Shorten(e.Message, 500)}");
         }
     }
 
@@ -111,7 +112,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
             return;
         }
 
-        foreach (var item in items.Where(i => !i.IsBeingDeleted))
+        foreach (var item in items.Where(i => !i.IsBeingDeleted && i.Name.Length > 0))
         {
             try
             {

@@ -1,0 +1,69 @@
+using System.Net;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
+
+namespace MiniKube.ControllerManager.Tests;
+
+/// <summary>A resource whose server gives bad answers keeps a namespace, but does not stop the deletion of the other resources.</summary>
+public sealed class NamespaceContentTests
+{
+    [Theory]
+    [InlineData("<html>")]
+    [InlineData("""{"items":[""")]
+    [InlineData("""{"items":[{"metadata":{"uid":"without a name"}}]}""")]
+    [InlineData(null)] // the connection breaks
+    public async Task A_bad_list_is_reported_and_the_next_resource_is_deleted(string? list)
+    {
+        using var server = new Server(HttpStatusCode.OK, list);
+        Assert.Contains("things.example.com", await MessageAsync(server), StringComparison.Ordinal);
+        Assert.True(server.HasDeletedOther);
+    }
+
+    [Fact]
+    public async Task A_long_error_is_shortened()
+    {
+        using var server = new Server(HttpStatusCode.InternalServerError, $$"""{"kind":"Status","message":"{{new string('x', 9000)}}"}""");
+        Assert.InRange((await MessageAsync(server)).Length, 1, 2000);
+    }
+
+    [Fact]
+    public void Many_errors_are_shortened()
+    {
+        var content = new NamespaceContent { Failures = [.. Enumerable.Repeat(new string('x', 1000), 1000)] };
+        Assert.All(NamespaceConditions.For(content, null, Scenario.Now), c => Assert.InRange(c.Message!.Length, 1, 10_000));
+    }
+
+    private static async Task<string> MessageAsync(Server server)
+    {
+        await using var client = InMemoryApi.Client("test", server);
+        var content = await new NamespaceContentDeleter(client).DeleteAsync("shop", default);
+        Assert.False(content.IsGone);
+        return Assert.Single(NamespaceConditions.For(content, null, Scenario.Now), c => c.Status == "True").Message!;
+    }
+
+    private sealed class Server(HttpStatusCode code, string? things) : HttpMessageHandler
+    {
+        private const string Groups = """
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
+              {"resource":"things","scope":"Namespaced","verbs":["list","delete"]},
+              {"resource":"others","scope":"Namespaced","verbs":["list","delete"]}]}]}]}
+            """;
+
+        public bool HasDeletedOther { get; private set; }
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var name = request.RequestUri!.Segments[^1];
+            HasDeletedOther |= request.Method == HttpMethod.Delete && name == "other";
+            var body = name switch
+            {
+                "apis" => Groups,
+                "things" => things ?? throw new HttpRequestException("the response ended prematurely"),
+                "others" when !HasDeletedOther => """{"items":[{"metadata":{"name":"other"}}]}""",
+                _ => "{}",
+            };
+            return Task.FromResult(
+                new HttpResponseMessage(name == "things" ? code : HttpStatusCode.OK) { Content = new StringContent(body) });
+        }
+    }
+}
