@@ -140,6 +140,14 @@ public sealed class MkStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task It_says_why_a_member_does_not_respond()
+    {
+        var address = $"http://127.0.0.1:{Ports.Take()}";
+        var result = await RunAsync("store", "get", "k", $"--endpoints={address}");
+        Assert.Contains($"no member of the store responds at {address} (Connection refused)", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task It_works_on_a_real_etcd_too()
     {
         await using var etcd = await EtcdProcess.StartAsync();

@@ -116,14 +116,18 @@ public sealed class StoreTarget
     /// <exception cref="RpcException">The member refused the user or the request, as all others would.</exception>
     public async Task<T?> TryAskAsync<T>(StoreEndpoint member, Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> ask,
         CancellationToken cancellationToken)
+        where T : class => (await AskAsync(member, ask, cancellationToken)).Response;
+
+    private async Task<(T? Response, string Failure)> AskAsync<T>(StoreEndpoint member,
+        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> ask, CancellationToken cancellationToken)
         where T : class
     {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(CallTimeout);
         try
         {
-            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            timeout.CancelAfter(CallTimeout);
             using var session = await OpenAsync(member, timeout.Token);
-            return await ask(session.Calls, new CallOptions(cancellationToken: timeout.Token));
+            return (await ask(session.Calls, new CallOptions(cancellationToken: timeout.Token)), "");
         }
         catch (Exception e)
             when (e is RpcException
@@ -133,7 +137,8 @@ public sealed class StoreTarget
             } or OperationCanceledException or IOException or CryptographicException
                 or AuthenticationException)
         {
-            return cancellationToken.IsCancellationRequested ? throw new OperationCanceledException(cancellationToken) : null;
+            cancellationToken.ThrowIfCancellationRequested();
+            return (null, timeout.IsCancellationRequested ? $"timed out after {CallTimeout.TotalSeconds}s" : CauseOf(e));
         }
     }
 
@@ -141,15 +146,24 @@ public sealed class StoreTarget
     /// <exception cref="CommandException">No member responds.</exception>
     public async Task<StoreSession> OpenAnyAsync(CancellationToken cancellationToken)
     {
+        List<string> failures = [];
         foreach (var member in Members)
-            if (await StatusAsync(member, cancellationToken) is not null) return await OpenAsync(member, cancellationToken);
-        throw new CommandException($"no member of the store responds at {string.Join(", ", Members.Select(m => m.Url))}");
+        {
+            var (status, failure) = await AskAsync(member, AskForStatus, cancellationToken);
+            if (status is not null) return await OpenAsync(member, cancellationToken);
+            failures.Add($"{member.Url} ({failure})");
+        }
+        throw new CommandException($"no member of the store responds at {string.Join(", ", failures)}");
     }
 
     public Task<Etcdserverpb.StatusResponse?> StatusAsync(StoreEndpoint member, CancellationToken cancellationToken) =>
-        TryAskAsync(member,
-            (calls, options) => new Etcdserverpb.Maintenance.MaintenanceClient(calls).StatusAsync(new Etcdserverpb.StatusRequest(),
-                options), cancellationToken);
+        TryAskAsync(member, AskForStatus, cancellationToken);
+
+    private static AsyncUnaryCall<Etcdserverpb.StatusResponse> AskForStatus(CallInvoker calls, CallOptions options) =>
+        new Etcdserverpb.Maintenance.MaintenanceClient(calls).StatusAsync(new Etcdserverpb.StatusRequest(), options);
+
+    private static string CauseOf(Exception e) =>
+        e is RpcException { InnerException: null } refusal ? refusal.Status.Detail : e.GetBaseException().Message;
 
     private static StoreTarget Local(ClusterPaths paths, string? user)
     {
