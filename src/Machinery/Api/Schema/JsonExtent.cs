@@ -21,9 +21,17 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
     /// resourceVersion and marked it for deletion.</summary>
     public bool IsDecodable => Depth <= ApiLimits.ObjectDepth && Values <= ApiLimits.ObjectValues - AddedByServer;
 
-    /// <summary>Whether it has grown in a dimension in which it is beyond the limits of <see cref="IsDecodable"/>.</summary>
-    public bool ExceedsLimitsMoreThan(JsonExtent before) =>
-        Depth > Math.Max(ApiLimits.ObjectDepth, before.Depth) || Values > Math.Max(ApiLimits.ObjectValues - AddedByServer, before.Values);
+    /// <summary>Whether an update goes further beyond the limits of <see cref="IsDecodable"/>. What is too deep must stay in its place.
+    /// Otherwise users could move it into a field that conversion nests, and gain more levels with each update.</summary>
+    public static bool ExceedsLimitsFurther(JsonNode now, JsonNode before) =>
+        Of(now).Values > Math.Max(ApiLimits.ObjectValues - AddedByServer, Of(before).Values) || AddsLevels(now, before, depth: 0);
+
+    private static bool AddsLevels(JsonNode? now, JsonNode? before, int depth) => (now, before) switch
+    {
+        (JsonObject members, JsonObject old) => members.Any(m => AddsLevels(m.Value, old[m.Key], depth + 1)),
+        (JsonArray items, JsonArray old) => items.Index().Any(i => AddsLevels(i.Item, old.ElementAtOrDefault(i.Index), depth + 1)),
+        _ => now is JsonObject or JsonArray && depth + Of(now).Depth > ApiLimits.ObjectDepth,
+    };
 
     /// <summary>The limits of depth and values for an update. Conversions and new defaults can take a stored object beyond the usual ones,
     /// and it must still be able to lose its finalizers.</summary>

@@ -150,7 +150,8 @@ public sealed partial class CustomObjectTests
         var old = Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth)}");
         var patched = BodyDecoder.Decode(old.Document, things.Schema, FieldValidation.Strict, stored: JsonExtent.Of(old.Document));
         DocumentRules.Default(things, new ApiObject(patched) { Metadata = { Finalizers = ["a/b"] } }, old);
-        Assert.Throws<StatusException>(() => DocumentRules.Default(things, Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth + 1)}"), old));
+        Assert.All([$"\"spec\":{Nested(ApiLimits.ObjectDepth + 1)}", $"\"spec\":{{\"moved\":{Nested(ApiLimits.ObjectDepth - 1)}}}"],
+            members => Assert.Throws<StatusException>(() => DocumentRules.Default(things, Thing(members), old)));
     }
 
     [Fact]

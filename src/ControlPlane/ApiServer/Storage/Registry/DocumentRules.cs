@@ -66,7 +66,7 @@ public static class DocumentRules
         JsonExtent extent = obj.Extent;
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && (old is null || bytes > old.Extent.Bytes))
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
-        if (!extent.IsDecodable && (old is null || extent.ExceedsLimitsMoreThan(old.Extent)))
+        if (!extent.IsDecodable && (old is null || JsonExtent.ExceedsLimitsFurther(obj.Document, old.Document)))
             throw ApiErrors.RequestEntityTooLarge(
                 $"the object has more than {ApiLimits.ObjectDepth} levels or {ApiLimits.ObjectValues} values with its defaults");
         // The server adds managedFields and finalizers after this check, so a stored list can be longer.
