@@ -158,6 +158,23 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
+    public async Task Namespaces_take_turns_at_the_limit_of_bindings()
+    {
+        Add("a", pods: 4);
+        Add("b", pods: 4);
+        for (var i = 0; i < SchedulingQueue.SharedBindings; i++) Queue.BindingStarted(i % 2 == 0 ? "a" : "b");
+        var order = new List<string>();
+        while (order.Count < 4)
+        {
+            var next = ScheduleAsync(1);
+            Queue.BindingEnded("a");
+            order.Add(await next);
+            Queue.BindingStarted(order[^1]);
+        }
+        Assert.Equal("abab", string.Concat(order));
+    }
+
+    [Fact]
     public async Task A_long_attempt_is_charged_in_full()
     {
         Add("a", pods: 2);

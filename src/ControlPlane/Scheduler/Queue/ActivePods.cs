@@ -55,6 +55,7 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
         (_current, _began) = (null, time.GetTimestamp());
         foreach (var (ns, share) in _shares)
             if (share.Pods.Count > 0 && MayBind(ns) && (_current is null || Compare(share, _current) < 0)) _current = share;
+        if (_current is null && _shares.Values.Any(s => s.Pods.Count > 0)) return null; // they wait for bindings, and keep their leads
 
         // Leads are relative to the chosen namespace, so an idle one cannot save up time. They are reset when no pod is waiting.
         var baseline = _current?.Lead ?? TimeSpan.MaxValue;
