@@ -31,7 +31,7 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
         if (a.Resource.Group != Group || a.Object is not { } obj) return;
         // A webhook can make the garbage collector write any object that it matches, and must not get its permissions that way.
         if (obj.BeforeMutation is { } sent && RequestShares.IsControlPlane(a.User)
-            && Array.Find(Grants, m => !JsonNode.DeepEquals(obj.Document[m], sent.Document[m])) is { } changed)
+            && await ChangedGrantAsync(a, sent, obj, cancellationToken) is { } changed)
             throw a.Forbidden($"a mutating webhook or policy cannot change {changed} in a request of the control plane");
         if (a.User.InGroup(UserInfo.Masters)) return;
         if (a.OldObject is { } old && JsonNode.DeepEquals(GrantingPart(obj), GrantingPart(old))) return;
@@ -45,6 +45,16 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
                 await BindingAsync(a, obj, cancellationToken);
                 break;
         }
+    }
+
+    // Labels that no aggregated role selects may change, so that a webhook that labels all objects does not block the controllers.
+    private async ValueTask<string?> ChangedGrantAsync(AdmissionAttributes a, ApiObject sent, ApiObject mutated,
+        CancellationToken cancellationToken)
+    {
+        if (Array.Find(Grants, m => !JsonNode.DeepEquals(mutated.Document[m], sent.Document[m])) is { } member) return member;
+        if (a.Resource.Resource != "clusterroles") return null;
+        var policy = await rbac.PolicyAsync(cancellationToken);
+        return policy.JoinsAggregation(sent.Metadata.Labels, mutated.Metadata.Labels) ? "aggregation labels" : null;
     }
 
     // Everything but what the garbage collector and the server write. Labels count: they make a role part of aggregated roles.

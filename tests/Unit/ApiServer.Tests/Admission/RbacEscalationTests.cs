@@ -74,7 +74,9 @@ public sealed class RbacEscalationTests
     [Theory]
     [InlineData("system:kube-controller-manager", "roles", "rules", """[{"verbs":["get"],"apiGroups":["*"],"resources":["*"]}]""", 403)]
     [InlineData("system:kube-controller-manager", "rolebindings", "subjects", """[{"kind":"User","name":"eve"}]""", 403)]
-    [InlineData("system:kube-controller-manager", "roles", "metadata", """{"name":"r","labels":{"a":"b"}}""", null)]
+    [InlineData("system:kube-controller-manager", "roles", "metadata", """{"name":"r","labels":{"into":"sum"}}""", null)]
+    [InlineData("system:kube-controller-manager", "clusterroles", "metadata", """{"name":"r","labels":{"a":"b"}}""", null)]
+    [InlineData("system:kube-controller-manager", "clusterroles", "metadata", """{"name":"r","labels":{"into":"sum"}}""", 403)]
     [InlineData("alice", "rolebindings", "subjects", """[{"kind":"User","name":"eve"}]""", null)]
     public async Task A_webhook_cannot_grant_the_permissions_of_a_controller(
         string user, string resource, string member, string value, int? code)

@@ -16,10 +16,14 @@ public sealed class ClusterRoles
         LastChange = roles.LastChange;
         var all = roles.Items.Range().Select(o => o.As<ClusterRole>()).ToList();
         foreach (var role in all) _rules[role.Name] = RulesOf(role, all, []);
+        Selectors = [.. all.SelectMany(role => role.AggregationRule?.ClusterRoleSelectors ?? []).Select(Selector.From)];
     }
 
     /// <summary>That of the snapshot.</summary>
     public long LastChange { get; }
+
+    /// <summary>Those of all aggregation rules.</summary>
+    public IReadOnlyList<Selector> Selectors { get; }
 
     /// <summary>The rules of a role; null if it does not exist.</summary>
     public IReadOnlyList<PolicyRule>? Find(string name) => _rules.GetValueOrDefault(name);

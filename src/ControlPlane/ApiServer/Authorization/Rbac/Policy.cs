@@ -20,6 +20,10 @@ public sealed class Policy(ClusterRoles clusterRoles, ObjectSnapshot clusterBind
         }
     }
 
+    /// <summary>Whether this change of its labels makes a cluster role part of an aggregated role.</summary>
+    public bool JoinsAggregation(IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> after) =>
+        clusterRoles.Selectors.Any(selector => selector.Matches(after) && !selector.Matches(before));
+
     /// <summary>The rules of a role; empty if it does not exist.</summary>
     public IReadOnlyList<PolicyRule> Resolve(RoleRef role, string ns) => Find(role, ns) ?? [];
 
