@@ -195,6 +195,41 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_refused_mirror_pod_is_retried_with_the_new_node()
+    {
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var api = new InMemoryApi();
+        await using var client = api.Client("kubelet");
+        var node = new Machinery.Api.Types.Core.Node { Metadata = new ObjectMeta { Name = "node-1", Uid = "old" } };
+        var replacement = node with { Metadata = node.Metadata with { Uid = "new" } };
+        api.OnWrite = (_, pod) =>
+        {
+            node = replacement;
+            if ((string?)pod["metadata"]!["ownerReferences"]![0]!["uid"] != "new") throw ApiErrors.BadRequest("UID mismatch");
+        };
+        var services = _world.Services();
+        var checkpoint = new PodCheckpoint(services.Paths, NullLogger.Instance);
+        // The pod runs in another manager, so that no change of its status causes a retry.
+        var (pods, idle) = (new PodManager(services, checkpoint, () => null), new PodManager(services, checkpoint, () => null));
+        pods.Start(stop.Token);
+        idle.Start(stop.Token);
+        await File.WriteAllTextAsync(Path.Combine(_folder, "pod.yaml"), Manifest);
+        var files = new StaticPodSource(_folder, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance);
+        var informers = new InformerFactory(client, NullLoggerFactory.Instance, TimeProvider.System);
+        var source = new ApiPodSource(informers, "node-1", idle, checkpoint, TimeProvider.System, NullLogger.Instance);
+        source.Register();
+        var mirrors = new MirrorPods(files, source, idle, client, () => node, TimeProvider.System, NullLogger.Instance);
+
+        var running = Task.WhenAll(files.RunAsync(stop.Token), informers.RunAsync(stop.Token), source.RunAsync(stop.Token),
+            mirrors.RunAsync(stop.Token));
+
+        await api.UntilAsync(() => api.All("pods").Count == 1, "the mirror pod").WaitAsync(stop.Token);
+        await stop.CancelAsync();
+        await Task.WhenAll(running, pods.DrainAsync(), idle.DrainAsync())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    [Fact]
     public async Task An_unreadable_manifest_keeps_only_static_pods_from_being_collected()
     {
         using var stop = new CancellationTokenSource();

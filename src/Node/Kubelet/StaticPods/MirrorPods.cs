@@ -47,10 +47,14 @@ public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodMana
         for (object?[] shown = []; ; await Task.Delay(Period, time, cancellationToken))
         {
             if (files is null && api.Mirrors().Count == 0) return;
-            if ((files is null ? [] : files.Wanted) is not { } manifests || node() is not { } owner) continue;
+            if ((files is null ? [] : files.Wanted) is not { } manifests || node() is not { } owner)
+            {
+                (_pairs, shown) = ([], []); // ends the retries
+                continue;
+            }
             var (mirrors, known) = (api.Mirrors(), pods.List());
             Pod[] wanted = [.. manifests.Select(pod => known.FirstOrDefault(p => p.Uid == pod.Uid) ?? pod)];
-            object?[] state = [manifests, .. mirrors, .. wanted.Select(p => p.Status)];
+            object?[] state = [manifests, owner, .. mirrors, .. wanted.Select(p => p.Status)];
             if (state.SequenceEqual(shown, ReferenceEqualityComparer.Instance)) continue;
             shown = state;
             _pairs = Pair(wanted, mirrors).ToDictionary(p => (p.Pod ?? p.Mirror)!.Key, p => (p.Pod, p.Mirror, owner));
