@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.Scheduler.Cycle;
+using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -57,6 +58,27 @@ public sealed class SlowNamespaceTests : IDisposable
         await preemption;
         Assert.Equal(("vip", reason, "a"), _world.Statuses.Select(s => (s.Pod, s.Reason, s.Nominated)).Single());
         Assert.Equal(1, _world.Queue.Count(QueuePlace.Backoff));
+    }
+
+    [Fact]
+    public async Task Preemptors_share_the_eviction_of_a_victim()
+    {
+        var api = new InMemoryApi();
+        using var webhook = new HangingWebhook(api, "slow");
+        await using var client = InMemoryApi.Client("scheduler", webhook);
+        var writer = new PreemptionWriter(client, null!, _world, _world.Parts.Metrics, _world.Time, NullLogger.Instance);
+        var victim = Make.Info(Slow(Make.Pod("victim")));
+        using var abort = new CancellationTokenSource();
+
+        var first = writer.EvictAsync([victim], Make.Info(Make.Pod("first")), "a", abort.Token);
+        var second = writer.EvictAsync([victim], Make.Info(Make.Pod("second")), "a", _stop.Token);
+
+        Assert.False(second.IsCompleted);
+        await abort.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        Assert.False(writer.EvictAsync([victim], Make.Info(Make.Pod("retry")), "a", _stop.Token).IsCompleted);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second.WaitAsync(TimeSpan.FromMinutes(1)));
+        await _stop.CancelAsync();
     }
 
     [Fact]

@@ -17,12 +17,21 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
     SchedulerMetrics metrics, TimeProvider time, ILogger log)
     : IPreemptionWriter
 {
+    /// <summary>By the uid of the victim. Only the scheduling loop uses it.</summary>
+    private readonly Dictionary<string, Task> _evictions = new(StringComparer.Ordinal);
+
     public IReadOnlyCollection<PodDisruptionBudget> Budgets => budgets.List();
 
-    public async Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken)
+    public Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken)
     {
         metrics.Preempted(victims.Count);
-        foreach (var victim in victims) await EvictAsync(victim, preemptor, node, cancellationToken);
+        foreach (var (uid, eviction) in _evictions)
+            if (eviction.IsCompleted) _evictions.Remove(uid);
+
+        // The victims include those of earlier preemptors of the node, until the cache shows them as deleted.
+        foreach (var victim in victims)
+            if (!_evictions.ContainsKey(victim.Uid)) _evictions[victim.Uid] = EvictAsync(victim, preemptor, node, cancellationToken);
+        return Task.WhenAll(victims.Select(victim => _evictions[victim.Uid]));
     }
 
     public async Task WithdrawAsync(PodInfo nominated, CancellationToken cancellationToken)
