@@ -61,6 +61,22 @@ public sealed class SlowNamespaceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_preemptor_that_is_displaced_while_it_waits_loses_its_nomination()
+    {
+        _world.Nodes(Make.Node("a", cpu: "3"));
+        _world.Watch.PodAdded(Slow(Make.Pod("victim", cpu: "2", node: "a")));
+        _world.Watch.PodAdded(Make.Pod("high", cpu: "2", priority: 9));
+        var displaced = await _world.ScheduleNextAsync();
+        _world.Watch.PodAdded(Make.Pod("higher", cpu: "2", priority: 10));
+        var winner = await _world.ScheduleNextAsync();
+
+        _world.Webhook.SetResult();
+        await Task.WhenAll(displaced, winner);
+
+        Assert.Equal(["high=", "higher=a"], _world.Statuses.Select(s => $"{s.Pod}={s.Nominated}").Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task Preemptors_share_the_eviction_of_a_victim()
     {
         var api = new InMemoryApi();

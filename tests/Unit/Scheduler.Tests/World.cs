@@ -132,8 +132,10 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         return Task.CompletedTask;
     }
 
-    public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode) =>
-        Statuses.Add((pod.Name, reason, message, nominatedNode));
+    public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)
+    {
+        lock (Statuses) Statuses.Add((pod.Name, reason, message, nominatedNode));
+    }
 
     public void Event(IKubeObject about, string type, string reason, string message)
     {

@@ -58,7 +58,7 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
         try
         {
             if (room?.Writes is { } writes) await writes;
-            PutBack(queued, rejectedBy, Unschedulable, message, room?.NominatedNode);
+            PutBack(queued, rejectedBy, Unschedulable, message, Nomination());
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -68,8 +68,11 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
         catch (Exception e)
         {
             SchedulerLog.CycleFailed(parts.Log, e, queued.Pod.Key);
-            PutBack(queued, new HashSet<string>(), SchedulerError, e.Message, room?.NominatedNode);
+            PutBack(queued, new HashSet<string>(), SchedulerError, e.Message, Nomination());
         }
+
+        // A pod of higher priority may have taken the node in the meantime.
+        string? Nomination() => room?.NominatedNode is null ? null : parts.Queue.Nominated.NodeOf(queued.Pod.Uid) ?? "";
     }
 
     private void PutBack(QueuedPod queued, IReadOnlySet<string> rejectedBy, string reason, string message, string? nominated)
