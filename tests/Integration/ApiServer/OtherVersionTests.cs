@@ -110,12 +110,26 @@ public sealed class OtherVersionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_object_that_a_webhook_has_made_too_deep_can_be_replaced()
+    public async Task A_malformed_update_is_refused_without_the_webhook()
     {
         await DefineAndCreateAsync(conversion: AbsentWebhook);
+        var app = JsonNode.Parse("""{"apiVersion":"example.com/v2","kind":"App","metadata":{"name":"a","labels":1}}""");
+
+        Assert.Equal(400, (await _server.SendAsync(HttpMethod.Put, AppV2, app, "application/json")).Code);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task An_object_that_a_webhook_has_taken_beyond_the_limits_can_be_replaced(bool isWide, bool isMutated)
+    {
+        await DefineAndCreateAsync(conversion: AbsentWebhook);
+        if (isMutated) await LabelByPolicyAsync("v1");
         JsonNode app = (await _server.GetAsync(App)).Body;
         app["metadata"]!.AsObject().Remove("resourceVersion");
-        app["spec"]!["free"] = JsonNode.Parse(new string('[', 59) + new string(']', 59));
+        app["spec"]!["free"] = JsonNode.Parse(
+            isWide ? $"[{string.Join(',', Enumerable.Repeat(0, 200_000))}]" : new string('[', 59) + new string(']', 59));
         await new KV.KVClient(_etcd.Channel).PutAsync(new PutRequest
         {
             Key = ByteString.CopyFromUtf8("/registry/example.com/apps/default/a"),
@@ -123,7 +137,8 @@ public sealed class OtherVersionTests : IAsyncLifetime
         });
 
         app = (await _server.GetAsync(App)).Body;
-        app["metadata"]!["finalizers"] = new JsonArray("a.example.com/b");
+        if (isWide) app["spec"]!.AsObject().Remove("image");
+        else app["metadata"]!["finalizers"] = new JsonArray("a.example.com/b");
 
         Assert.NotNull((await SendAsync(HttpMethod.Put, App, app.ToJsonString())).Body["spec"]!["free"]);
     }

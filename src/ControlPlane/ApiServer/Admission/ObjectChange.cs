@@ -44,12 +44,14 @@ internal static class ObjectChange
     /// <summary>Decodes what a webhook or a policy has made of the object. A custom resource that was not converted is pruned with
     /// the schema of the request's version.</summary>
     /// <param name="version">The version in which the webhook or the policy has seen it.</param>
-    public static ApiObject Decode(AdmissionAttributes a, ResourceDescriptor version, JsonObject changed, FieldValidation validation)
+    /// <param name="seen">The object in that version. A conversion may have taken it beyond the limits.</param>
+    public static ApiObject Decode(AdmissionAttributes a, ResourceDescriptor version, ApiObject seen, JsonObject changed,
+        FieldValidation validation)
     {
         if (!a.HasWholeObject || !VersionConversion.DifferOnlyInSchema(a.Resource, version))
-            return new(BodyDecoder.Decode(changed, SchemaOf(a, version), validation));
+            return new(BodyDecoder.Decode(changed, SchemaOf(a, version), validation, stored: seen.Extent));
         changed["apiVersion"] = a.Resource.GroupVersion;
-        var decoded = BodyDecoder.Decode(changed, a.Resource.Schema, validation);
+        var decoded = BodyDecoder.Decode(changed, a.Resource.Schema, validation, stored: seen.Extent);
         decoded["apiVersion"] = version.GroupVersion;
         return new(decoded);
     }

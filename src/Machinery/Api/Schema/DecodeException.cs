@@ -5,4 +5,7 @@ public sealed class DecodeException(string message, bool isSyntax = false) : Exc
 {
     /// <summary>The text is not JSON at all, so not even its kind is known.</summary>
     public bool IsSyntax { get; } = isSyntax;
+
+    /// <summary>The JSON is too deep or has too many values.</summary>
+    public bool ExceedsLimits { get; init; }
 }

@@ -19,6 +19,8 @@ internal ref struct DecodePass
         _reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = most.Depth });
     }
 
+    public readonly bool HasTooManyValues => _left < 0;
+
     public Decoded Run()
     {
         if (!_reader.Read()) throw new JsonException("unexpected end of JSON input");

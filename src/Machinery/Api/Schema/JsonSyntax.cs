@@ -6,6 +6,8 @@ namespace MiniKube.Machinery.Api.Schema;
 /// after a reader has refused the text, so it is written for clarity, not speed.</summary>
 internal static class JsonSyntax
 {
+    public static readonly string TooDeep = $"exceeded max depth of {ApiLimits.ObjectDepth}";
+
     /// <summary>Null if no fault is found.</summary>
     public static string? Describe(ReadOnlySpan<byte> text)
     {
@@ -20,7 +22,7 @@ internal static class JsonSyntax
     {
         Blank(text, ref at);
         if (at >= text.Length) return End;
-        if (depth >= ApiLimits.ObjectDepth && text[at] is (byte)'{' or (byte)'[') return $"exceeded max depth of {ApiLimits.ObjectDepth}";
+        if (depth >= ApiLimits.ObjectDepth && text[at] is (byte)'{' or (byte)'[') return TooDeep;
         switch (text[at])
         {
             case (byte)'{': return Members(text, ref at, depth);

@@ -20,7 +20,8 @@ public static class StrictDecoder
         }
         catch (JsonException e)
         {
-            throw new DecodeException(JsonSyntax.Describe(utf8) ?? e.Message, isSyntax: true);
+            var fault = JsonSyntax.Describe(utf8) ?? e.Message;
+            throw new DecodeException(fault, isSyntax: true) { ExceedsLimits = fault == JsonSyntax.TooDeep || pass.HasTooManyValues };
         }
         catch (InvalidOperationException)
         {

@@ -83,16 +83,16 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
             changed = FieldOverlay.Apply(seen.Object.Document, BodyDecoder.Decode(fields, _schema, FieldValidation.Strict), _schema);
         }
 
-        return changed is not null && ObjectChange.Set(seen, Decode(changed), _schema, policy.Resource);
+        return changed is not null && ObjectChange.Set(seen, Decode(seen.Object, changed), _schema, policy.Resource);
     }
 
     /// <summary>As in Kubernetes, unknown fields are pruned from a custom resource.</summary>
-    private ApiObject Decode(JsonObject changed)
+    private ApiObject Decode(ApiObject seen, JsonObject changed)
     {
         try
         {
             var validation = _schema.IsStructural ? FieldValidation.Ignore : FieldValidation.Strict;
-            return ObjectChange.Decode(a, policy.Resource, changed, validation);
+            return ObjectChange.Decode(a, policy.Resource, seen, changed, validation);
         }
         catch (StatusException)
         {

@@ -31,7 +31,7 @@ internal static class WebhookPatch
                 ApiErrors.WebhookMessage(call.Webhook.Name, "attempted to modify the object, which is not supported for this operation"));
         var schema = ObjectChange.SchemaOf(a, call.Resource);
         var obj = call.Request.Object;
-        var patched = await call.Webhook.Client.ParseAsync(MaxWeight(obj, patch), () => ObjectChange.Decode(a, call.Resource,
+        var patched = await call.Webhook.Client.ParseAsync(MaxWeight(obj, patch), () => ObjectChange.Decode(a, call.Resource, obj,
             PatchBody.Parse(PatchMediaTypes.Json, patch).Apply(obj.Document, schema), FieldValidation.Ignore), a.Namespace);
         if (!ReferenceEquals(call.Request, a))
             patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken, a.Context.Hold);

@@ -18,7 +18,8 @@ public sealed class UpdateVerb(ObjectRegistry registry, IAdmissionGate admission
         {
             body = Read(request, query);
         }
-        catch (StatusException e) when (e.InnerException is DecodeException && request.Resource.StoredAs?.Converter is not null)
+        catch (StatusException e)
+            when (e.InnerException is DecodeException { ExceedsLimits: true } && request.Resource.StoredAs?.Converter is not null)
         {
             // A webhook may have taken the stored object beyond the limits. The body is read again with the extent of that.
         }
