@@ -15,9 +15,15 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
 {
     private const int Parallel = 8;
     private const string Failed = "InstanceDeletionFailed";
+    private static readonly TimeSpan ReportPeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>By the uid of the definition.</summary>
     private readonly Dictionary<string, Task<bool>> _running = new(StringComparer.Ordinal);
+
+    /// <summary>The uids of the definitions that were tried in this period. Each write starts another pass, so an error whose text varies
+    /// may replace the reported one only in the first attempt of a period.</summary>
+    private readonly HashSet<string> _tried = new(StringComparer.Ordinal);
+    private long _periodBegan = time.GetTimestamp();
 
     /// <summary>How long a pass waits for the tasks that it has started. Later passes collect the others.</summary>
     public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(1);
@@ -26,12 +32,17 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
     {
         serving.Apply(definitions); // the objects of a definition are found through what is served
         await CollectAsync();
+        if (time.GetElapsedTime(_periodBegan) >= ReportPeriod)
+        {
+            _periodBegan = time.GetTimestamp();
+            _tried.Clear();
+        }
         var started = new List<Task>();
         foreach (KnownDefinition definition in KnownDefinition.All(definitions))
         {
             if (definition.Object.Metadata is { DeletionTimestamp: not null, Finalizers: { } finalizers, Uid: { } uid }
                 && finalizers.Contains(DefinitionStatus.Finalizer) && !_running.ContainsKey(uid))
-                started.Add(_running[uid] = CleanAsync(definition, cancellationToken));
+                started.Add(_running[uid] = CleanAsync(definition, replacesError: _tried.Add(uid), cancellationToken));
         }
         using var over = new CancellationTokenSource(MaxWait, time);
         foreach (Task task in started)
@@ -59,7 +70,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
         return isComplete && _running.Count == 0;
     }
 
-    private async Task<bool> CleanAsync(KnownDefinition definition, CancellationToken cancellationToken)
+    private async Task<bool> CleanAsync(KnownDefinition definition, bool replacesError, CancellationToken cancellationToken)
     {
         int left = 0;
         string? failure = null;
@@ -80,7 +91,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
         try
         {
             await writer.UpdateAsync(null, CustomResourceDefinitionResource.Descriptor, "", definition.Name,
-                obj => Report(obj, definition, left, failure), cancellationToken, "status");
+                obj => Report(obj, definition, left, failure, replacesError), cancellationToken, "status");
         }
         catch (StatusException e) when (e.IsNotFound)
         {
@@ -114,13 +125,12 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
         });
     }
 
-    private void Report(ApiObject obj, KnownDefinition definition, int left, string? failure)
+    private void Report(ApiObject obj, KnownDefinition definition, int left, string? failure, bool replacesError)
     {
         if (obj.Metadata.Uid != definition.Object.Metadata!.Uid)
             return; // another server has released it, and this is a new one
         var current = obj.As<CustomResourceDefinition>();
-        // Each write starts another pass, so an error whose text varies must not cause one.
-        string? reported = current.Status?.Conditions?.FirstOrDefault(c => c.Reason == Failed)?.Message;
+        string? reported = replacesError ? null : current.Status?.Conditions?.FirstOrDefault(c => c.Reason == Failed)?.Message;
         var (reason, message) = (left, failure) switch
         {
             (0, _) => ("InstanceDeletionCompleted", "removed all instances"),

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Composition;
@@ -70,18 +71,23 @@ public sealed class DefinitionDeletionTests : IDisposable
     }
 
     [Fact]
-    public async Task An_error_that_varies_is_reported_once()
+    public async Task An_error_that_varies_is_reported_once_a_minute()
     {
         _objects.With(await ServeAsync("bad", 1, "dead"), """{"metadata":{"name":"x"}}""");
-        foreach (string error in (string[])["first", "second"])
+        var (time, attempts) = (new FakeTimeProvider(), 0);
+        var writer = new FailingDeletes(_objects, "bad", Task.CompletedTask)
         {
-            var writer = new FailingDeletes(_objects, "bad", Task.FromException(ApiErrors.ServiceUnavailable(error)));
-            await new DefinitionCleanup(_serving, _objects, writer, TimeProvider.System) { MaxWait = Timeout.InfiniteTimeSpan }
-                .RunAsync(await SnapshotAsync(), default);
-        }
+            BeforeDelete = () => throw ApiErrors.ServiceUnavailable($"attempt {++attempts}"),
+        };
+        var cleanup = new DefinitionCleanup(_serving, _objects, writer, time) { MaxWait = Timeout.InfiniteTimeSpan };
 
-        var bad = (await SnapshotAsync()).Find("", "bad.example.com")!.Parse();
-        Assert.Equal("could not issue all deletes: first", (string)bad["status"]!["conditions"]![1]!["message"]!);
+        foreach (int reported in (int[])[1, 1, 3, 3])
+        {
+            await cleanup.RunAsync(await SnapshotAsync(), default);
+            var bad = (await SnapshotAsync()).Find("", "bad.example.com")!.Parse();
+            Assert.Equal($"could not issue all deletes: attempt {reported}", (string)bad["status"]!["conditions"]![1]!["message"]!);
+            time.Advance(TimeSpan.FromSeconds(40));
+        }
     }
 
     [Fact]
