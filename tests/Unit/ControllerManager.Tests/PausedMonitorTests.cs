@@ -96,6 +96,30 @@ public sealed class PausedMonitorTests
         Assert.Equal([reference], (await client.Resource<ConfigMap>().GetAsync("default", "a", default)).Metadata!.OwnerReferences);
     }
 
+    [Fact]
+    public async Task An_owner_that_is_absent_in_one_version_keeps_the_dependents_that_name_another()
+    {
+        await using var client = _api.Client("test");
+        using var server = new Things(_api);
+        await CreateAsync("kept", "v1beta1");
+        await RunAsync(server, c => new GarbageCollector(c), async () =>
+        {
+            await ResumeAsync(server, () => server.PoolReads > 0);
+            await CreateAsync("collected", "v1");
+            await _api.UntilAsync(() => _api.All("configmaps").Count < 2, "the dependent of the absent owner is collected");
+            var reads = server.PoolReads;
+            await ResumeAsync(server, () => server.PoolReads > reads || _api.All("configmaps").Count == 0);
+        });
+        Assert.Equal("kept", (string?)Assert.Single(_api.All("configmaps"))["metadata"]!["namespace"]);
+
+        Task CreateAsync(string ns, string version)
+        {
+            var pool = new OwnerReference { ApiVersion = $"example.com/{version}", Kind = "Pool", Name = "pool", Uid = "pool" };
+            return client.Resource<ConfigMap>().CreateAsync(
+                new ConfigMap { Metadata = new ObjectMeta { Namespace = ns, Name = "a", OwnerReferences = [pool] } }, default);
+        }
+    }
+
     private static async Task<ConfigMap> CreateOrphaningAsync(KubeClient client, string name)
     {
         var owner = await client.Resource<ConfigMap>().CreateAsync(
@@ -138,17 +162,24 @@ public sealed class PausedMonitorTests
         }
     }
 
-    /// <summary>Adds an aggregated group with one resource, whose objects never change. Their names are also their uids.</summary>
+    /// <summary>Adds an aggregated group whose objects never change. Their names are also their uids. Pools exist only in
+    /// v1beta1.</summary>
     private sealed class Things(InMemoryApi api, params (string Name, string Metadata)[] items) : DelegatingHandler(api)
     {
         private const string Groups = """
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
-              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["get","list","watch","delete"]}]}]}]}
+              {"resource":"pools","scope":"Cluster","responseKind":{"kind":"Pool"},"verbs":["get"]},
+              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["get","list","watch","delete"]}]},
+              {"version":"v1beta1","resources":[{"resource":"pools","scope":"Cluster","responseKind":{"kind":"Pool"},"verbs":["get"]}]}]}]}
             """;
+
+        private const string NoPool = """{"kind":"Status","reason":"NotFound","details":{"name":"pool"}}""";
 
         public static string TooLong { get; } = new('x', 200);
 
         public bool IsMended { get; set; }
+
+        public int PoolReads { get; private set; }
 
         public TaskCompletionSource AskedForUnlisted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -164,6 +195,8 @@ public sealed class PausedMonitorTests
             if (path == "/apis") return Answer(Groups);
             if (name == "apiservices") return Answer("""{"items":[{"spec":{"group":"example.com","service":{}}}]}""");
             if (!path.StartsWith("/apis/example.com/", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
+            if (path == "/apis/example.com/v1/pools/pool") return Answer(NoPool, HttpStatusCode.NotFound);
+            if (name == "pool") PoolReads++;
             if (name == "hanging" && Hangs.TrySetResult()) await Recovers.Task; // not even the client's timeout ends it
             if (request.RequestUri.Query.Contains("watch", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
             if (request.Method == HttpMethod.Patch)
@@ -180,6 +213,7 @@ public sealed class PausedMonitorTests
         private static string Json((string Name, string Metadata) item) =>
             $$"""{"metadata":{"namespace":"default","name":"{{item.Name}}","uid":"{{item.Name}}",{{item.Metadata}} } }""";
 
-        private static HttpResponseMessage Answer(string json) => new(HttpStatusCode.OK) { Content = new StringContent(json) };
+        private static HttpResponseMessage Answer(string json, HttpStatusCode code = HttpStatusCode.OK) =>
+            new(code) { Content = new StringContent(json) };
     }
 }

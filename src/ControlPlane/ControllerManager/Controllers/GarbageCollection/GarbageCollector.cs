@@ -239,12 +239,18 @@ public sealed class GarbageCollector : KeyedController
         var latest = await _client.FindAsync(resource, ns, owner.Name, cancellationToken);
         if (latest?.Uid != owner.Uid)
         {
-            _absent.Add(OwnerIdentity.Of(owner, resource.Namespaced ? ns : ""));
+            RememberAbsent(OwnerIdentity.Of(owner, resource.Namespaced ? ns : ""));
             return OwnerState.Absent;
         }
         return latest.IsBeingDeleted && latest.Finalizers.Contains(OwnershipGraph.ForegroundFinalizer)
             ? OwnerState.WaitsForDependents
             : OwnerState.Solid;
+    }
+
+    /// <summary>In an aggregated group, the owner may still exist in another version, which another server serves.</summary>
+    private void RememberAbsent(OwnerIdentity owner)
+    {
+        if (_groups.QueueOf(owner.Group) is null) _absent.Add(owner);
     }
 
     private void Seen(PartialObject now)
@@ -260,7 +266,7 @@ public sealed class GarbageCollector : KeyedController
 
     private void Gone(GroupResource resource, string uid)
     {
-        if (_graph.Find(uid)?.Object is { } known && known.Resource.GroupResource == resource) _absent.Add(OwnerIdentity.Of(known));
+        if (_graph.Find(uid)?.Object is { } known && known.Resource.GroupResource == resource) RememberAbsent(OwnerIdentity.Of(known));
         Lost(resource, uid);
     }
 
