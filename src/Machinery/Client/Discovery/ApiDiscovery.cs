@@ -92,4 +92,8 @@ public sealed record DiscoveredResources(IReadOnlyList<ResourceType> All, IReadO
             .Where(r => r.Group == group && (r.Kind == kind || string.Equals(r.Kind.ToLowerInvariant(), kind, StringComparison.Ordinal)))
             .OrderBy(r => (r.ApiVersion != apiVersion, r.Kind != kind)).FirstOrDefault();
     }
+
+    /// <summary>Like <see cref="ForKind"/>, but in the preferred version of the group, whichever version is given.</summary>
+    public ResourceType? PreferredForKind(string apiVersion, string kind) =>
+        ForKind(apiVersion, kind) is { } found ? All.First(r => r.Group == found.Group && r.Kind == found.Kind) : null;
 }

@@ -57,6 +57,8 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
         if (_discovered is not { } last || last.Until <= time.GetSteadyNow())
             _discovered = last = new Discovered(await new ApiDiscovery(client).ReadAsync(cancellationToken),
                 time.GetSteadyNow() + DiscoveryLasts);
-        return last.Resources.ForKind(version, target.Kind) ?? throw ApiErrors.NotFound(new GroupResource("", target.Kind), target.Name);
+        // As upstream, ignore the version of the reference: an old one may not have the subresource.
+        return last.Resources.PreferredForKind(version, target.Kind)
+            ?? throw ApiErrors.NotFound(new GroupResource("", target.Kind), target.Name);
     }
 }
