@@ -20,6 +20,15 @@ public sealed class NamespaceContentTests
     }
 
     [Fact]
+    public async Task After_a_timeout_only_the_rest_of_that_group_version_is_skipped()
+    {
+        using var server = new Server(HttpStatusCode.OK, null) { Cause = new TimeoutException() };
+        Assert.Contains("things.example.com", await MessageAsync(server), StringComparison.Ordinal);
+        Assert.False(server.HasDeletedOther);
+        Assert.True(server.HasListedPools);
+    }
+
+    [Fact]
     public async Task A_long_error_is_shortened()
     {
         using var server = new Server(HttpStatusCode.InternalServerError, $$"""{"kind":"Status","message":"{{new string('x', 9000)}}"}""");
@@ -46,19 +55,25 @@ public sealed class NamespaceContentTests
         private const string Groups = """
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
               {"resource":"things","scope":"Namespaced","verbs":["list","delete"]},
-              {"resource":"others","scope":"Namespaced","verbs":["list","delete"]}]}]}]}
+              {"resource":"others","scope":"Namespaced","verbs":["list","delete"]}]},
+              {"version":"v1beta1","resources":[{"resource":"pools","scope":"Namespaced","verbs":["list","delete"]}]}]}]}
             """;
 
+        public Exception? Cause { get; init; }
+
         public bool HasDeletedOther { get; private set; }
+
+        public bool HasListedPools { get; private set; }
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var name = request.RequestUri!.Segments[^1];
             HasDeletedOther |= request.Method == HttpMethod.Delete && name == "other";
+            HasListedPools |= name == "pools";
             var body = name switch
             {
                 "apis" => Groups,
-                "things" => things ?? throw new HttpRequestException("the response ended prematurely"),
+                "things" => things ?? throw new HttpRequestException("the response ended prematurely", Cause),
                 "others" when !HasDeletedOther => """{"items":[{"metadata":{"name":"other"}}]}""",
                 _ => "{}",
             };

@@ -43,6 +43,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
 
     private async Task DeleteAsync(ResourceType resource, string ns, Progress progress, CancellationToken cancellationToken)
     {
+        if (progress.TimedOut.Contains(resource.ApiVersion)) return;
         IReadOnlyList<PartialObject> items = [];
         try
         {
@@ -67,6 +68,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException)
         {
             progress.Failures.Add($"{resource.GroupResource}: {LongText.Shorten(e.Message, 500)}");
+            if (e.InnerException is TimeoutException) progress.TimedOut.Add(resource.ApiVersion);
         }
     }
 
@@ -130,6 +132,9 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
     private sealed class Progress
     {
         public List<string> Failures { get; } = [];
+
+        /// <summary>Group versions that are skipped for the rest of the pass, because each resource could take another timeout.</summary>
+        public HashSet<string> TimedOut { get; } = new(StringComparer.Ordinal);
 
         public Dictionary<string, int> Remaining { get; } = new(StringComparer.Ordinal);
 
