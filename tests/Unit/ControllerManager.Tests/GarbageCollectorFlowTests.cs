@@ -39,6 +39,18 @@ public sealed class GarbageCollectorFlowTests
     }
 
     [Fact]
+    public async Task An_orphaning_deletion_removes_a_reference_with_the_wrong_group()
+    {
+        await using var world = new ControllerWorld();
+        var reference = ControllerReference.To(await CreateOwnerAsync(world)) with { ApiVersion = "extensions/v1beta1" };
+        await world.CreateAsync(new Secret { Metadata = new() { Namespace = "default", Name = "a", OwnerReferences = [reference] } });
+
+        await OrphanAsync(world);
+
+        Assert.Empty(Assert.Single(world.All<Secret>()).Metadata!.OwnerReferences ?? []);
+    }
+
+    [Fact]
     public async Task A_restored_dependent_stays_although_its_owner_is_reported_later()
     {
         await using var world = new ControllerWorld();

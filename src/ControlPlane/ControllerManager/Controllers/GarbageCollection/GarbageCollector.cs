@@ -77,7 +77,7 @@ public sealed class GarbageCollector : KeyedController
 
     protected override string NamespaceOf(string key) => _graph.Find(key) is { } node
         ? node.Object?.Namespace ?? node.ReferenceNamespace
-        : OwnerToOrphan(key)?.Namespace ?? "";
+        : OwnerToOrphan(key)?.Object?.Namespace ?? "";
 
     private async Task MonitorAsync(CancellationToken cancellationToken)
     {
@@ -109,9 +109,9 @@ public sealed class GarbageCollector : KeyedController
     }
 
     /// <summary>The prefix alone does not tell what a key is, because users can write any text as the uid of an owner.</summary>
-    private PartialObject? OwnerToOrphan(string key) =>
+    private GraphNode? OwnerToOrphan(string key) =>
         key.StartsWith(Orphaning, StringComparison.Ordinal) && _graph.Find(key[Orphaning.Length..]) is { WaitsForOrphaning: true } node
-            ? node.Object
+            ? node
             : null;
 
     private Task CheckAsync(GraphNode node, bool mayWait, CancellationToken cancellationToken)
@@ -191,8 +191,9 @@ public sealed class GarbageCollector : KeyedController
             + $"does not exist in namespace \"{ns}\"");
     }
 
-    private async Task OrphanDependentsAsync(PartialObject owner, bool mayWait, CancellationToken cancellationToken)
+    private async Task OrphanDependentsAsync(GraphNode node, bool mayWait, CancellationToken cancellationToken)
     {
+        var owner = node.Object!;
         // A dependent that has not been reported would keep its reference and be deleted later. Only the owner's own group is considered,
         // so that an aggregated API server cannot block deletions in other groups.
         if (_monitors.IsPaused(owner.Resource.Group))
@@ -209,8 +210,9 @@ public sealed class GarbageCollector : KeyedController
         foreach (var known in dependents)
         {
             if (await LatestAsync(known, cancellationToken) is not { } latest) continue;
-            // The uid alone is not enough, because an aggregated API server can claim that of another object.
-            var kept = latest.Owners.Where(o => !OwnerIdentity.Of(owner).IsNamedBy(o, latest.Namespace)).ToList();
+            // The uid alone is not enough for an aggregated owner, because its server can claim that of another object.
+            var kept = latest.Owners
+                .Where(o => node.IsAggregated ? !OwnerIdentity.Of(owner).IsNamedBy(o, latest.Namespace) : o.Uid != owner.Uid).ToList();
             if (kept.Count < latest.Owners.Count) await _client.KeepOwnersAsync(latest, kept, cancellationToken);
         }
         if (await LatestAsync(owner, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
