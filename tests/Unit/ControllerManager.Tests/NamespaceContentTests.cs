@@ -11,6 +11,7 @@ public sealed class NamespaceContentTests
     [InlineData("<html>")]
     [InlineData("""{"items":[""")]
     [InlineData("""{"items":[{"metadata":{"uid":"without a name"}}]}""")]
+    [InlineData("""{"items":[{"metadata":{"name":"a","finalizers":["\ud800"]}}]}""")] // cannot be decoded
     [InlineData(null)] // the connection breaks
     public async Task A_bad_list_is_reported_and_the_next_resource_is_deleted(string? list)
     {

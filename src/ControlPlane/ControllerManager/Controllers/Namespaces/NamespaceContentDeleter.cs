@@ -72,27 +72,27 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         }
     }
 
-    /// <summary>Of a very long list, only the beginning is read. The rest is deleted with it, or in a later round.</summary>
+    /// <summary>Of a very long list, only the beginning is read. The rest is deleted with it, or in a later round. An object that cannot be
+    /// decoded still exists, so it is returned without metadata.</summary>
     private static async Task<IReadOnlyList<PartialObject>> ListAsync(ResourceClient<PartialObject> objects, string ns,
         CancellationToken cancellationToken)
     {
-        var (budget, beginning) = (new MetadataBudget(), new List<PartialObject>());
+        var (budget, items) = (new MetadataBudget(), new List<PartialObject>());
         var measured = MetadataBudget.Measured(objects, (item, bytes) =>
         {
             budget.Take(bytes);
-            if (item is not null) beginning.Add(item);
+            items.Add(item ?? new PartialObject(objects.Type, new ObjectMeta()));
         });
         try
         {
             var page = await measured.ListAsync(ns, new ListOptions { Limit = PageSize }, cancellationToken);
             // An aggregated server may return an empty page even though it has objects.
-            return page is { Items.Count: 0, Continue: not null }
-                ? (await measured.ListAsync(ns, null, cancellationToken)).Items
-                : page.Items;
+            if (items.Count == 0 && page.Continue is not null) await measured.ListAsync(ns, null, cancellationToken);
+            return items;
         }
-        catch (TooMuchMetadataException) when (beginning.Count > 0)
+        catch (TooMuchMetadataException) when (items.Count > 0)
         {
-            return beginning;
+            return items;
         }
     }
 
