@@ -47,6 +47,7 @@ public static class AdmissionServices
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             () => s.GetRequiredService<Resources.ServedResources>().Current, Clients(s, settings => settings.Mutating),
             s.GetRequiredService<TimeProvider>(), s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
+        (ProtectedFields.PluginName, _ => new ProtectedFields()),
         (ValidatingPolicies.PluginName, s => new ValidatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             s.GetRequiredService<Resources.ServedResources>())),

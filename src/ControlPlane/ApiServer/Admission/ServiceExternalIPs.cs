@@ -6,8 +6,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 
 /// <summary>Every node sends the traffic for an external IP of a Service to the Service's pods, even if another Service, a pod or the API
 /// server itself has that address. Adding one therefore requires permission to update the status of Services, which also contains the
-/// addresses of load balancers. The roles for namespaces do not include it. Webhooks and policies cannot add either kind of
-/// address, because they would use the permissions of the writer, which is often a controller.</summary>
+/// addresses of load balancers. The roles for namespaces do not include it.</summary>
 public sealed class ServiceExternalIPs(IAuthorizer authorizer) : IValidatingAdmission
 {
     public const string PluginName = "ServiceExternalIPs";
@@ -18,10 +17,7 @@ public sealed class ServiceExternalIPs(IAuthorizer authorizer) : IValidatingAdmi
 
     public async ValueTask ValidateAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        if (!a.Is("", "services") && !a.Is("", "services", "status")) return;
-        if (IsAddedByMutation(a, Addresses) || IsAddedByMutation(a, LoadBalancerAddresses))
-            throw a.Forbidden("a mutating webhook or policy cannot add an IP address to spec.externalIPs or status.loadBalancer");
-        if (!Addresses(a.Object).Except(Addresses(a.OldObject)).Any()) return;
+        if (!a.Is("", "services") || !Addresses(a.Object).Except(Addresses(a.OldObject)).Any()) return;
         var status = new AuthorizationAttributes
         {
             User = a.User,
@@ -38,10 +34,4 @@ public sealed class ServiceExternalIPs(IAuthorizer authorizer) : IValidatingAdmi
     }
 
     private static IReadOnlyList<string> Addresses(ApiObject? service) => service?.As<Service>().Spec?.ExternalIPs ?? [];
-
-    private static IEnumerable<string> LoadBalancerAddresses(ApiObject? service) =>
-        (service?.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip).OfType<string>();
-
-    private static bool IsAddedByMutation(AdmissionAttributes a, Func<ApiObject?, IEnumerable<string>> addresses) =>
-        a.Object?.BeforeMutation is { } sent && addresses(a.Object).Except(addresses(sent)).Except(addresses(a.OldObject)).Any();
 }

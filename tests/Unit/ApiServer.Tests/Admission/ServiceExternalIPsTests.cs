@@ -1,7 +1,6 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
-using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Admission;
@@ -13,9 +12,6 @@ public sealed class ServiceExternalIPsTests
     private const string None = """{"metadata":{"name":"web"},"spec":{}}""";
     private const string One = """{"metadata":{"name":"web"},"spec":{"externalIPs":["192.0.2.1"]}}""";
     private const string Two = """{"metadata":{"name":"web"},"spec":{"externalIPs":["192.0.2.1","10.96.0.1"]}}""";
-    private const string Balanced = """{"metadata":{"name":"web"},"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}""";
-    private const string Diverted = """{"metadata":{"name":"web"},"status":{"loadBalancer":{"ingress":[{"ip":"10.244.0.7"}]}}}""";
-    private const string Named = """{"metadata":{"name":"web"},"status":{"loadBalancer":{"ingress":[{"hostname":"example.com"}]}}}""";
 
     private readonly InMemoryObjects _objects = new InMemoryObjects()
         .With(Group, "clusterroles", """{"metadata":{"name":"edit"},"rules":[{"verbs":["*"],"apiGroups":[""],"resources":["services"]}]}""")
@@ -39,23 +35,6 @@ public sealed class ServiceExternalIPsTests
         var attributes = Requests.Write(_objects, "services", now, old: before, operation: operation, user: Requests.User(user));
         var error = await Record.ExceptionAsync(
             () => new ServiceExternalIPs(new RbacAuthorizer(_objects)).ValidateAsync(attributes, default).AsTask());
-        Assert.Equal(allowed ? null : 403, (error as StatusException)?.Code);
-    }
-
-    [Theory]
-    [InlineData("", None, None, One, false)]
-    [InlineData("", None, Two, One, true)]
-    [InlineData("", One, None, One, true)]
-    [InlineData("status", None, Balanced, Diverted, false)]
-    [InlineData("status", None, Balanced, Named, true)]
-    public async Task A_webhook_cannot_add_an_address_with_the_permissions_of_the_writer(
-        string subresource, string old, string sent, string mutated, bool allowed)
-    {
-        var write = Requests.Write(_objects, "services", sent, old: old, operation: AdmissionOperation.Update, user: Requests.User("bob"),
-            subresource: subresource);
-        ObjectChange.Set(write, new ApiObject(Requests.Json(mutated)), write.Resource.Schema);
-        var error = await Record.ExceptionAsync(
-            () => new ServiceExternalIPs(new RbacAuthorizer(_objects)).ValidateAsync(write, default).AsTask());
         Assert.Equal(allowed ? null : 403, (error as StatusException)?.Code);
     }
 }

@@ -1,0 +1,86 @@
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
+
+namespace MiniKube.ControlPlane.ApiServer.Admission;
+
+/// <summary>A webhook or a policy changes an object with the permissions of the writer, which is often a component. This plugin runs after
+/// them, and undoes their changes to fields that the users of a namespace cannot write and that other components trust. It warns instead
+/// of refusing, so that the component's own write succeeds.</summary>
+public sealed class ProtectedFields : IMutatingAdmission
+{
+    public const string PluginName = "ProtectedFields";
+
+    public string Name => PluginName;
+
+    public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
+
+    public ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
+    {
+        if (attributes is { Object: { BeforeMutation: { } sent } obj, Resource: { Namespaced: true, IsCustom: false } })
+        {
+            foreach (var member in Fields(attributes, obj, sent).Where(m => !JsonNode.DeepEquals(m.In(obj), m.In(sent))).ToArray())
+            {
+                member.Set(obj, member.In(sent));
+                attributes.Context.AddWarning($"a mutating webhook or policy cannot make this change to {member}; it was ignored");
+            }
+        }
+        return ValueTask.CompletedTask;
+    }
+
+    private static IEnumerable<Member> Fields(AdmissionAttributes a, ApiObject obj, ApiObject sent)
+    {
+        bool Adds(Func<ApiObject, IEnumerable<string?>> addresses) => addresses(obj).Except(addresses(sent)).Any(ip => ip is not null);
+        bool MayChange(string member) => member switch
+        {
+            // A pod whose resize is infeasible does not count with the requests of its spec.
+            "conditions" => !a.Is("", "pods", "status") || PendingResizes(obj).SequenceEqual(PendingResizes(sent)),
+            "loadBalancer" => a.Is("", "services", "status") && !Adds(LoadBalancerAddresses),
+            _ => false,
+        };
+        return (a.Resource.Group, a.Resource.Resource, a.Subresource) switch
+        {
+            // With an owner, the garbage collector could be made to delete a quota, for example.
+            (_, _, "status") =>
+            [
+                new("metadata", "ownerReferences"), new("metadata", "finalizers"),
+                .. obj.StatusMembers.Concat(sent.StatusMembers).Select(m => m.Key).Distinct().Where(name => !MayChange(name))
+                    .Select(name => new Member("status", name)),
+            ],
+            ("", "pods", "binding") or ("", "bindings", "") => [new(null, "target")],
+            ("", "services", "") when Adds(o => o.As<Service>().Spec?.ExternalIPs ?? []) =>
+                [new("spec", "externalIPs"), new("spec", "externalTrafficPolicy")], // the policy is a default for these addresses
+            ("", "endpoints", "") when Adds(EndpointAddresses) => [new(null, "subsets")],
+            ("discovery.k8s.io", "endpointslices", "") when Adds(SliceAddresses) => [new(null, "addressType"), new(null, "endpoints")],
+            _ => [],
+        };
+    }
+
+    private static IEnumerable<(string?, long?)> PendingResizes(ApiObject pod) =>
+        (pod.As<Pod>().Status?.Conditions ?? []).Where(c => c.Type == "PodResizePending").Select(c => (c.Reason, c.ObservedGeneration));
+
+    private static IEnumerable<string?> LoadBalancerAddresses(ApiObject service) =>
+        (service.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip);
+
+    private static IEnumerable<string?> EndpointAddresses(ApiObject endpoints) =>
+        (endpoints.As<Endpoints>().Subsets ?? []).SelectMany(s => (s.Addresses ?? []).Concat(s.NotReadyAddresses ?? [])).Select(e => e.Ip);
+
+    private static IEnumerable<string?> SliceAddresses(ApiObject slice) =>
+        (slice.As<EndpointSlice>().Endpoints ?? []).SelectMany(e => e.Addresses ?? []);
+
+    /// <param name="Parent">Null for a member of the object itself.</param>
+    private sealed record Member(string? Parent, string Name)
+    {
+        public JsonNode? In(ApiObject obj) => (Parent is null ? obj.Document : obj.Document[Parent])?[Name];
+
+        public void Set(ApiObject obj, JsonNode? value)
+        {
+            var parent = Parent is null ? obj.Edit() : (obj.Edit()[Parent] ??= new JsonObject()).AsObject();
+            if (value is null) parent.Remove(Name);
+            else parent[Name] = value.DeepClone();
+        }
+
+        public override string ToString() => Parent is null ? Name : $"{Parent}.{Name}";
+    }
+}

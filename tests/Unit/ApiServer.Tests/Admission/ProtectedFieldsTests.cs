@@ -1,0 +1,71 @@
+using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+
+namespace MiniKube.ApiServer.Tests.Admission;
+
+/// <summary>Each case has the members that a component has sent, and what a webhook has made of them.</summary>
+public sealed class ProtectedFieldsTests
+{
+    private const string Pending = "'status':{'phase':'Pending'}";
+    private const string Balanced = "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}";
+    private const string Slice = "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7']}]";
+
+    [Theory]
+    [InlineData("pods/status", Pending, "'status':{'phase':'Pending','startTime':'2026-01-01T00:00:00Z'}")]
+    [InlineData("pods/status", Pending, "'status':{'phase':'Pending','podIP':'10.89.0.1'}")]
+    [InlineData("pods/status", Pending, "'status':{'containerStatuses':[{'name':'c','allocatedResources':{'cpu':'9'}}]}")]
+    [InlineData("pods/status", Pending, "'status':{'conditions':[{'type':'PodResizePending','status':'True','reason':'Infeasible'}]}")]
+    [InlineData("pods/binding", "'target':{'name':'a'}", "'target':{'name':'b'}")]
+    [InlineData("bindings", "'target':{'name':'a'}", "'target':{'name':'b'}")]
+    [InlineData("services", "'spec':{}", "'spec':{'externalIPs':['10.96.0.1']}")]
+    [InlineData("services/status", Balanced, "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'},{'ip':'192.0.2.2'}]}}")]
+    [InlineData("persistentvolumeclaims/status", Pending, "'status':{'phase':'Bound'}")]
+    [InlineData("resourcequotas/status", "'status':{'hard':{'pods':'1'}}", "'spec':{}")]
+    [InlineData("resourcequotas/status", "'metadata':{'name':'a'}", "'metadata':{'name':'a','ownerReferences':[{'name':'gone'}]}")]
+    [InlineData("endpoints", "'subsets':[{'addresses':[{'ip':'10.244.0.7'}]}]", "'subsets':[{'notReadyAddresses':[{'ip':'10.89.0.1'}]}]")]
+    [InlineData("endpointslices", Slice, "'addressType':'IPv4','endpoints':[{'addresses':['10.89.0.1']}]")]
+    public async Task A_change_to_what_components_trust_is_undone(string resource, string sent, string mutated)
+    {
+        var write = Mutated(resource, sent, mutated);
+
+        await new ProtectedFields().AdmitAsync(write, default);
+
+        var (expected, actual) = (write.Object!.BeforeMutation!.Document, write.Object.Document);
+        Assert.All(expected, m => Assert.True(JsonNode.DeepEquals(m.Value, actual[m.Key]), actual.ToJsonString()));
+    }
+
+    [Theory]
+    [InlineData("pods/status", Pending, "'status':{'phase':'Pending','conditions':[{'type':'example.com/ready','status':'True'}]}")]
+    [InlineData("pods/status", Pending, Pending + ",'metadata':{'name':'a','labels':{'a':'b'},'annotations':{'a':'b'}}")]
+    [InlineData("pods/binding", "'target':{'name':'a'}", "'target':{'name':'a'},'metadata':{'name':'a','annotations':{'a':'b'}}")]
+    [InlineData("services", "'spec':{'externalIPs':['192.0.2.1']}", "'spec':{}")]
+    [InlineData("services/status", Balanced, "'status':{'loadBalancer':{'ingress':[{'hostname':'example.com'}]}}")]
+    [InlineData("endpointslices", Slice, "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7'],'zone':'a'}]")]
+    [InlineData("nodes/status", "'status':{'allocatable':{'cpu':'1'}}", "'status':{'allocatable':{'cpu':'2'}}")]
+    public async Task Other_changes_are_kept(string resource, string sent, string mutated)
+    {
+        var write = Mutated(resource, sent, mutated);
+        var expected = write.Object!.Copy();
+
+        await new ProtectedFields().AdmitAsync(write, default);
+
+        Assert.True(write.Object.HasSameContent(expected), write.Object.Document.ToJsonString());
+    }
+
+    private static AdmissionAttributes Mutated(string resource, string sent, string mutated)
+    {
+        var path = resource.Split('/');
+        var write = Requests.Write(new InMemoryObjects(), path[0], Body(sent), resource == "endpointslices" ? "discovery.k8s.io" : "",
+            operation: AdmissionOperation.Update, subresource: path.ElementAtOrDefault(1) ?? "");
+        if (write.HasWholeObject) DocumentRules.Receive(write.Context, write.Object!, null);
+        Assert.True(ObjectChange.Set(write, new ApiObject(Requests.Json(Body(mutated))), ObjectChange.SchemaOf(write, write.Resource)));
+        return write;
+    }
+
+    private static string Body(string members) =>
+        (members.Contains("'metadata'", StringComparison.Ordinal) ? $"{{{members}}}" : $"{{'metadata':{{'name':'a'}},{members}}}")
+        .Replace('\'', '"');
+}
