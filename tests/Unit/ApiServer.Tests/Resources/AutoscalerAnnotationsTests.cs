@@ -84,6 +84,16 @@ public sealed class AutoscalerAnnotationsTests
         Assert.Equal(expected, (int?)obj.Document["spec"]!["targetCPUUtilizationPercentage"]);
     }
 
+    [Theory]
+    [InlineData("""[{"type":"Pods","Type":"Object"}]""", """[{"type":"Pods"}]""")]
+    [InlineData("""[{"type":7}]""", null)]
+    public void Admission_sees_only_what_is_stored_of_an_annotation(string metrics, string? expected)
+    {
+        var obj = new ApiObject(WithMetrics(metrics));
+        HorizontalPodAutoscalerResource.V1.Strategy.Default(obj);
+        Assert.Equal(expected, (string?)obj.Document["metadata"]!["annotations"]?["autoscaling.alpha.kubernetes.io/metrics"]);
+    }
+
     private static JsonObject WithMetrics(string metrics) => new()
     {
         ["apiVersion"] = "autoscaling/v1",

@@ -51,6 +51,22 @@ public static class HorizontalPodAutoscalerForm
             ? obj with { Spec = spec with { TargetCPUUtilizationPercentage = DefaultUtilization } }
             : obj;
 
+    /// <summary>Rewrites the annotations from their parsed form, so that admission cannot read something else than is stored.</summary>
+    internal static HorizontalPodAutoscalerV1 WithNormalizedAnnotations(HorizontalPodAutoscalerV1 obj)
+    {
+        IReadOnlyDictionary<string, string> annotations = obj.Annotations;
+        (string Name, string? Text)[] normalized =
+        [
+            (Metrics, Text(OtherMetrics(annotations))),
+            (Behavior, Text(Parse<HorizontalPodAutoscalerSpec>(annotations, Behavior, "behavior")?.Behavior)),
+            (CurrentMetrics, Text(Parse<HorizontalPodAutoscalerStatus>(annotations, CurrentMetrics, "currentMetrics")?.CurrentMetrics)),
+            (Conditions, Text(Parse<HorizontalPodAutoscalerStatus>(annotations, Conditions, "conditions")?.Conditions)),
+        ];
+        return Array.TrueForAll(normalized, a => a.Text == annotations.GetValueOrDefault(a.Name))
+            ? obj
+            : obj with { Metadata = ChangeAnnotations(obj.Metadata, normalized) };
+    }
+
     /// <summary>Restores the annotations that this write cannot change: those of the spec, or those of the status.</summary>
     internal static HorizontalPodAutoscalerV1 KeepOtherPart(HorizontalPodAutoscalerV1 obj, ObjectMeta? old, bool writesStatus)
     {

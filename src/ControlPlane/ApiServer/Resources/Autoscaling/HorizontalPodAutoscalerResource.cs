@@ -108,7 +108,7 @@ public sealed class HorizontalPodAutoscalerV1Strategy : DefaultingStrategy<Horiz
     }
 
     protected override HorizontalPodAutoscalerV1 Default(HorizontalPodAutoscalerV1 obj) =>
-        HorizontalPodAutoscalerForm.WithDefaultTarget(obj);
+        HorizontalPodAutoscalerForm.WithDefaultTarget(HorizontalPodAutoscalerForm.WithNormalizedAnnotations(obj));
 
     protected override HorizontalPodAutoscalerV1 PrepareForCreate(RequestContext c, HorizontalPodAutoscalerV1 obj) =>
         HorizontalPodAutoscalerForm.KeepOtherPart(obj, null, writesStatus: false);
