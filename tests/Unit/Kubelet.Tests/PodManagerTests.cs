@@ -100,6 +100,7 @@ public sealed class PodManagerTests : IAsyncLifetime
     public async Task A_restarted_kubelet_resizes_pods_only_when_it_knows_all_of_them()
     {
         static IReadOnlyDictionary<string, Quantity> Cpu(string amount) => new Dictionary<string, Quantity> { ["cpu"] = new(amount) };
+        Directory.CreateDirectory(_services.Paths.Pod(Pod().Uid));
         _pods.Apply(Pod(Container("main") with { Resources = new ResourceRequirements { Requests = Cpu("2") } }) with
         {
             Status = new PodStatus
