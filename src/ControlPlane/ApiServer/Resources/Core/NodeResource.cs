@@ -45,6 +45,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
         var errors = new FieldErrors();
         NodeStatus? status = obj.As<Node>().Status;
         CheckResources(status, errors);
+        DeclaredFeatureRules.Check(status?.DeclaredFeatures ?? [], errors);
         var seen = new HashSet<(string, string)>();
         foreach (var (i, address) in (status?.Addresses ?? []).Index().Where(a => !seen.Add((a.Item.Type, a.Item.Address))))
             errors.Duplicate(FieldPath.Of("status", "addresses").Index(i), InternalValue.Of(address));
@@ -76,6 +77,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
         Taints(obj.Spec?.Taints ?? [], FieldPath.Of("metadata", "taints"), errors); // the path that Kubernetes reports
         ObsoleteAnnotations.CheckNode(obj.Annotations, FieldPath.Of("metadata", "annotations"), errors);
         CheckResources(obj.Status, errors);
+        DeclaredFeatureRules.Check(obj.Status?.DeclaredFeatures ?? [], errors);
         IReadOnlyList<string> ranges = obj.Spec?.PodCIDRs ?? [];
         for (int i = 0; i < ranges.Count; i++)
             errors.RuleIfNew(Spec.Child("podCIDRs").Index(i), ranges[i], AddressRules.Cidr);
