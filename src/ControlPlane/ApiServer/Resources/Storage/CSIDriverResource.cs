@@ -24,6 +24,9 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
     private const int ShortestTokenSeconds = 600;
     private const int ShortestUpdateSeconds = 10;
 
+    private const string TokensInAttributes = "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, "
+        + "set to true to prevent possible logging of tokens in volume attributes";
+
     public override bool AllowUnconditionalUpdate => false;
 
     /// <summary>The generation counts the changes of the spec, so a new driver has none.</summary>
@@ -32,6 +35,12 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
         if (!obj.HasSameBody(old))
             obj.Metadata.Generation = (old.Metadata.Generation ?? 0) + 1;
     }
+
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) =>
+        obj.As<CSIDriver>().Spec is { TokenRequests: { Count: > 0 } requests, ServiceAccountTokenInSecrets: null }
+        && !requests.SequenceEqual(old?.As<CSIDriver>().Spec?.TokenRequests ?? [])
+            ? [TokensInAttributes]
+            : [];
 
     protected override void Validate(RequestContext c, CSIDriver obj, FieldErrors errors)
     {
@@ -51,6 +60,9 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
             if (request.ExpirationSeconds < ShortestTokenSeconds)
                 errors.Invalid(at.Child("expirationSeconds"), request.ExpirationSeconds, "may not specify a duration less than 10 minutes");
         });
+        if (obj.Spec is { ServiceAccountTokenInSecrets: { } inSecrets, TokenRequests: null or [] })
+            errors.InvalidIfNew(Spec.Child("serviceAccountTokenInSecrets"), inSecrets,
+                "serviceAccountTokenInSecrets is set but no tokenRequests are specified");
     }
 
     protected override void ValidateUpdate(RequestContext c, CSIDriver obj, CSIDriver old, FieldErrors errors)
