@@ -99,7 +99,7 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
         {
             if (schema is null)
                 return;
-            if (schema is { Type: "string", Format: { Length: > 0 } format } && !ValueFormats.IsKnown(format))
+            if (schema.Format is { Length: > 0 } format && !IsKnown(format, schema.Type))
                 formats.Add(format);
             foreach (JSONSchemaProps property in schema.Properties?.Values ?? [])
                 Visit(property);
@@ -107,6 +107,14 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
             Visit(schema.AdditionalProperties?.Schema);
         }
     }
+
+    private static bool IsKnown(string format, string? type) => type switch
+    {
+        null or "" or "string" => ValueFormats.IsKnown(format),
+        "integer" => format is "int32" or "int64",
+        "number" => format is "float" or "double",
+        _ => false,
+    };
 
     /// <summary>Objects may be stored in every version that was the storage version once.</summary>
     private static CustomResourceDefinition WithStorageVersion(CustomResourceDefinition obj)
