@@ -47,9 +47,12 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
     {
         base.PrepareForSubresourceUpdate(c, subresource, obj, old);
         (PersistentVolume now, PersistentVolume before) = (obj.As<PersistentVolume>(), old.As<PersistentVolume>());
-        if (now.Status is { } status && status.Phase != before.Status?.Phase
-            && status.LastPhaseTransitionTime == before.Status?.LastPhaseTransitionTime)
-            obj.Set(now with { Status = status with { LastPhaseTransitionTime = new Time(c.Time.GetUtcNow()) } });
+        Time? since = before.Status?.LastPhaseTransitionTime;
+        if (now.Status is not { } status || (status.LastPhaseTransitionTime ?? since) != since)
+            return;
+        if (status.Phase != before.Status?.Phase)
+            since = new Time(c.Time.GetUtcNow());
+        obj.Set(now with { Status = status with { LastPhaseTransitionTime = since } });
     }
 
     protected override PersistentVolume Default(PersistentVolume obj) =>
