@@ -102,7 +102,9 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
                 });
             writer.WriteString("apiVersion"u8, format.Form == ObjectForm.Full ? resource.GroupVersion : format.MetaVersion);
             writer.WritePropertyName("metadata"u8);
-            WriteListMetadata(writer, version, continues, remaining);
+            // Kubernetes always writes this member in a list of custom resources.
+            bool hasToken = resource.IsCustom && format.Form == ObjectForm.Full;
+            WriteListMetadata(writer, version, continues ?? (hasToken ? "" : null), remaining);
             if (format.Form == ObjectForm.Table)
                 WriteColumns(writer, withColumns);
         }

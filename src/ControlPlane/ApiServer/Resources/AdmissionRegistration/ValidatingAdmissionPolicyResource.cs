@@ -27,7 +27,7 @@ public sealed class ValidatingAdmissionPolicyStrategy : TypedStrategy<Validating
     private const string Neither = "validations or auditAnnotations must contain at least one item";
     private const int MostAnnotations = 20;
 
-    private static readonly string[] Reasons = ["Forbidden", "Invalid", "RequestEntityTooLarge", "Unauthorized"];
+    private static readonly string[] Reasons = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
 
     public override bool TracksGeneration => true;
 

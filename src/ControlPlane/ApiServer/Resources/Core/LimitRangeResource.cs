@@ -24,6 +24,15 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
 
     public override bool AllowCreateOnUpdate => true;
 
+    /// <summary>As in Kubernetes, a limit range does not need a name.</summary>
+    protected override LimitRange PrepareForCreate(RequestContext c, LimitRange obj)
+    {
+        if (obj.Metadata!.Name is { Length: > 0 })
+            return obj;
+        c.Name = Guid.NewGuid().ToString("D");
+        return obj with { Metadata = obj.Metadata with { Name = c.Name } };
+    }
+
     protected override LimitRange Default(LimitRange obj)
     {
         IReadOnlyList<LimitRangeItem>? limits = obj.Spec?.Limits.Map(Default);

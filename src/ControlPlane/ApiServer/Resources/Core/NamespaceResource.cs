@@ -68,6 +68,7 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
     {
         Namespace ns = obj.As<Namespace>();
         obj.Set(ns with { Status = (ns.Status ?? new NamespaceStatus()) with { Phase = "Terminating" } });
+        obj.Metadata.Remove("deletionGracePeriodSeconds"); // as in Kubernetes
     }
 
     protected override Namespace Default(Namespace obj)

@@ -48,7 +48,7 @@ public sealed record ResourceSliceSpec : ApiRecord
     [JsonPropertyName("allNodes"), Field(5)]
     public bool? AllNodes { get; init; }
 
-    [JsonPropertyName("devices"), Field(6, List = "atomic", Zero = Zero.Null)]
+    [JsonPropertyName("devices"), Field(6, List = "atomic")]
     public IReadOnlyList<Device>? Devices { get; init; }
 
     [Doc("Each device names the nodes that have access to it.")]
