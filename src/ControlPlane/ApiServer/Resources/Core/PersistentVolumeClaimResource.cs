@@ -22,8 +22,6 @@ public static class PersistentVolumeClaimResource
 /// <summary>A bound persistent volume claim can only be expanded.</summary>
 public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<PersistentVolumeClaim>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
     {
         PersistentVolumeClaim claim = obj.As<PersistentVolumeClaim>();

@@ -26,8 +26,6 @@ public static class ReplicationControllerResource
 /// </summary>
 public sealed class ReplicationControllerStrategy : DefaultingStrategy<ReplicationController>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>

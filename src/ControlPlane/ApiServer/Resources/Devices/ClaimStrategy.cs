@@ -4,8 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
 
-/// <summary>What resource claims and their templates have in common. The spec is immutable, so it is only validated again if an update
-/// tries to change it.</summary>
+/// <summary>What resource claims and their templates have in common. The spec is immutable.</summary>
 public abstract class ClaimStrategy<T> : DefaultingStrategy<T>
     where T : class, IKubeObject
 {
@@ -13,10 +12,6 @@ public abstract class ClaimStrategy<T> : DefaultingStrategy<T>
 
     protected abstract object? SpecOf(T obj);
 
-    protected sealed override void ValidateUpdate(RequestContext c, T obj, T old, FieldErrors errors)
-    {
-        if (JsonEquality.Same(SpecOf(obj), SpecOf(old))) return;
-        Validate(c, obj, errors);
+    protected override void ValidateUpdate(RequestContext c, T obj, T old, FieldErrors errors) =>
         errors.SameJson(Spec, SpecOf(obj), SpecOf(old));
-    }
 }

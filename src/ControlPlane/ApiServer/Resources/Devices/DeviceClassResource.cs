@@ -20,8 +20,6 @@ public static class DeviceClassResource
 /// <summary>Selectors have to compile. What was stored before is not checked again, so that it remains valid if a limit changes.</summary>
 public sealed class DeviceClassStrategy : TypedStrategy<DeviceClass>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => [DeviceRules.NotAllocated];

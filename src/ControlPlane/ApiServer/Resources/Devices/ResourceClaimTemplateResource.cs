@@ -33,5 +33,11 @@ public sealed class ResourceClaimTemplateStrategy : ClaimStrategy<ResourceClaimT
         DeviceClaimRules.Check(Spec.Child("spec"), obj.Spec?.Spec?.Devices, errors);
     }
 
+    protected override void ValidateUpdate(RequestContext c, ResourceClaimTemplate obj, ResourceClaimTemplate old, FieldErrors errors)
+    {
+        if (!JsonEquality.Same(obj.Spec, old.Spec)) Validate(c, obj, errors);
+        base.ValidateUpdate(c, obj, old, errors);
+    }
+
     protected override object? SpecOf(ResourceClaimTemplate obj) => obj.Spec;
 }

@@ -28,8 +28,6 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
     /// <summary>Each needs a rule, too, and every peer can have so many.</summary>
     private const int MaxExceptions = 100;
 
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)

@@ -19,8 +19,6 @@ public sealed class ClusterRoleBindingStrategy : DefaultingStrategy<ClusterRoleB
 {
     private static readonly string[] Kinds = ["ClusterRole"];
 
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool AllowCreateOnUpdate => true;
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);

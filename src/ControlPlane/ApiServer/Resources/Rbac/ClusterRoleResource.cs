@@ -16,8 +16,6 @@ public static class ClusterRoleResource
 
 public sealed class ClusterRoleStrategy : TypedStrategy<ClusterRole>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool AllowCreateOnUpdate => true;
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);

@@ -19,8 +19,6 @@ public sealed class RoleBindingStrategy : DefaultingStrategy<RoleBinding>
 {
     private static readonly string[] Kinds = ["Role", "ClusterRole"];
 
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool AllowCreateOnUpdate => true;
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);

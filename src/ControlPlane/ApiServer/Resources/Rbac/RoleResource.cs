@@ -15,8 +15,6 @@ public static class RoleResource
 
 public sealed class RoleStrategy : TypedStrategy<Role>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool AllowCreateOnUpdate => true;
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);

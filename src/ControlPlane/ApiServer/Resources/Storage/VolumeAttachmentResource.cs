@@ -20,8 +20,6 @@ public static class VolumeAttachmentResource
 /// <summary>The spec of a volume attachment is immutable.</summary>
 public sealed class VolumeAttachmentStrategy : TypedStrategy<VolumeAttachment>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool AllowUnconditionalUpdate => false;
 
     protected override void Validate(RequestContext c, VolumeAttachment obj, FieldErrors errors)
