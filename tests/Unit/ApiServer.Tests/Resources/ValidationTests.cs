@@ -219,6 +219,17 @@ public sealed class ValidationTests
         Assert.Equal("", await Strategies.CreateErrorsAsync(Strategies.Context(StoredObjects.Pods), pod));
     }
 
+    [Theory]
+    [InlineData(0, "spec.maxReplicas: Required value: must be set and greater than 0")]
+    [InlineData(-1, "spec.maxReplicas: Invalid value: -1: must be greater than or equal to 1")]
+    public async Task An_autoscaler_needs_a_maximum(int maximum, string expected)
+    {
+        RequestContext context = Strategies.Context(Strategies.Named("autoscaling/v2/horizontalpodautoscalers"));
+        JsonNode autoscaler = JsonNode.Parse($$"""{"metadata": {"name": "a"}, "spec": {"maxReplicas": {{maximum}} } }""")!;
+
+        Assert.Contains(expected, await Strategies.CreateErrorsAsync(context, autoscaler.AsObject()), StringComparison.Ordinal);
+    }
+
     internal static TheoryData<string> Titles(string file) => [.. Scenario.Read(file).Select(s => s.Title)];
 
     internal static Scenario Find(string file, string title) => Scenario.Read(file).Single(s => s.Title == title);

@@ -16,8 +16,10 @@ internal static class AutoscalerRules
     {
         if (min < 1)
             errors.Invalid(Spec.Child("minReplicas"), min, "must be greater than or equal to 1");
-        if (max < 1)
-            errors.Invalid(Spec.Child("maxReplicas"), max, "must be greater than 0");
+        if (max == 0)
+            errors.Required(Spec.Child("maxReplicas"), "must be set and greater than 0");
+        if (max < 0)
+            errors.Invalid(Spec.Child("maxReplicas"), max, "must be greater than or equal to 1");
         if (max < (min ?? 1))
             errors.Invalid(Spec.Child("maxReplicas"), max, "must be greater than or equal to `minReplicas`");
     }

@@ -102,8 +102,8 @@ internal sealed class JobStatusRules(JobSpec spec, JobStatus now, JobStatus was)
         Invalid(Seconds(now.CompletionTime) - Seconds(was.CompletionTime) is not (null or 0), "completionTime", now.CompletionTime,
             FieldErrors.Immutable);
         bool isResumed = Has(was, "Suspended") && now.StartTime is not null;
-        Required(was.StartTime is not null && Seconds(now.StartTime) != Seconds(was.StartTime) && spec.Suspend != true && !isResumed,
-            "startTime", "startTime cannot be removed for unsuspended job");
+        Invalid(was.StartTime is not null && Seconds(now.StartTime) != Seconds(was.StartTime) && spec.Suspend != true && !isResumed,
+            "startTime", now.StartTime, "field is immutable for unsuspended job once set");
         Conditions(Has(was, CriteriaMet) && !Has(now, CriteriaMet), "cannot disable the SuccessCriteriaMet=True condition");
         Conditions(Has(was, Complete) && !Has(was, CriteriaMet) && Has(now, CriteriaMet),
             "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions");

@@ -140,7 +140,7 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
 
     private static void Csi(CSIPersistentVolumeSource csi, FieldPath path, FieldErrors errors)
     {
-        errors.Require(path.Child("driver"), csi.Driver, Names.CsiDriver);
+        errors.RequireValid(path.Child("driver"), csi.Driver, Names.CsiDriver);
         errors.RequireText(path.Child("volumeHandle"), csi.VolumeHandle);
         (string Name, SecretReference? Secret)[] secrets =
         [

@@ -48,7 +48,7 @@ internal static class DeviceRules
     public static void Driver(FieldPath path, string name, FieldErrors errors)
     {
         if (name.Length > LongestDomain) errors.Add(FieldError.TooLong(path, LongestDomain));
-        else errors.Require(path, name, NameRules.Dns1123Subdomain);
+        else errors.RequireValid(path, name, NameRules.Dns1123Subdomain);
     }
 
     public static void Pool(FieldPath path, string name, FieldErrors errors)

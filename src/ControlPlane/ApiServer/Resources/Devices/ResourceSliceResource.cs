@@ -48,9 +48,9 @@ public sealed class ResourceSliceStrategy : TypedStrategy<ResourceSlice>
 
     protected override void ValidateUpdate(RequestContext c, ResourceSlice obj, ResourceSlice old, FieldErrors errors)
     {
+        Validate(c, obj, errors);
         errors.Same(Spec.Child("pool").Child("name"), obj.Spec?.Pool?.Name, old.Spec?.Pool?.Name);
         errors.Same(Spec.Child("driver"), obj.Spec?.Driver, old.Spec?.Driver);
         errors.Same(Spec.Child("nodeName"), obj.Spec?.NodeName, old.Spec?.NodeName);
-        Validate(c, obj, errors);
     }
 }

@@ -44,6 +44,7 @@ internal static class SliceRules
 
     private static void Pool(FieldPath path, ResourcePool pool, FieldErrors errors)
     {
+        errors.RequireText(path.Child("name"), pool.Name);
         DeviceRules.Pool(path.Child("name"), pool.Name, errors);
         if (pool.ResourceSliceCount <= 0)
             errors.Invalid(path.Child("resourceSliceCount"), pool.ResourceSliceCount, "must be greater than zero");
@@ -113,7 +114,7 @@ internal static class SliceRules
     {
         foreach (var (name, value) in values?.Take(DeviceRules.MostItems) ?? [])
         {
-            DeviceRules.QualifiedName(path.Key(name), name, errors);
+            DeviceRules.QualifiedName(path, name, errors);
             check(path.Key(name), value);
         }
     }
@@ -124,7 +125,7 @@ internal static class SliceRules
             .Count(v => v is not null);
         if (attribute is not { IntValues: null, BoolValues: null, StringValues: null, VersionValues: null })
             errors.Forbidden(path, "the feature DRAListTypeAttributes is not supported");
-        else if (count == 0) errors.Required(path, "exactly one value must be specified");
+        else if (count == 0) errors.Invalid(path, "", "exactly one value must be specified");
         if (attribute.StringValue?.Length > LongestValue) errors.Add(FieldError.TooLong(path.Child("string"), LongestValue));
         if (attribute.VersionValue?.Length > LongestValue) errors.Add(FieldError.TooLong(path.Child("version"), LongestValue));
         else if (attribute.VersionValue is { } version && !DeviceSelection.IsVersion(version))

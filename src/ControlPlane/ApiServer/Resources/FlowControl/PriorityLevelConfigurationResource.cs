@@ -55,6 +55,7 @@ public sealed class PriorityLevelConfigurationStrategy : DefaultingStrategy<Prio
     protected override void Validate(RequestContext c, PriorityLevelConfiguration obj, FieldErrors errors)
     {
         PriorityLevelConfigurationSpec spec = obj.Spec ?? new PriorityLevelConfigurationSpec();
+        errors.RequireText(Spec.Child("type"), spec.Type);
         if (obj.Name == DefaultLevels.Exempt != (spec.Type == "Exempt"))
             errors.Invalid(Spec.Child("type"), spec.Type, "must be 'Exempt' if and only if `name` is 'exempt'");
         if (spec is { Type: "Exempt", Limited: not null })
@@ -88,6 +89,7 @@ public sealed class PriorityLevelConfigurationStrategy : DefaultingStrategy<Prio
                 "if specified, must be a non-negative integer");
         FieldPath response = at.Child("limitResponse");
         FieldPath queuing = response.Child("queuing");
+        errors.RequireText(response.Child("type"), limited.LimitResponse?.Type);
         switch (limited.LimitResponse)
         {
             case { Type: "Reject", Queuing: not null }:

@@ -31,11 +31,11 @@ public sealed class RuntimeClassStrategy : TypedStrategy<RuntimeClass>
 
     protected override void Validate(RequestContext c, RuntimeClass obj, FieldErrors errors)
     {
-        errors.Rule(FieldPath.Of("handler"), obj.Handler, NameRules.Dns1123Label(obj.Handler));
-        // The paths are those that Kubernetes reports.
+        errors.RequireValid(FieldPath.Of("handler"), obj.Handler, NameRules.Dns1123Label);
+        // The path is the one that Kubernetes reports.
         ResourceRules.Amounts(obj.Overhead?.PodFixed, FieldPath.Of("overhead", "limits"), errors);
         SelectorRules.Labels(obj.Scheduling?.NodeSelector, FieldPath.Of("scheduling", "nodeSelector"), errors);
-        TolerationRules.Check(obj.Scheduling?.Tolerations, FieldPath.Of("scheduling", "tolerations", "tolerations"), errors);
+        TolerationRules.Check(obj.Scheduling?.Tolerations, FieldPath.Of("scheduling", "tolerations"), errors);
         var seen = new HashSet<Toleration>();
         errors.Each(FieldPath.Of("scheduling", "tolerations"), obj.Scheduling?.Tolerations, (at, toleration) =>
         {

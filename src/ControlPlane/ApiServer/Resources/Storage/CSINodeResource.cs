@@ -25,7 +25,7 @@ public sealed class CSINodeStrategy : TypedStrategy<CSINode>
         var names = new HashSet<string>(StringComparer.Ordinal);
         errors.Each(Spec.Child("drivers"), obj.Spec?.Drivers, (at, driver) =>
         {
-            errors.Require(at.Child("name"), driver.Name, Names.CsiDriver);
+            errors.RequireValid(at.Child("name"), driver.Name, Names.CsiDriver);
             errors.RequireText(at.Child("nodeID"), driver.NodeID);
             if (!names.Add(driver.Name))
                 errors.Duplicate(at.Child("name"), driver.Name);

@@ -29,8 +29,7 @@ public sealed class StorageClassStrategy : TypedStrategy<StorageClass>
 
     protected override void Validate(RequestContext c, StorageClass obj, FieldErrors errors)
     {
-        if (obj.Provisioner.Length > 0)
-            errors.Rule(FieldPath.Of("provisioner"), obj.Provisioner, NameRules.QualifiedName(obj.Provisioner.ToLowerInvariant()));
+        errors.IfSet(FieldPath.Of("provisioner"), obj.Provisioner.ToLowerInvariant(), NameRules.QualifiedName);
         foreach (string key in obj.Parameters?.Keys ?? [])
             if (key.Length == 0)
                 errors.Invalid(FieldPath.Of("parameters"), key, "field must not be empty.");
@@ -59,11 +58,9 @@ public sealed class StorageClassStrategy : TypedStrategy<StorageClass>
         bool same = (obj.Parameters?.Count ?? 0) == (old.Parameters?.Count ?? 0)
             && (obj.Parameters ?? new Dictionary<string, string>()).All(p => old.Parameters!.GetValueOrDefault(p.Key) == p.Value);
         if (!same)
-            errors.Forbidden(FieldPath.Of("parameters"), "updates to parameters are forbidden.");
-        if (obj.Provisioner != old.Provisioner)
-            errors.Forbidden(FieldPath.Of("provisioner"), "updates to provisioner are forbidden.");
-        if (obj.ReclaimPolicy != old.ReclaimPolicy)
-            errors.Forbidden(FieldPath.Of("reclaimPolicy"), "updates to reclaimPolicy are forbidden.");
+            errors.Invalid(FieldPath.Of("parameters"), JsonEquality.ToNode(obj)!["parameters"], FieldErrors.Immutable);
+        errors.Same(FieldPath.Of("provisioner"), obj.Provisioner, old.Provisioner);
+        errors.Same(FieldPath.Of("reclaimPolicy"), obj.ReclaimPolicy, old.ReclaimPolicy);
         errors.Same(FieldPath.Of("volumeBindingMode"), obj.VolumeBindingMode, old.VolumeBindingMode);
     }
 }

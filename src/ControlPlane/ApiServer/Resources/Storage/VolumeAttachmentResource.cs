@@ -24,14 +24,14 @@ public sealed class VolumeAttachmentStrategy : TypedStrategy<VolumeAttachment>
 
     protected override void Validate(RequestContext c, VolumeAttachment obj, FieldErrors errors)
     {
-        errors.Require(Spec.Child("attacher"), obj.Spec?.Attacher ?? "", Names.CsiDriver);
-        errors.IfPresent(Spec.Child("nodeName"), obj.Spec?.NodeName, NameRules.Dns1123Subdomain);
+        errors.RequireValid(Spec.Child("attacher"), obj.Spec?.Attacher, Names.CsiDriver);
         FieldPath at = Spec.Child("source");
         errors.IfSet(at.Child("persistentVolumeName"), obj.Spec?.Source?.PersistentVolumeName, NameRules.Dns1123Subdomain);
         if (obj.Spec?.Source is { InlineVolumeSpec: null } source)
             errors.RequireText(at, source.PersistentVolumeName, "must specify exactly one of inlineVolumeSpec and persistentVolumeName");
         if (obj.Spec?.Source is { InlineVolumeSpec: not null, PersistentVolumeName.Length: > 0 })
             errors.Forbidden(at, "must specify exactly one of inlineVolumeSpec and persistentVolumeName");
+        errors.IfPresent(Spec.Child("nodeName"), obj.Spec?.NodeName, NameRules.Dns1123Subdomain);
     }
 
     protected override void ValidateUpdate(RequestContext c, VolumeAttachment obj, VolumeAttachment old, FieldErrors errors)

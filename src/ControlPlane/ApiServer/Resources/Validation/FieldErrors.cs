@@ -61,6 +61,13 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
         Rule(path, text, rule(text));
     }
 
+    /// <summary>A text that must be there. The rule applies only if it is.</summary>
+    public void RequireValid(FieldPath path, string? text, Func<string, string?> rule)
+    {
+        RequireText(path, text);
+        IfSet(path, text, rule);
+    }
+
     public void NonNegative(FieldPath path, long? value)
     {
         if (value < 0)

@@ -19,6 +19,10 @@ internal static class InternalNames
         ["int"] = "IntValue",
         ["string"] = "StringValue",
         ["version"] = "VersionValue",
+        ["bools"] = "BoolValues",
+        ["ints"] = "IntValues",
+        ["strings"] = "StringValues",
+        ["versions"] = "VersionValues",
     };
 
     private static readonly Dictionary<string, string[]> Orders = new Dictionary<string, string>

@@ -24,8 +24,10 @@ public static class NameRules
             "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character",
             LabelPattern, "my-name", "123-abc"));
 
-    public static string? Dns1123Subdomain(string text) => First(
-        MaxLength(text, SubdomainMax, "characters"),
+    public static string? Dns1123Subdomain(string text) => Subdomain(text, "characters");
+
+    private static string? Subdomain(string text, string unit) => First(
+        MaxLength(text, SubdomainMax, unit),
         IsDnsSubdomain(text) ? null : Pattern(
             "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character",
             $"{LabelPattern}(\\.{LabelPattern})*", "example.com"));
@@ -56,14 +58,14 @@ public static class NameRules
     {
         var slash = text.IndexOf('/');
         if (slash >= 0 && text.IndexOf('/', slash + 1) >= 0)
-            return $"a qualified name {Pattern(QualifiedWords, QualifiedPattern, "MyName", "my.name", "123-abc")} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
+            return $"a valid label key {Pattern(QualifiedWords, QualifiedPattern, "MyName", "my.name", "123-abc")} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
         string? prefixError = null;
         var name = text;
         if (slash >= 0)
         {
             var prefix = text[..slash];
             name = text[(slash + 1)..];
-            prefixError = prefix.Length == 0 ? "prefix part must be non-empty" : Prefixed("prefix part ", Dns1123Subdomain(prefix));
+            prefixError = prefix.Length == 0 ? "prefix part must be non-empty" : Prefixed("prefix part ", Subdomain(prefix, "bytes"));
         }
 
         var nameError = name.Length == 0
