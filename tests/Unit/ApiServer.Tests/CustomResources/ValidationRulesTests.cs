@@ -33,12 +33,12 @@ public sealed class ValidationRulesTests
 
     [Theory]
     [InlineData("""{"min":4}""", "spec.min: Forbidden: min must not exceed replicas")]
-    [InlineData("""{"replicas":100}""", "spec: Invalid value: \"object\": too many: 100")]
+    [InlineData("""{"replicas":100}""", "spec: Invalid value: too many: 100")]
     [InlineData("""{"mode":"broken"}""",
-        "spec: Invalid value: \"object\": failed rule: !has(self.mode) || self.mode != 'broken'\nspec.mode: Invalid value: \"string\": mode is immutable")]
-    [InlineData("""{"items":[{"name":"y","size":0},{"name":"x","size":0}]}""", "spec.items[1]: Invalid value: \"object\": cannot shrink")]
+        "spec: Invalid value: failed rule: !has(self.mode) || self.mode != 'broken'\nspec.mode: Invalid value: \"broken\": mode is immutable")]
+    [InlineData("""{"items":[{"name":"y","size":0},{"name":"x","size":0}]}""", "spec.items[1]: Invalid value: cannot shrink")]
     [InlineData("""{"labels":{"k":"","l":""}}""",
-        "spec.labels[k]: Invalid value: \"string\": empty\nspec.labels[l]: Invalid value: \"string\": empty")]
+        "spec.labels[k]: Invalid value: \"\": empty\nspec.labels[l]: Invalid value: \"\": empty")]
     [InlineData("""{"min":2,"mode":"a"}""", "")]
     public void A_change_is_refused_with_the_message_of_its_rule(string change, string expected)
     {
@@ -50,7 +50,7 @@ public sealed class ValidationRulesTests
 
     [Theory]
     [InlineData("""{"min":1,"replicas":1,"mode":"x"}""", "")]
-    [InlineData("""{"min":1,"replicas":1,"mode":"late"}""", "spec.mode: Invalid value: \"string\": not at the beginning")]
+    [InlineData("""{"min":1,"replicas":1,"mode":"late"}""", "spec.mode: Invalid value: \"late\": not at the beginning")]
     [InlineData("""{"min":1}""", "spec: Invalid value: \"object\": no such key: replicas evaluating rule: min must not exceed replicas\nspec: Invalid value: \"object\": no such key: replicas evaluating rule: self.replicas < 100")]
     public void A_new_object_is_not_compared_with_an_old_one(string spec, string expected) =>
         Assert.Equal(expected, Check(new JsonObject { ["spec"] = JsonNode.Parse(spec) }, null));

@@ -93,7 +93,8 @@ internal sealed class RuleEvaluation(string ns = "")
         CelValue result = Run(rule.Program, inputs);
         if (_budget < 0)
         {
-            Report(rule, schema, path, "validation failed due to running out of cost budget, no further validation rules will be run");
+            Report(rule, TypeOf(schema), path,
+                "validation failed due to running out of cost budget, no further validation rules will be run");
         }
         else if (result.Error == CelLimitException.Text)
         {
@@ -109,7 +110,7 @@ internal sealed class RuleEvaluation(string ns = "")
         else if (!result.IsTrue)
         {
             FieldPath at = rule.Rule.FieldPath is { } relative ? RulePath.Parse(path, relative) ?? path : path;
-            Report(rule, schema, at, MessageOf(rule, inputs));
+            Report(rule, value is JsonValue ? value : FieldError.NoValue, at, MessageOf(rule, inputs));
         }
     }
 
@@ -136,15 +137,14 @@ internal sealed class RuleEvaluation(string ns = "")
 
     private static string TypeOf(SchemaNode schema) => schema.Kind is null ? schema.GoName : "object";
 
-    private void Report(CompiledRule rule, SchemaNode schema, FieldPath path, string message)
+    private void Report(CompiledRule rule, object shown, FieldPath path, string message)
     {
-        string type = TypeOf(schema);
         _errors.Add(rule.Rule.Reason switch
         {
             "FieldValueRequired" => FieldError.Required(path, message),
             "FieldValueForbidden" => FieldError.Forbidden(path, message),
-            "FieldValueDuplicate" => FieldError.Duplicate(path, type),
-            _ => FieldError.Invalid(path, type, message),
+            "FieldValueDuplicate" => FieldError.Duplicate(path, shown),
+            _ => FieldError.Invalid(path, shown, message),
         });
     }
 }
