@@ -39,7 +39,7 @@ public readonly record struct ContinueToken(long Revision, string Start)
         catch (FormatException e)
         {
             int at = text.AsSpan().IndexOfAnyExcept(Alphabet);
-            throw Refuse($": illegal base64 data at input byte {(at < 0 ? text.Length : at)}", e);
+            throw Refuse($": illegal base64 data at input byte {(at < 0 ? text.Length - 1 : at)}", e);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {

@@ -39,7 +39,9 @@ public sealed class ObjectFilter
             else if (Array.IndexOf(names, resource.Strategy.SelectableField(r.Field)) is var at and >= 0)
                 terms.Add((at, r.Value, r.Negated));
             else
-                throw new FormatException($"field label not supported: {r.Field}");
+                throw new FormatException(names.Length > 0 || resource.IsCustom
+                    ? $"field label not supported: {r.Field}"
+                    : $"\"{r.Field}\" is not a known field selector: only \"metadata.name\", \"metadata.namespace\"");
         }
         _converted = resource.StoredAs?.Converter is null && !(isWatch && resource.IsCustom) ? [] : [.. terms.Where(t => t.Index >= 0)];
         _fields = [.. terms.Except(_converted)];

@@ -10,7 +10,7 @@ public static class ServiceTypes
     public const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
     /// <summary>The preferences for endpoints near the client.</summary>
-    public static IReadOnlyList<string> TrafficDistributions { get; } = ["PreferClose", "PreferSameNode", "PreferSameZone"];
+    public static IReadOnlyList<string> TrafficDistributions { get; } = ["PreferClose", "PreferSameZone", "PreferSameNode"];
 
     public static bool NeedsClusterIp(ServiceSpec? spec) => spec?.Type is "ClusterIP" or "NodePort" or "LoadBalancer";
 

@@ -35,6 +35,8 @@ internal static class SchemaReflection
         if (Scalars.TryGetValue(type, out var scalar))
             return new SchemaNode(scalar.Type, scalar.GoName) { Format = scalar.Format, ApiName = api?.Name };
         if (type == typeof(SchemaOrValue)) return SchemaRegistry.For<JSONSchemaProps>().With(n => n.AllowsOtherValues = true);
+        if (MapValue(type) == typeof(Quantity))
+            return new SchemaNode(SchemaType.Map, "v1.ResourceList", null, () => SchemaRegistry.For(typeof(Quantity)));
         if (MapValue(type) is { } value)
             return new SchemaNode(SchemaType.Map, $"map[string]{SchemaRegistry.For(value).GoName}", null, () => SchemaRegistry.For(value));
         if (ListElement(type) is { } element)

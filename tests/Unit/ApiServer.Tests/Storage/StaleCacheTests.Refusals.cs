@@ -56,7 +56,7 @@ public sealed partial class StaleCacheTests
 
         Assert.Same(refusal, await Assert.ThrowsAsync<StatusException>(() => CreateExportedAsync(new RefusingOnce(refusal))));
         Assert.Equal(400, (await Assert.ThrowsAsync<StatusException>(() => CreateExportedAsync(NoAdmission.Instance))).Code);
-        Assert.Empty((await CreateExportedAsync(NoAdmission.Instance, dryRun: true)).Metadata.ResourceVersion);
+        Assert.Equal("5", (await CreateExportedAsync(NoAdmission.Instance, dryRun: true)).Metadata.ResourceVersion);
     }
 
     private sealed class Allocating : ResourceStrategy, IAllocation

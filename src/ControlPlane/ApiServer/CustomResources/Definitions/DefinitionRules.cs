@@ -108,6 +108,8 @@ internal static class DefinitionRules
         Dictionary<string, bool> same = new(StringComparer.Ordinal);
         for (int i = 0; i < spec.Versions.Count; i++)
             VersionRules.Check(spec.Versions[i], Versions.Index(i), IsSame, budget, errors);
+        // Kubernetes keeps the name of the first version in a field of v1beta1, too.
+        errors.IfSet(FieldPath.Of("spec", "version"), spec.Versions is [var first, ..] ? first.Name : null, NameRules.Dns1035Label);
 
         bool IsSame(string member) => same.TryGetValue(member, out bool known)
             ? known

@@ -50,12 +50,12 @@ internal static class WebhookRules
 
     private static void CheckConditions(IReadOnlyList<MatchCondition> conditions, FieldPath at, FieldErrors errors)
     {
-        MatchRules.CheckConditionNames(conditions, at, errors);
-        if (conditions.Count > MatchRules.MostConditions) return;
-        foreach (var (expression, i) in CompiledPolicy.Of(conditions, isStored: false).All.Select((e, i) => (e, i)))
+        var compiled = conditions.Count > MatchRules.MostConditions ? [] : CompiledPolicy.Of(conditions, isStored: false).All;
+        foreach (var (i, expression) in compiled.Index())
         {
             if (string.IsNullOrWhiteSpace(expression.Text)) errors.Required(at.Index(i).Child("expression"));
             else if (expression.Error is { } error) errors.Invalid(at.Index(i).Child("expression"), expression.Text, error);
         }
+        MatchRules.CheckConditionNames(conditions, at, errors);
     }
 }

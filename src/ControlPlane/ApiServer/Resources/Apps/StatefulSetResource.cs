@@ -103,8 +103,12 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
             errors.Required(Spec.Child("selector"));
             return;
         }
+        if (spec.PodManagementPolicy is { } policy and not ("OrderedReady" or "Parallel"))
+            errors.Invalid(Spec.Child("podManagementPolicy"), policy, "must be 'OrderedReady' or 'Parallel'");
         WorkloadRules.Counts(spec.Replicas, spec.MinReadySeconds, revisionHistoryLimit: null, errors);
         WorkloadRules.SelectorAndTemplate(spec.Selector, AsInPods(spec), "statefulset", errors);
+        // Kubernetes reports them twice.
+        SelectorRules.Labels(spec.Template?.Metadata?.Labels, Spec.Child("template").Child("labels"), errors);
         WorkloadRules.RunsForever(spec.Template, "StatefulSet", errors);
         errors.IfSet(Spec.Child("serviceName"), spec.ServiceName, NameRules.Dns1123Label);
         errors.NonNegative(Spec.Child("ordinals").Child("start"), spec.Ordinals?.Start);

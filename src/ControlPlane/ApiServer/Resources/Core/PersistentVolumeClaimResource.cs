@@ -77,7 +77,7 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
 
         // A request that could not be fulfilled may be lowered again. Volumes do not shrink, so it must stay above the capacity.
         if (obj.RequestedStorage < old.RequestedStorage
-            && old.Status?.Capacity?.TryGetValue("storage", out Quantity capacity) == true && obj.RequestedStorage <= capacity)
+            && obj.RequestedStorage <= (old.Status?.Capacity?.GetValueOrDefault("storage") ?? default(Quantity)))
             errors.Forbidden(Spec.Child("resources").Child("requests").Child("storage"), "field can not be less than status.capacity");
         errors.Same(FieldPath.Of("volumeMode"), now.VolumeMode, was.VolumeMode);
         if (old.Status?.CurrentVolumeAttributesClassName is not null && now.VolumeAttributesClassName is null or ""

@@ -39,6 +39,8 @@ public sealed class FlowSchemaStrategy : TypedStrategy<FlowSchema>
             "must reference a priority level");
         errors.IfSet(Spec.Child("priorityLevelConfiguration").Child("name"), spec.PriorityLevelConfiguration?.Name,
             NameRules.Dns1123Subdomain);
+        if (spec.DistinguisherMethod is { Type: not ("ByNamespace" or "ByUser") } method)
+            errors.NotSupported(Spec.Child("distinguisherMethod").Child("type"), InternalValue.Of(method), "ByNamespace", "ByUser");
         for (int i = 0; i < spec.Rules?.Count; i++)
             FlowRuleChecks.Check(spec.Rules[i], Spec.Child("rules").Index(i), errors);
         if (DefaultSchemas.IsMandatory(obj.Name)

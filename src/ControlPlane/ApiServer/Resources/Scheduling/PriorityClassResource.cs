@@ -39,6 +39,8 @@ public sealed class PriorityClassStrategy : TypedStrategy<PriorityClass>
 
     protected override void Validate(RequestContext c, PriorityClass obj, FieldErrors errors)
     {
+        if (obj.PreemptionPolicy is "")
+            errors.Required(FieldPath.Of("preemptionPolicy"));
         if (obj.Name.StartsWith("system-", StringComparison.Ordinal))
         {
             if (!System.TryGetValue(obj.Name, out int value) || value != obj.Value || obj.GlobalDefault == true)

@@ -28,10 +28,10 @@ public sealed class VolumeAttributesClassStrategy : TypedStrategy<VolumeAttribut
 
     protected override void ValidateUpdate(RequestContext c, VolumeAttributesClass obj, VolumeAttributesClass old, FieldErrors errors)
     {
-        Validate(c, obj, errors);
         if (obj.DriverName != old.DriverName)
             errors.Forbidden(FieldPath.Of("driverName"), "updates to driverName are forbidden.");
         if (!JsonEquality.Same(old with { Parameters = obj.Parameters }, old))
             errors.Forbidden(FieldPath.Of("parameters"), "updates to parameters are forbidden.");
+        Validate(c, obj, errors);
     }
 }

@@ -15,19 +15,20 @@ public static class WorkloadRules
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    /// <param name="kind">The name in messages: <c>deployment</c>.</param>
+    /// <param name="kind">The name in messages: <c>deployment</c>. The errors differ slightly by kind, as in Kubernetes.</param>
     public static void SelectorAndTemplate(LabelSelector? selector, PodTemplateSpec? template, string kind, FieldErrors errors)
     {
         FieldPath at = Spec.Child("selector");
         int before = errors.Count;
         SelectorRules.Check(selector, at, errors);
+        bool isInvalid = errors.Count > before;
         if (selector is null)
             errors.Required(at);
         if (selector is not null && SelectorRules.IsEmpty(selector))
             errors.Invalid(at, InternalValue.Of(selector), $"empty selector is invalid for {kind}");
-        else if (selector is not null && errors.Count > before)
-            errors.Invalid(at, InternalValue.Of(selector), "invalid label selector");
-        else if (selector is null || !Selector.From(selector).Matches(template?.Metadata?.Labels))
+        else if (isInvalid && kind != "daemonset")
+            errors.Invalid(at, InternalValue.Of(selector), kind == "statefulset" ? "" : "invalid label selector");
+        else if (!isInvalid && (selector is null || !Selector.From(selector).Matches(template?.Metadata?.Labels)))
             Mismatch(template, errors);
         PodSpecRules.Template(template, Spec.Child("template"), errors);
     }

@@ -195,7 +195,7 @@ public static class DocumentRules
             return ofSchema.Concat(ofKind);
         FieldError[] specific = [.. ofKind];
         HashSet<string> explained = [.. specific
-            .Where(e => e.Detail != FieldErrors.Immutable && (e.Type != FieldErrorType.NotSupported || e.Value is ""))
+            .Where(e => e.Detail != FieldErrors.Immutable && (e.Type != FieldErrorType.NotSupported || e.Value is "" or JsonObject))
             .Select(e => e.Path.ToString())];
         // What is missing within a member does not matter if the member is one too many.
         HashSet<string> surplus = [.. specific.Where(e => e is { Type: FieldErrorType.Forbidden, Path.Parent.Parent: not null })

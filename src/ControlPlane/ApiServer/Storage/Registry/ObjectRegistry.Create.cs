@@ -100,7 +100,8 @@ public sealed partial class ObjectRegistry
         // Kubernetes checks this only when it stores the object, so admission comes first and a dry run succeeds.
         if (!c.DryRun && ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong version) && version > 0)
             throw ApiErrors.BadRequest("resourceVersion should not be set on objects to be created");
-        metadata.Remove("resourceVersion");
+        if (!c.DryRun)
+            metadata.Remove("resourceVersion");
         for (int attempt = 1; ; attempt++)
         {
             if (c.DryRun)

@@ -33,8 +33,16 @@ public static class NameRules
             $"{LabelPattern}(\\.{LabelPattern})*", "example.com"));
 
     /// <summary>A search path of a resolver: a domain, whose labels may have underscores, with or without the last dot; or a dot.</summary>
-    public static string? SearchDomain(string text) =>
-        text == "." ? null : Dns1123Subdomain((text.EndsWith('.') ? text[..^1] : text).Replace('_', 'x'));
+    public static string? SearchDomain(string text)
+    {
+        const string Label = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
+        var name = text.EndsWith('.') ? text[..^1] : text;
+        return text == "." ? null : First(
+            MaxLength(name, SubdomainMax, "characters"),
+            IsDnsSubdomain(name.Replace('_', 'x')) ? null : Pattern(
+                "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', "
+                + "and must start and end with an alphanumeric character", $"{Label}(\\.{Label})*", "example.com"));
+    }
 
     /// <summary>What Services were named by before they could start with a digit.</summary>
     public static string? Dns1035Label(string text) => First(
@@ -104,9 +112,11 @@ public static class NameRules
     public static string? PortName(string text)
     {
         if (text.Length > 15) return "must be no more than 15 characters";
-        if (!text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'))
-            return "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)";
-        if (!text.Any(char.IsAsciiLetterLower)) return "must contain at least one letter (a-z)";
+        var error = First(
+            text.Length > 0 && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-')
+                ? null : "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)",
+            text.Any(char.IsAsciiLetterLower) ? null : "must contain at least one letter (a-z)");
+        if (error is not null) return error;
         if (text.Contains("--", StringComparison.Ordinal)) return "must not contain consecutive hyphens";
         return text[0] == '-' || text[^1] == '-' ? "must not begin or end with a hyphen" : null;
     }
