@@ -116,7 +116,7 @@ public sealed class AggregatedServerTests
     public async Task The_worker_of_a_removed_group_is_stopped_and_its_queue_is_released()
     {
         var started = new TaskCompletionSource<CancellationToken>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var workers = new GroupWorkers((_, stop) =>
+        var workers = new GroupWorkers((_, _, stop) =>
         {
             started.SetResult(stop);
             return Task.Delay(Timeout.Infinite, stop);
@@ -164,7 +164,7 @@ public sealed class AggregatedServerTests
     public async Task An_item_without_a_name_is_not_requested()
     {
         await using var client = InMemoryApi.Client("test", new Server("{}", ""));
-        Assert.Null(await new MetadataClient(client).FindAsync(Things, "default", "", default));
+        Assert.Null(await new MetadataClient(client, _ => { }).FindAsync(Things, "default", "", default));
     }
 
     [Fact]

@@ -253,7 +253,7 @@ public sealed class GarbageCollectionTests
     public async Task AnObjectIsAbsentOnlyIfTheServerServesItsResource()
     {
         await using var client = new InMemoryApi().Client("test");
-        var objects = new MetadataClient(client);
+        var objects = new MetadataClient(client, _ => { });
         var served = BuiltInResources.Of<ConfigMap>();
         Assert.Null(await objects.FindAsync(served, "default", "x", CancellationToken.None));
         await Assert.ThrowsAsync<StatusException>(

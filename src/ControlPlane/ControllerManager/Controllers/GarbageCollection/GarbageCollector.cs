@@ -12,10 +12,13 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// <summary>Deletes objects whose owners are gone, lets owners wait for their dependents, and orphans dependents if requested.
 /// Keys are uids. The key of an owner whose dependents are to be orphaned has the prefix <c>orphan/</c>. The API server is asked before
 /// anything is deleted.</summary>
-public sealed class GarbageCollector : KeyedController
+public sealed partial class GarbageCollector : KeyedController
 {
     private const string Orphaning = "orphan/";
     private const int LongestQueueOfGroup = 100_000;
+
+    /// <summary>A key for a longer queue is retried later, so that other groups cannot fill the queue of a server that hangs.</summary>
+    private const int LongestQueueForHandover = 10_000;
     private static readonly TimeSpan Unseen = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a new monitor usually takes to list its resource.</summary>
@@ -27,7 +30,6 @@ public sealed class GarbageCollector : KeyedController
     private readonly AbsentOwners _absent = new();
     private readonly OrphanedOwners _orphaned;
     private readonly StoredDependents _stored;
-    private readonly MetadataClient _client;
     private readonly ResourceMonitors _monitors;
     private readonly Gauge _objects;
     private readonly TimeProvider _time;
@@ -46,8 +48,7 @@ public sealed class GarbageCollector : KeyedController
         _orphaned = new OrphanedOwners(context.Time);
         _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: 1);
         _circles = new WorkQueue<string>(context.Time);
-        _client = new MetadataClient(Client);
-        _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), NamespaceOf, context.Time, Log);
+        _groups = new GroupWorkers(ReconcileAsync, NamespaceOf, context.Time, Log);
         // A rate limit of their own, so that the lists of many failing resources do not delay deletions.
         var lists = context.ClientFor("garbage-collector-monitors");
         _monitors = new ResourceMonitors(lists, Seen, Gone, Lost, DiscoveredAsync, context.Time, Log);
@@ -64,15 +65,25 @@ public sealed class GarbageCollector : KeyedController
         .RunAsync(cancellationToken);
 
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
-        ReconcileAsync(key, mayWait: false, cancellationToken);
+        ReconcileAsync(key, ownGroup: null, cancellationToken);
 
-    /// <param name="mayWait">Whether this worker may ask aggregated API servers for objects. They may never respond.</param>
-    private async Task ReconcileAsync(string key, bool mayWait, CancellationToken cancellationToken)
+    /// <param name="ownGroup">The aggregated API group of this worker; null for a shared worker.</param>
+    private async Task ReconcileAsync(string key, string? ownGroup, CancellationToken cancellationToken)
     {
         // Before every resource was listed, an unknown owner may simply not have been listed yet.
         await _monitors.Synced.WaitAsync(cancellationToken);
-        if (OwnerToOrphan(key) is { } owner) await OrphanDependentsAsync(owner, mayWait, cancellationToken);
-        else if (_graph.Find(key) is { } node) await CheckAsync(node, mayWait, cancellationToken);
+        var owner = OwnerToOrphan(key);
+        if ((owner ?? _graph.Find(key)) is not { } node) return;
+        var client = new MetadataClient(Client, group => _groups.RequireWorker(group, ownGroup));
+        try
+        {
+            await (owner is null ? CheckAsync(node, client, cancellationToken) : OrphanDependentsAsync(node, client, cancellationToken));
+            node.Progress = null;
+        }
+        catch (OtherWorkerException e) when (e.Queue.Count < LongestQueueForHandover)
+        {
+            e.Queue.Add(key);
+        }
     }
 
     protected override string NamespaceOf(string key) => _graph.Find(key) is { } node
@@ -105,7 +116,8 @@ public sealed class GarbageCollector : KeyedController
         _kinds = [.. _monitors.Resources.All.Select(r => new GroupKind(r.Group, r.Kind))];
         HashSet<GroupKind> added = [.. _kinds.Except(before)];
         if (added.Count == 0) return;
-        foreach (var uid in _graph.VirtualNodesOf(added)) QueueOf(uid).AddAfter(uid, FirstList);
+        foreach (var node in _graph.VirtualNodesOf(added).Select(_graph.Find).OfType<GraphNode>())
+            QueueOf(node).AddAfter(node.Uid, FirstList);
     }
 
     /// <summary>The prefix alone does not tell what a key is, because users can write any text as the uid of an owner.</summary>
@@ -114,32 +126,22 @@ public sealed class GarbageCollector : KeyedController
             ? node
             : null;
 
-    private Task CheckAsync(GraphNode node, bool mayWait, CancellationToken cancellationToken)
+    private Task CheckAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
-        if (node.IsVirtual)
-            return !mayWait && PassOn(node.Uid, [node.Reference!]) ? Task.CompletedTask : VerifyAsync(node, cancellationToken);
-        if (node.WaitsForDependents) return ReleaseOwnerAsync(node, cancellationToken);
-        return node.Object!.IsBeingDeleted ? Task.CompletedTask : CollectAsync(node, mayWait, cancellationToken);
-    }
-
-    private bool PassOn(string uid, IEnumerable<OwnerReference> owners) => PassOn(uid, owners.Select(o => OwnerIdentity.Of(o, "").Group));
-
-    /// <summary>Gives the key to the worker of an aggregated API group, if one of these groups is aggregated.</summary>
-    private bool PassOn(string key, IEnumerable<string> groups)
-    {
-        var queue = groups.Select(_groups.QueueOf).FirstOrDefault(q => q is not null);
-        queue?.Add(key);
-        return queue is not null;
+        if (node.IsVirtual) return VerifyAsync(node, client, cancellationToken);
+        if (node.WaitsForDependents) return ReleaseOwnerAsync(node, client, cancellationToken);
+        return node.Object!.IsBeingDeleted || node.Object.Owners.Count == 0
+            ? Task.CompletedTask
+            : CollectAsync(node, client, cancellationToken);
     }
 
     /// <summary>Handles an owner that no watch has reported. It may be new, of an unknown kind, or may never have existed. It is requested
     /// again until it is reported, because an owner that was created and deleted while a watch was broken is never reported.</summary>
-    private async Task VerifyAsync(GraphNode node, CancellationToken cancellationToken)
+    private async Task VerifyAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
-        var reference = node.Reference!;
-        var state = await StateOfAsync(reference, node.ReferenceNamespace, cancellationToken);
+        var state = await StateOfAsync(node.Reference!, node.ReferenceNamespace, client, cancellationToken);
         if (state == OwnerState.Absent) Enqueue(_graph.RemoveVirtual(node.Uid));
-        else QueueOf(node.Uid).AddAfter(node.Uid, Unseen);
+        else QueueOf(node).AddAfter(node.Uid, Unseen);
     }
 
     private Task BreakCirclesAsync()
@@ -149,35 +151,40 @@ public sealed class GarbageCollector : KeyedController
     }
 
     /// <summary>Lets an owner that is deleted in the foreground go when no dependent blocks it any more.</summary>
-    private async Task ReleaseOwnerAsync(GraphNode node, CancellationToken cancellationToken)
+    private async Task ReleaseOwnerAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         if (!_graph.CanRelease(node.Uid)) return;
-        if (await LatestAsync(node.Object!, cancellationToken) is { } latest
+        if (await LatestAsync(node.Object!, client, cancellationToken) is { } latest
             && latest.Finalizers.Contains(OwnershipGraph.ForegroundFinalizer))
-            await _client.RemoveFinalizerAsync(latest, OwnershipGraph.ForegroundFinalizer, cancellationToken);
+            await client.RemoveFinalizerAsync(latest, OwnershipGraph.ForegroundFinalizer, cancellationToken);
     }
 
-    private async Task CollectAsync(GraphNode node, bool mayWait, CancellationToken cancellationToken)
+    private async Task CollectAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
-        if (node.Object!.Owners.Count == 0 || await LatestAsync(node.Object, cancellationToken) is not { } latest || latest.IsBeingDeleted)
-            return;
-        if (!mayWait && PassOn(node.Uid, latest.Owners)) return;
+        // Aggregated owners come first, because the dependent must be read and written by one worker.
+        var (known, progress) = (node.Object!, node.Progress ??= new GroupProgress());
+        foreach (var owner in known.Owners.Where(o => IsAggregated(o) && progress.StateOf(o) is null).OrderBy(GroupOf))
+            progress.Add(owner, await StateOfAsync(owner, known.Namespace, client, cancellationToken));
+        if (await LatestAsync(known, client, cancellationToken) is not { IsBeingDeleted: false } latest) return;
         ReportOwnerInAnotherNamespace(latest);
         var owners = new List<OwnerState>();
         foreach (var owner in latest.Owners)
         {
-            var state = await StateOfAsync(owner, latest.Namespace, cancellationToken);
+            // A reference that is not in the graph yet is checked when the watch reports it.
+            var state = IsAggregated(owner)
+                ? progress.StateOf(owner) ?? OwnerState.Solid
+                : await StateOfAsync(owner, latest.Namespace, client, cancellationToken);
             owners.Add(state == OwnerState.Absent && _orphaned.Contains(owner, latest.Namespace) ? OwnerState.Orphaned : state);
         }
         var plan = CollectionPlan.For(latest, owners, _graph.HasDependents(node.Uid));
         if (plan.Step == CollectionStep.DropReferences)
         {
-            await _client.KeepOwnersAsync(latest, plan.Keep, cancellationToken);
+            await client.KeepOwnersAsync(latest, plan.Keep, cancellationToken);
         }
         else if (plan.Step == CollectionStep.Delete)
         {
             Log.Collecting(latest.Resource.GroupResource.ToString(), $"{latest.Namespace}/{latest.Name}", plan.Propagation);
-            await _client.DeleteAsync(latest, plan.Propagation, cancellationToken);
+            await client.DeleteAsync(latest, plan.Propagation, cancellationToken);
         }
     }
 
@@ -191,54 +198,23 @@ public sealed class GarbageCollector : KeyedController
             + $"does not exist in namespace \"{ns}\"");
     }
 
-    private async Task OrphanDependentsAsync(GraphNode node, bool mayWait, CancellationToken cancellationToken)
-    {
-        var owner = node.Object!;
-        // A dependent that has not been reported would keep its reference and be deleted later. Only the owner's own group is considered,
-        // so that an aggregated API server cannot block deletions in other groups.
-        if (_monitors.IsPaused(owner.Resource.Group))
-        {
-            OrphaningQueueOf(owner.Uid).AddAfter(Orphaning + owner.Uid, Unseen);
-            return;
-        }
-
-        var stored = await _stored.OfAsync(owner, cancellationToken);
-        // Skip objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the deletion.
-        var dependents = _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>().UnionBy(stored, d => d.Uid)
-            .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace).ToList();
-        if (!mayWait && PassOn(Orphaning + owner.Uid, dependents.Select(d => d.Resource.Group))) return;
-        foreach (var known in dependents)
-        {
-            if (await LatestAsync(known, cancellationToken) is not { } latest) continue;
-            // The uid alone is not enough for an aggregated owner, because its server can claim that of another object.
-            var kept = latest.Owners
-                .Where(o => node.IsAggregated ? !OwnerIdentity.Of(owner).IsNamedBy(o, latest.Namespace) : o.Uid != owner.Uid).ToList();
-            if (kept.Count < latest.Owners.Count) await _client.KeepOwnersAsync(latest, kept, cancellationToken);
-        }
-        if (await LatestAsync(owner, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
-        {
-            _orphaned.Add(fresh);
-            await _client.RemoveFinalizerAsync(fresh, OwnershipGraph.OrphanFinalizer, cancellationToken);
-        }
-    }
-
     /// <summary>The current state of an object. Null if it was deleted or replaced; then it is removed from the graph.</summary>
-    private async Task<PartialObject?> LatestAsync(PartialObject known, CancellationToken cancellationToken)
+    private async Task<PartialObject?> LatestAsync(PartialObject known, MetadataClient client, CancellationToken cancellationToken)
     {
-        var latest = await _client.FindAsync(known.Resource, known.Namespace, known.Name, cancellationToken);
+        var latest = await client.FindAsync(known.Resource, known.Namespace, known.Name, cancellationToken);
         if (latest?.Uid == known.Uid) return latest;
         Gone(known.Resource.GroupResource, known.Uid);
         return null;
     }
 
-    private async Task<OwnerState> StateOfAsync(OwnerReference owner, string ns, CancellationToken cancellationToken)
+    private async Task<OwnerState> StateOfAsync(OwnerReference owner, string ns, MetadataClient client, CancellationToken cancellationToken)
     {
         if (_absent.Contains(owner, ns)) return OwnerState.Absent;
         // If the server does not know the kind, or cannot describe it now, the dependents are left alone.
         if (_monitors.Resources.ForKind(owner.ApiVersion, owner.Kind) is not { } resource) return OwnerState.Solid;
         // A cluster-scoped dependent cannot have an owner in a namespace, and kinds such as Binding cannot be read.
         if ((resource.Namespaced && ns.Length == 0) || !resource.Can("get")) return OwnerState.Solid;
-        var latest = await _client.FindAsync(resource, ns, owner.Name, cancellationToken);
+        var latest = await client.FindAsync(resource, ns, owner.Name, cancellationToken);
         if (latest?.Uid != owner.Uid)
         {
             RememberAbsent(OwnerIdentity.Of(owner, resource.Namespaced ? ns : ""));
@@ -252,7 +228,7 @@ public sealed class GarbageCollector : KeyedController
     /// <summary>In an aggregated group, the owner may still exist in another version, which another server serves.</summary>
     private void RememberAbsent(OwnerIdentity owner)
     {
-        if (_groups.QueueOf(owner.Group) is null) _absent.Add(owner);
+        if (!_groups.Contains(owner.Group)) _absent.Add(owner);
     }
 
     private void Seen(PartialObject now)
@@ -274,15 +250,22 @@ public sealed class GarbageCollector : KeyedController
 
     private void Lost(GroupResource resource, string uid) => Enqueue(_graph.Remove(resource, uid));
 
-    private WorkQueue<string> QueueOf(string uid) =>
-        _graph.Find(uid) is { } node ? _groups.QueueOf(node.Group) ?? (node.IsSlow ? _slow : Queue) : Queue;
+    private static string GroupOf(OwnerReference owner) => OwnerIdentity.Of(owner, "").Group;
+
+    private bool IsAggregated(OwnerReference owner) => _groups.Contains(GroupOf(owner));
+
+    private WorkQueue<string> QueueOf(GraphNode node) => _groups.QueueOf(node.Group) ?? (node.IsSlow ? _slow : Queue);
 
     private WorkQueue<string> OrphaningQueueOf(string uid) => _groups.QueueOf(_graph.Find(uid)?.Group ?? "") ?? _slow;
 
     private void Enqueue(GraphWork work)
     {
         _objects.Set(_graph.Count);
-        foreach (var uid in work.Check) QueueOf(uid).Add(uid);
+        foreach (var node in work.Check.Select(_graph.Find).OfType<GraphNode>())
+        {
+            node.Progress = null;
+            QueueOf(node).Add(node.Uid);
+        }
         foreach (var uid in work.Orphan) OrphaningQueueOf(uid).Add(Orphaning + uid);
         if (work.MayHaveCircles) _circles.AddAfter("circles", CircleSearchDelay);
     }

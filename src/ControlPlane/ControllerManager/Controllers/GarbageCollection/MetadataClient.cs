@@ -10,7 +10,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// <summary>
 /// What the garbage collector does with objects of any kind. Every write names the uid and version of the object it was decided for.
 /// </summary>
-internal sealed class MetadataClient(KubeClient client)
+/// <param name="beforeRequest">Gets the API group of every request, and throws to prevent it.</param>
+internal sealed class MetadataClient(KubeClient client, Action<string> beforeRequest)
 {
     /// <summary>Null if there is no such object. Does not wait for a conversion webhook, which may hang.</summary>
     /// <exception cref="StatusException">The server refused, or does not serve the resource in this version: then the object may exist
@@ -20,7 +21,7 @@ internal sealed class MetadataClient(KubeClient client)
         if (name.Length == 0) return null; // an aggregated API server has listed an item without a name
         try
         {
-            return await client.Metadata(resource).GetUnconvertedAsync(ns, name, cancellationToken);
+            return await Objects(resource).GetUnconvertedAsync(ns, name, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound && e.Status.Details?.Name is { Length: > 0 })
         {
@@ -38,7 +39,7 @@ internal sealed class MetadataClient(KubeClient client)
         };
         try
         {
-            await client.Metadata(target.Resource).DeleteAsync(target.Namespace, target.Name, options, cancellationToken);
+            await Objects(target.Resource).DeleteAsync(target.Namespace, target.Name, options, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
@@ -63,13 +64,19 @@ internal sealed class MetadataClient(KubeClient client)
             throw ApiErrors.InternalError($"admission keeps the reference of {target.Kind} {target.Name} to its owner {kept.Name}");
     }
 
+    private ResourceClient<PartialObject> Objects(ResourceType resource)
+    {
+        beforeRequest(resource.Group);
+        return client.Metadata(resource);
+    }
+
     /// <summary>Null if the object is already gone.</summary>
     private async Task<PartialObject?> PatchAsync(PartialObject target, JsonObject metadata, CancellationToken cancellationToken)
     {
         (metadata["uid"], metadata["resourceVersion"]) = (target.Uid, target.ResourceVersion);
         try
         {
-            return await client.Metadata(target.Resource).PatchAsync(target.Namespace, target.Name, PatchKind.Merge,
+            return await Objects(target.Resource).PatchAsync(target.Namespace, target.Name, PatchKind.Merge,
                 new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)

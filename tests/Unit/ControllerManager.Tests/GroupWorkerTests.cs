@@ -1,0 +1,180 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Metrics;
+
+namespace MiniKube.ControllerManager.Tests;
+
+/// <summary>Only the garbage collector's worker for an aggregated group waits for that group's server.</summary>
+public sealed class GroupWorkerTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private readonly InMemoryApi _api = new();
+
+    [Fact]
+    public async Task A_dependent_with_owners_in_two_groups_does_not_stop_the_healthy_one()
+    {
+        using var server = new Groups(_api);
+        await CreateAsync("both", Owner("a", "gone"), Owner("b", "hanging"));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await CreateAsync("healthy", Owner("a", "gone-too"));
+            await _api.UntilAsync(() => _api.All("configmaps").Count == 1, "the dependent of the healthy group is collected");
+        });
+    }
+
+    [Fact]
+    public async Task An_object_whose_owner_is_in_a_hanging_group_does_not_stop_its_own()
+    {
+        using var server = new Groups(_api, new Thing("a", "stuck", [Owner("b", "hanging")]));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await CreateAsync("healthy", Owner("a", "gone"));
+            await _api.UntilAsync(() => _api.All("configmaps").Count == 0, "the dependent of the healthy group is collected");
+        });
+    }
+
+    [Fact]
+    public async Task A_shared_worker_hands_over_a_key_that_has_become_that_of_an_aggregated_object()
+    {
+        // The unknown owner is queued for the shared workers before the server lists an object with its uid.
+        using var server = new Groups(_api, new Thing("b", "hanging", [Owner("b", "gone")]));
+        await CreateAsync("first", Owner("b", "hanging"));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await CreateAsync("last", new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "gone", Uid = "stored" });
+            await _api.UntilAsync(() => _api.All("configmaps").Count == 1, "the dependent of a stored owner is collected");
+            Assert.Equal(1, server.Hanging);
+        });
+    }
+
+    [Fact]
+    public async Task An_object_is_collected_if_its_owners_in_all_groups_are_gone()
+    {
+        using var server = new Groups(_api, new Thing("a", "dependent", [Owner("b", "x"), Owner("a", "y"), Owner("b", "z")]));
+        await RunAsync(server, () => server.WrittenAsync("DELETE dependent"));
+    }
+
+    [Fact]
+    public async Task An_owner_is_released_after_its_dependents_in_all_groups_are_orphaned()
+    {
+        using var server = new Groups(_api, new Thing("a", "owner", [], IsOrphaning: true),
+            new Thing("a", "x", [Owner("a", "owner")]), new Thing("b", "y", [Owner("a", "owner")]));
+        await RunAsync(server, () => server.WrittenAsync("PATCH owner"));
+        Assert.Equal(["PATCH x", "PATCH y"], server.Writes.TakeWhile(w => w != "PATCH owner").Distinct().Order(StringComparer.Ordinal));
+    }
+
+    private static OwnerReference Owner(string group, string name) =>
+        new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
+
+    private async Task CreateAsync(string name, params OwnerReference[] owners)
+    {
+        await using var client = _api.Client("test");
+        await client.Resource<ConfigMap>().CreateAsync(
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = name, OwnerReferences = owners } }, default);
+    }
+
+    private async Task RunAsync(Groups server, Func<Task> test)
+    {
+        var (logs, time) = (NullLoggerFactory.Instance, new FakeTimeProvider());
+        await using var client = _api.Client("informers");
+        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
+            new MetricRegistry(), time, logs);
+        using var stop = new CancellationTokenSource();
+        var running = context.RunAsync([new ControllerEntry("test", c => new GarbageCollector(c))], stop.Token);
+        try
+        {
+            await test();
+        }
+        finally
+        {
+            server.Recovers.SetResult();
+            await stop.CancelAsync();
+            await running;
+        }
+    }
+
+    private sealed record Thing(string Group, string Name, OwnerReference[] Owners, bool IsOrphaning = false)
+    {
+        public string Json => $$"""
+            {"metadata":{"namespace":"default","name":"{{Name}}","uid":"{{Name}}",{{Deletion}}"ownerReferences":{{References}} } }
+            """;
+
+        private string Deletion => IsOrphaning ? """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"],""" : "";
+
+        private JsonArray References => new([.. Owners.Select(o => (JsonNode?)Machinery.Api.ApiJson.ToDocument(o))]);
+    }
+
+    /// <summary>Adds the aggregated groups <c>a.io</c> and <c>b.io</c>, whose objects never change.</summary>
+    private sealed class Groups(InMemoryApi api, params Thing[] things) : DelegatingHandler(api)
+    {
+        private const string Versions = """
+            "versions":[{"version":"v1","resources":[
+              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["get","list","watch","delete"]}]}]
+            """;
+
+        private int _hanging;
+
+        public int Hanging => _hanging;
+
+        public TaskCompletionSource Hangs { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Recovers { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ConcurrentQueue<string> Writes { get; } = new();
+
+        private TaskCompletionSource StoreWatched { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public async Task WrittenAsync(string write)
+        {
+            using var late = new CancellationTokenSource(Patience);
+            while (!Writes.Contains(write)) await Task.Delay(1, late.Token);
+        }
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var (path, name) = (request.RequestUri!.AbsolutePath, request.RequestUri.Segments[^1]);
+            var isWatch = request.RequestUri.Query.Contains("watch", StringComparison.Ordinal);
+            if (path == "/apis")
+                return List($$"""{"metadata":{"name":"a.io"},{{Versions}} },{"metadata":{"name":"b.io"},{{Versions}} }""");
+            if (name == "apiservices") return List("""{"spec":{"group":"a.io","service":{}}},{"spec":{"group":"b.io","service":{}}}""");
+            if (name == "configmaps" && isWatch) StoreWatched.TrySetResult();
+            if (!path.Contains("/things", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
+            await (isWatch ? Task.Delay(Timeout.Infinite, cancellationToken) : StoreWatched.Task.WaitAsync(cancellationToken));
+            var served = things.Where(t => path.StartsWith($"/apis/{t.Group}.io/", StringComparison.Ordinal));
+            if (name == "things") return List(string.Join(',', served.Select(t => t.Json)));
+            if (request.Method != HttpMethod.Get)
+            {
+                Writes.Enqueue($"{request.Method} {name}");
+                return Answer(await request.Content!.ReadAsStringAsync(cancellationToken));
+            }
+
+            if (name == "hanging")
+            {
+                Interlocked.Increment(ref _hanging);
+                Hangs.TrySetResult();
+                await Recovers.Task; // not even the client's timeout ends it
+            }
+
+            return served.FirstOrDefault(t => t.Name == name) is { } found
+                ? Answer(found.Json)
+                : Answer("""{"kind":"Status","reason":"NotFound","details":{"name":"thing"}}""", HttpStatusCode.NotFound);
+        }
+
+        private static HttpResponseMessage List(string items) => Answer($$"""{"items":[{{items}}]}""");
+
+        private static HttpResponseMessage Answer(string json, HttpStatusCode code = HttpStatusCode.OK) =>
+            new(code) { Content = new StringContent(json) };
+    }
+}
