@@ -53,6 +53,20 @@ public sealed class AggregatedServerTests
     }
 
     [Fact]
+    public async Task The_monitors_of_a_group_take_turns()
+    {
+        const string Item = """{"metadata":{"uid":"u"}}""";
+        await using var client = InMemoryApi.Client("test", new Server(List([Item]), $$"""{"type":"ADDED","object":{{Item}} }""" + "\n"));
+        var (limits, calls) = (new GroupLimits(new MetadataBudget(), new MetadataBudget()), Channel.CreateUnbounded<TaskScheduler>());
+        var monitor = new ResourceMonitor(client, Things, limits, [], _ => calls.Writer.TryWrite(TaskScheduler.Current), _ => { },
+            new FakeTimeProvider(), NullLogger.Instance, default);
+        using var late = new CancellationTokenSource(Patience);
+        var (ofList, ofEvent) = (await calls.Reader.ReadAsync(late.Token), await calls.Reader.ReadAsync(late.Token));
+        await monitor.StopAsync();
+        Assert.Equal((limits.Events, limits.Events, 1), (ofList, ofEvent, ofEvent.MaximumConcurrencyLevel));
+    }
+
+    [Fact]
     public async Task An_autoscaler_cannot_scale_an_object_outside_its_namespace()
     {
         await using var client = InMemoryApi.Client("test", new Server("{}", ""));

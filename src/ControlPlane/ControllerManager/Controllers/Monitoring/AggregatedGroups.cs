@@ -13,6 +13,11 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
+    /// <summary>Handles one event at a time, and returns the thread to the pool after each. Monitors that wait for a controller's lock
+    /// would otherwise occupy the threads of all controllers.</summary>
+    public TaskScheduler Events { get; } =
+        new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, maxConcurrencyLevel: 1, maxItemsPerTask: 1).ExclusiveScheduler;
+
     /// <summary>UIDs and names need a limit because they are kept after their objects are deleted.</summary>
     /// <exception cref="TooMuchMetadataException">One of them is longer than that of any stored object.</exception>
     public static void CheckNames(PartialObject item)

@@ -107,7 +107,8 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
             _pause = attempt.Cancel;
-            await new Reflector<PartialObject>(objects, Scope, this, time, _log).RunAsync(attempt.Token);
+            var reflector = new Reflector<PartialObject>(objects, Scope, this, time, _log) { SinkScheduler = _limits?.Events };
+            await reflector.RunAsync(attempt.Token);
             await Task.Delay(Pause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
