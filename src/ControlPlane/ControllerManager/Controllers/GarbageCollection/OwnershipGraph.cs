@@ -270,7 +270,7 @@ public sealed class OwnershipGraph
     private void Unlink(string owner, string dependent, GraphWork work)
     {
         if (!_dependents.TryGetValue(owner, out var siblings)) return;
-        siblings.Remove(dependent);
+        siblings.RemoveAndShrink(dependent);
         Unblock(owner, dependent, work);
         if (siblings.Count > 0) return;
         _dependents.Remove(owner);

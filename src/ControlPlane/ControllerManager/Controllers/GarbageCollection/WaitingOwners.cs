@@ -31,7 +31,7 @@ internal sealed class WaitingOwners
 
     /// <returns>Whether this was the owner's last blocker.</returns>
     public bool Unblock(string owner, string dependent) =>
-        _blockers.TryGetValue(owner, out var blockers) && blockers.Remove(dependent) && blockers.Count == 0;
+        _blockers.TryGetValue(owner, out var blockers) && blockers.RemoveAndShrink(dependent) && blockers.Count == 0;
 
     /// <summary>Removes each blocker that closes a circle, in a depth-first search that visits every owner at most once.</summary>
     /// <returns>The owners that are no longer blocked.</returns>
@@ -47,11 +47,17 @@ internal sealed class WaitingOwners
             {
                 if (!last.Blockers.MoveNext()) onPath.Remove(path.Pop().Owner);
                 else if (!onPath.Contains(last.Blockers.Current)) Visit(last.Blockers.Current);
-                else if (Unblock(last.Owner, last.Blockers.Current)) released.Add(last.Owner);
+                else Break(last.Owner, last.Blockers.Current);
             }
         }
         _changed.Clear();
         return released;
+
+        // The set cannot shrink here, because it is being enumerated.
+        void Break(string owner, string blocker)
+        {
+            if (_blockers[owner].Remove(blocker) && CanRelease(owner)) released.Add(owner);
+        }
 
         void Visit(string uid)
         {

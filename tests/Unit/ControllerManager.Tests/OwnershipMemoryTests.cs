@@ -1,0 +1,25 @@
+using System.Reflection;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using static MiniKube.ControllerManager.Tests.GarbageCollectionTests;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed class OwnershipMemoryTests
+{
+    [Fact]
+    public void An_owner_releases_the_memory_for_dependents_that_have_left()
+    {
+        var graph = new OwnershipGraph();
+        graph.Upsert(Item("owner", finalizers: ["foregroundDeletion"], deleting: true));
+        for (var i = 0; i < 1000; i++) graph.Upsert(Item($"{i}", ["owner"]));
+        for (var i = 1; i < 1000; i++) graph.Upsert(Item($"{i}"));
+
+        Assert.InRange(Capacity(graph, "_dependents"), 1, 10);
+        Assert.InRange(Capacity(Field(graph, "_waiting"), "_blockers"), 1, 10);
+    }
+
+    private static int Capacity(object holder, string name) => ((Dictionary<string, HashSet<string>>)Field(holder, name))["owner"].Capacity;
+
+    private static object Field(object holder, string name) =>
+        holder.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(holder)!;
+}
