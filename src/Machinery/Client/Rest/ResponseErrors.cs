@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
@@ -34,7 +33,7 @@ internal static class ResponseErrors
         if (body.IndexOf("\"Status\""u8) < 0) return null;
         try
         {
-            return ApiJson.Deserialize<Status>(body) is { Kind: "Status" } status ? status : null;
+            return StatusReader.Read(body) is { Kind: "Status" } status ? status : null;
         }
         catch (JsonException)
         {

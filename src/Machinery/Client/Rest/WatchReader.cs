@@ -87,7 +87,7 @@ internal static class WatchReader
             "MODIFIED" => Event(WatchEventType.Modified, body, format, report),
             "DELETED" => Event(WatchEventType.Deleted, body, format, report),
             "BOOKMARK" => Event(WatchEventType.Bookmark, body, format, report),
-            "ERROR" => throw new StatusException(ApiJson.Deserialize<Status>(body)),
+            "ERROR" => throw new StatusException(StatusReader.Read(body)),
             _ => throw new JsonException($"unknown watch event type \"{type}\""),
         };
     }
