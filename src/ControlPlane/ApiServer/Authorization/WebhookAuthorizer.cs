@@ -47,7 +47,8 @@ internal sealed partial class WebhookAuthorizer : IAuthorizer
     public ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken)
     {
         JsonObject spec = ReviewDocument.Of(attributes);
-        CelValue[] matches = [.. _settings.Conditions.Select(c => c.Evaluate([CelDocument.Of(spec)]).Value)];
+        CelValue[] matches =
+            [.. _settings.Conditions.Select(c => c.Evaluate([CelDocument.Of(spec)], cancellationToken: cancellationToken).Value)];
         if (matches.Any(m => m.IsFalse)) return new(AuthorizationDecision.NoOpinion());
         if (Array.FindIndex(matches, m => !m.IsTrue) is >= 0 and var i) return new(Fail($"matchConditions[{i}] cannot be evaluated"));
         if (_settings.Version == "v1beta1" && spec.TryGetPropertyValue("groups", out JsonNode? groups) && spec.Remove("groups"))

@@ -73,13 +73,13 @@ public sealed class CustomResourceStrategy(
     }
 
     public override IEnumerable<FieldError> Validate(RequestContext c, ApiObject obj) =>
-        [.. CheckScale(c, obj), .. CheckRules(obj, null)];
+        [.. CheckScale(c, obj), .. CheckRules(c, obj, null)];
 
     public override IEnumerable<FieldError> ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old) =>
-        [.. CheckScale(c, obj), .. CheckRules(obj, old)];
+        [.. CheckScale(c, obj), .. CheckRules(c, obj, old)];
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        [.. ExpensiveSchemas.Validate(obj.Document, old.Document, type.Schema!), .. CheckScale(c, obj), .. CheckRules(obj, old)];
+        [.. ExpensiveSchemas.Validate(obj.Document, old.Document, type.Schema!), .. CheckScale(c, obj), .. CheckRules(c, obj, old)];
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => obj.Metadata.Finalizers
         .Where(name => !name.Contains('/') && name is not ("orphan" or "foregroundDeletion" or "kubernetes"))
@@ -117,7 +117,7 @@ public sealed class CustomResourceStrategy(
             : null;
     }
 
-    private IReadOnlyList<FieldError> CheckRules(ApiObject obj, ApiObject? old)
+    private IReadOnlyList<FieldError> CheckRules(RequestContext c, ApiObject obj, ApiObject? old)
     {
         if (_rules.Value is not { } rules)
             return [];
@@ -125,6 +125,6 @@ public sealed class CustomResourceStrategy(
         // Rules rely on the types, sizes and required members of the schema, but not on its other checks.
         return obj.Metadata.Name.Length == 0 || errors.Any(e => e.Type is not (FieldErrorType.Invalid or FieldErrorType.Duplicate))
             ? [Unchecked]
-            : RuleEvaluation.Check(rules, obj.Document, old?.Document);
+            : RuleEvaluation.Check(rules, obj.Document, old?.Document, c.Cancellation);
     }
 }

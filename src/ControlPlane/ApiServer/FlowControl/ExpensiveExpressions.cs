@@ -13,15 +13,17 @@ internal static class ExpensiveExpressions
     private const long TrialCost = 50_000;
 
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
-    public static CelOutcome Evaluate(string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent) =>
-        spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost) is { Spent: < TrialCost } cheap
+    public static CelOutcome Evaluate(
+        string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent, CancellationToken cancellationToken) =>
+        spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost, cancellationToken) is { Spent: < TrialCost } cheap
             ? cheap
-            : InTurn(ns, program, inputs, costLimit);
+            : InTurn(ns, program, inputs, costLimit, cancellationToken);
 
     /// <summary>Parsing or changing an object for a policy.</summary>
     public static T Run<T>(RequestContext c, int bytes, Func<T> work) =>
         (c.PolicyCost += bytes) < HighCost ? work() : LongWork.Expressions.InTurn(c.Namespace, work);
 
-    private static CelOutcome InTurn(string ns, CelProgram program, CelValue[] inputs, long costLimit) =>
-        LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit));
+    private static CelOutcome InTurn(
+        string ns, CelProgram program, CelValue[] inputs, long costLimit, CancellationToken cancellationToken) =>
+        LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken));
 }

@@ -41,10 +41,15 @@ public sealed class CelProgram
     /// <param name="inputs">The values of the environment's variables, in its order.</param>
     /// <param name="costLimit">An evaluation that costs more fails.</param>
     /// <param name="spendLimit">The same for <see cref="CelOutcome.Spent"/>, which is then at least this limit.</param>
-    public CelOutcome Evaluate(CelValue[] inputs, long costLimit = CelLimits.CostOfCall, long spendLimit = long.MaxValue)
+    /// <exception cref="OperationCanceledException">Cancellation is not an error value, because a failure policy could ignore that.
+    /// </exception>
+    public CelOutcome Evaluate(
+        CelValue[] inputs, long costLimit = CelLimits.CostOfCall, long spendLimit = long.MaxValue,
+        CancellationToken cancellationToken = default)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         var frame = Interlocked.Exchange(ref _idle, null) ?? new Frame(_slots, _patterns, IsKubernetes);
-        frame.Begin(inputs, costLimit, spendLimit);
+        frame.Begin(inputs, costLimit, spendLimit, cancellationToken);
         try
         {
             var value = _root.Evaluate(frame);

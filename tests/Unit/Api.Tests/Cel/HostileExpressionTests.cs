@@ -171,6 +171,17 @@ public sealed class HostileExpressionTests
     public void Parsing_a_duration_is_counted() =>
         Assert.InRange(Compile("duration(self)").Evaluate([string.Concat(Enumerable.Repeat("1s", 1000))]).Spent, 2000, 2100);
 
+    [Theory]
+    [InlineData("self.all(n, true)")]
+    [InlineData("self == self || true")]
+    public void An_evaluation_ends_when_it_is_cancelled(string expression)
+    {
+        using var source = new CancellationTokenSource();
+        var (program, list) = (Compile(expression), new CancellingList(source));
+        Assert.Throws<OperationCanceledException>(() => program.Evaluate([list], cancellationToken: source.Token));
+        Assert.True(program.Evaluate([list]).Value.IsTrue);
+    }
+
     /// <summary>The concatenation prevents a tail call.</summary>
     private static string AtEndOfStack(Func<string?> action) =>
         string.Concat(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? AtEndOfStack(action) : action(), string.Empty);
@@ -180,5 +191,19 @@ public sealed class HostileExpressionTests
         var compilation = Environment.Compile(expression);
         Assert.Equal("", compilation.Message);
         return compilation.Program!;
+    }
+
+    private sealed class CancellingList(CancellationTokenSource source) : CelList
+    {
+        public override int Count => 3;
+
+        public override CelValue this[int index]
+        {
+            get
+            {
+                source.Cancel();
+                return 1L;
+            }
+        }
     }
 }

@@ -102,6 +102,10 @@ public sealed class ValidationRulesTests
         Assert.Contains(expected, refusal.Detail, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Rules_end_with_their_request() => Assert.Throws<OperationCanceledException>(() =>
+        RuleEvaluation.Check(Tree, new JsonObject { ["spec"] = new JsonObject() }, null, new CancellationToken(canceled: true)));
+
     private static IReadOnlyList<FieldError> CheckList(string rule, int rules, int elements)
     {
         string all = string.Join(',', Enumerable.Repeat($$"""{"rule":"{{rule}}"}""", rules));

@@ -17,7 +17,8 @@ internal static class Requests
 
     public static RequestContext Context(
         InMemoryObjects objects, string group, string resource, string verb = "create", string ns = "default", string name = "",
-        UserInfo? user = null, string subresource = "", Action<IServiceCollection>? services = null, TimeProvider? time = null)
+        UserInfo? user = null, string subresource = "", Action<IServiceCollection>? services = null, TimeProvider? time = null,
+        bool isCancelled = false)
     {
         var collection = new ServiceCollection();
         services?.Invoke(collection);
@@ -30,6 +31,7 @@ internal static class Requests
             Namespace = ns,
             Name = name,
             Time = time ?? new FixedTime(Now),
+            Cancellation = new CancellationToken(isCancelled),
             Objects = objects,
             Writer = objects,
             Services = collection.BuildServiceProvider(),

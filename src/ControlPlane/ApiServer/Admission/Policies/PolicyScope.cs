@@ -107,8 +107,8 @@ internal sealed class PolicyScope
         if (_budget.Left <= 0) return CelValue.Fail(OutOfBudget);
         if (!_inputs.TryGetValue(expression.Environment, out var inputs))
             _inputs[expression.Environment] = inputs = [.. expression.Environment.Variables.Select(v => _values[v.Name])];
-        var outcome =
-            ExpensiveExpressions.Evaluate(_context.Namespace, expression.Program, inputs, CelLimits.CostOfCall, _context.PolicyCost);
+        var outcome = ExpensiveExpressions.Evaluate(
+            _context.Namespace, expression.Program, inputs, CelLimits.CostOfCall, _context.PolicyCost, _context.Cancellation);
         _context.PolicyCost += outcome.Spent + (outcome.Value.IsError ? outcome.Value.Error!.Length : 0);
         _budget.Charge(outcome);
         return outcome.Value.IsError

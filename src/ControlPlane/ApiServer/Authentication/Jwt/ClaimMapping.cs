@@ -17,8 +17,8 @@ internal sealed partial class ClaimMapping
         "kubernetes.UserInfo", ("username", CelType.String), ("uid", CelType.String), ("groups", CelType.List(CelType.String)),
         ("extra", CelType.Map(CelType.String, CelType.List(CelType.String))))));
 
-    private readonly Action<JsonObject>[] _claimRules;
-    private readonly Action<JsonObject>[] _userRules;
+    private readonly Action<JsonObject, CancellationToken>[] _claimRules;
+    private readonly Action<JsonObject, CancellationToken>[] _userRules;
     private readonly Source _name;
     private readonly Source? _groups;
     private readonly Source? _uid;
@@ -51,42 +51,47 @@ internal sealed partial class ClaimMapping
     public static string? Text(JsonNode? node) => node is JsonValue value && value.TryGetValue(out string? text) ? text : null;
 
     /// <exception cref="TokenRefusedException">The claims or the user break a rule.</exception>
-    public UserInfo UserOf(JsonObject claims)
+    public UserInfo UserOf(JsonObject claims, CancellationToken cancellationToken)
     {
-        foreach (Action<JsonObject> rule in _claimRules) rule(claims);
+        foreach (Action<JsonObject, CancellationToken> rule in _claimRules) rule(claims, cancellationToken);
         if (_name.Claim == "email" && claims.ContainsKey("email_verified") && !CelDocument.Of(claims["email_verified"]).IsTrue)
             throw new TokenRefusedException("email not verified");
         if (_groups?.Claim is { Length: > 0 } name && !claims.ContainsKey(name)
             && (claims["_claim_names"] as JsonObject)?[name] is not null)
             throw new TokenRefusedException("distributed claims are not supported");
-        var extra = _extra.Select(e => (e.Key, Values: e.Values.Many(claims))).Where(e => e.Values.Length > 0)
+        var extra = _extra.Select(e => (e.Key, Values: e.Values.Many(claims, cancellationToken))).Where(e => e.Values.Length > 0)
             .ToDictionary(e => e.Key, IReadOnlyList<string> (e) => e.Values, StringComparer.Ordinal);
         if (Text(claims["jti"]) is { Length: > 0 } id) extra[UserInfo.CredentialId] = [$"JTI={id}"];
-        var user =
-            new UserInfo { Name = _name.One(claims), Uid = _uid?.One(claims) ?? "", Groups = _groups?.Many(claims) ?? [], Extra = extra };
+        var user = new UserInfo
+        {
+            Name = _name.One(claims, cancellationToken),
+            Uid = _uid?.One(claims, cancellationToken) ?? "",
+            Groups = _groups?.Many(claims, cancellationToken) ?? [],
+            Extra = extra,
+        };
         if (user.Name.Length == _name.Prefix.Length) throw new TokenRefusedException("empty username is not allowed");
-        foreach (Action<JsonObject> rule in _userRules) rule(user.ToDocument("username"));
+        foreach (Action<JsonObject, CancellationToken> rule in _userRules) rule(user.ToDocument("username"), cancellationToken);
         return user;
     }
 
-    private static Action<JsonObject> Rule(ClaimRule rule, string field)
+    private static Action<JsonObject, CancellationToken> Rule(ClaimRule rule, string field)
     {
         Require(rule is { Claim: "", RequiredValue: "" } or { Claim.Length: > 0, Expression: "", Message: "" }, field,
             "either claim and requiredValue, or expression and message can be set");
         if (rule.Claim.Length == 0) return Rule(OfClaims, rule.Expression, rule.Message, field);
-        return claims =>
+        return (claims, _) =>
         {
             if (Text(claims[rule.Claim]) != rule.RequiredValue)
                 throw new TokenRefusedException($"required claim {rule.Claim} does not match");
         };
     }
 
-    private static Action<JsonObject> Rule(CelEnvironment environment, string expression, string message, string field)
+    private static Action<JsonObject, CancellationToken> Rule(CelEnvironment environment, string expression, string message, string field)
     {
         CelProgram program = environment.Compile(expression, $"{field}.expression", CelKind.Bool);
-        return input =>
+        return (input, cancellationToken) =>
         {
-            if (program.Evaluate([CelDocument.Of(input)]).Value is { IsTrue: false } result)
+            if (program.Evaluate([CelDocument.Of(input)], cancellationToken: cancellationToken).Value is { IsTrue: false } result)
                 throw new TokenRefusedException($"validation expression '{expression}' failed: {result.Error ?? message}");
         };
     }
@@ -120,17 +125,18 @@ internal sealed partial class ClaimMapping
     /// <summary>A claim with a prefix, or an expression.</summary>
     private sealed record Source(string Field, string Claim, string Prefix, CelProgram? Program)
     {
-        public string One(JsonObject claims) => Prefix + AsText(Read(claims));
+        public string One(JsonObject claims, CancellationToken cancellationToken) => Prefix + AsText(Read(claims, cancellationToken));
 
         /// <summary>Without empty strings.</summary>
-        public string[] Many(JsonObject claims)
+        public string[] Many(JsonObject claims, CancellationToken cancellationToken)
         {
-            CelValue value = Read(claims);
+            CelValue value = Read(claims, cancellationToken);
             CelValue[] values = value.Kind switch { CelKind.Null => [], CelKind.List => value.AsList.ToArray(), _ => [value] };
             return [.. values.Select(AsText).Where(text => text.Length > 0).Select(text => Prefix + text)];
         }
 
-        private CelValue Read(JsonObject claims) => Program?.Evaluate([CelDocument.Of(claims)]).Value ?? CelDocument.Of(claims[Claim]);
+        private CelValue Read(JsonObject claims, CancellationToken cancellationToken) =>
+            Program?.Evaluate([CelDocument.Of(claims)], cancellationToken: cancellationToken).Value ?? CelDocument.Of(claims[Claim]);
 
         private string AsText(CelValue value) => value.Kind == CelKind.String
             ? value.AsString

@@ -81,7 +81,7 @@ internal sealed class JwtIssuer
         if (!(now < Seconds(claims["exp"]))) throw new TokenRefusedException("token is expired, or has no expiry");
         if (claims["nbf"] is { } start && !(now + ClockSkewSeconds >= Seconds(start)))
             throw new TokenRefusedException("token is not valid yet");
-        return _mapping.UserOf(claims);
+        return _mapping.UserOf(claims, cancellationToken);
     }
 
     private static double? Seconds(JsonNode? claim) => claim is JsonValue value && value.TryGetValue(out double seconds) ? seconds : null;

@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Types.ApiExtensions;
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 
 /// <summary>What all schemas of one definition share, so that the time to check it does not grow with their number.</summary>
-internal sealed class DefinitionBudget
+internal sealed class DefinitionBudget(CancellationToken cancellationToken = default)
 {
     /// <summary>Even the shortest rule takes as long to compile as this many characters.</summary>
     private const int LeastRuleLength = 20;
@@ -18,7 +18,7 @@ internal sealed class DefinitionBudget
     public SchemaBudget Defaults { get; } = new();
 
     /// <summary>Evaluates the validation rules for all defaults, at the cost that one object may have.</summary>
-    public RuleEvaluation RulesOfDefaults { get; } = new();
+    public RuleEvaluation RulesOfDefaults { get; } = new("", cancellationToken);
 
     /// <summary>Those of <c>pattern</c> and of validation rules.</summary>
     public PatternSet Patterns { get; } = new();

@@ -18,7 +18,8 @@ internal static class DefinitionRules
     private static readonly FieldPath Versions = Spec.Child("versions");
 
     /// <param name="old">Null for a new definition.</param>
-    public static void Check(CustomResourceDefinition definition, CustomResourceDefinition? old, FieldErrors errors)
+    public static void Check(
+        CustomResourceDefinition definition, CustomResourceDefinition? old, FieldErrors errors, CancellationToken cancellationToken)
     {
         if (definition.Spec is not { Names: { } names } spec)
             return; // missing members are reported by the schema
@@ -33,7 +34,7 @@ internal static class DefinitionRules
             errors.Invalid(Spec.Child("preserveUnknownFields"), true,
                 "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead");
         }
-        CheckVersions(spec, errors);
+        CheckVersions(spec, errors, cancellationToken);
         CheckNames(names, errors);
         ConversionRules.Check(spec.Conversion, Spec.Child("conversion"), errors);
         if (old?.Spec is { } was)
@@ -92,7 +93,7 @@ internal static class DefinitionRules
         Labels(path.Child("categories"), names.Categories, errors);
     }
 
-    private static void CheckVersions(CustomResourceDefinitionSpec spec, FieldErrors errors)
+    private static void CheckVersions(CustomResourceDefinitionSpec spec, FieldErrors errors, CancellationToken cancellationToken)
     {
         if (spec.Versions.Count > MostVersions)
         {
@@ -104,7 +105,7 @@ internal static class DefinitionRules
         if (spec.Versions.Count(v => v.Storage) != 1)
             errors.Invalid(Versions, Summary(spec), "must have exactly one version marked as storage version");
         JsonNode?[] documents = spec.Versions.Count > 1 ? [.. spec.Versions.Select(JsonEquality.ToNode)] : [];
-        var budget = new DefinitionBudget();
+        var budget = new DefinitionBudget(cancellationToken);
         Dictionary<string, bool> same = new(StringComparer.Ordinal);
         for (int i = 0; i < spec.Versions.Count; i++)
             VersionRules.Check(spec.Versions[i], Versions.Index(i), IsSame, budget, errors);

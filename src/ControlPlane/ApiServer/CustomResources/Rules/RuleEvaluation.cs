@@ -13,7 +13,7 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 
 /// <summary>Evaluates the rules of a schema for one object, within one budget. A value that an update does not change is checked only by
 /// transition rules, so that objects remain changeable when their definition becomes stricter.</summary>
-internal sealed class RuleEvaluation(string ns = "")
+internal sealed class RuleEvaluation(string ns, CancellationToken cancellationToken)
 {
     /// <summary>A rule such as <c>true</c> has no cost, but takes time.</summary>
     private const long LeastCost = 3;
@@ -22,9 +22,10 @@ internal sealed class RuleEvaluation(string ns = "")
     private long _budget = CelLimits.CostOfObject;
 
     /// <param name="old">Null for a new object.</param>
-    public static IReadOnlyList<FieldError> Check(RuleTree tree, JsonObject obj, JsonObject? old)
+    public static IReadOnlyList<FieldError> Check(
+        RuleTree tree, JsonObject obj, JsonObject? old, CancellationToken cancellationToken = default)
     {
-        var evaluation = new RuleEvaluation(ExpensiveSchemas.NamespaceOf(obj));
+        var evaluation = new RuleEvaluation(ExpensiveSchemas.NamespaceOf(obj), cancellationToken);
         evaluation.Check(tree, obj, old, FieldPath.Root);
         return evaluation._errors;
     }
@@ -120,8 +121,8 @@ internal sealed class RuleEvaluation(string ns = "")
 
     private CelValue Run(CelProgram program, CelValue[] inputs)
     {
-        CelOutcome outcome =
-            ExpensiveExpressions.Evaluate(ns, program, inputs, Math.Min(_budget, CelLimits.CostOfCall), CelLimits.CostOfObject - _budget);
+        CelOutcome outcome = ExpensiveExpressions.Evaluate(
+            ns, program, inputs, Math.Min(_budget, CelLimits.CostOfCall), CelLimits.CostOfObject - _budget, cancellationToken);
         _budget -= Math.Max(outcome.Spent, LeastCost);
         return outcome.Value;
     }

@@ -83,10 +83,10 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
         });
 
     protected override void Validate(RequestContext c, CustomResourceDefinition obj, FieldErrors errors) =>
-        DefinitionRules.Check(obj, null, errors);
+        DefinitionRules.Check(obj, null, errors, c.Cancellation);
 
     protected override void ValidateUpdate(RequestContext c, CustomResourceDefinition obj, CustomResourceDefinition old,
-        FieldErrors errors) => DefinitionRules.Check(obj, old, errors);
+        FieldErrors errors) => DefinitionRules.Check(obj, old, errors, c.Cancellation);
 
     private static List<string> UnknownFormats(ApiObject? obj)
     {

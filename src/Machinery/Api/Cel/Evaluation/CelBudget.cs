@@ -29,6 +29,9 @@ public sealed class CelBudget
     /// <summary>The regular expressions that the program has as literals. Their size is limited, and is not paid for.</summary>
     internal PatternSet? Patterns { get; init; }
 
+    /// <summary>Checked by <see cref="Work"/> and in each step of a loop, so that work which neither measure counts ends too.</summary>
+    internal CancellationToken Cancellation { get; set; }
+
     /// <summary>What <see cref="Work"/> still accepts.</summary>
     internal long WorkLeft => _work;
 
@@ -55,6 +58,7 @@ public sealed class CelBudget
     /// stack would overflow.</exception>
     public void Work(long steps)
     {
+        Cancellation.ThrowIfCancellationRequested();
         _work -= steps;
         if (_work < 0 || steps < 0 || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) throw new CelLimitException();
     }

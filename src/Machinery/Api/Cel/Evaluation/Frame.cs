@@ -14,16 +14,18 @@ internal sealed class Frame(int slots, PatternSet patterns, bool isKubernetes)
 
     public ref readonly CelValue Input(int index) => ref _inputs[index];
 
-    public void Begin(CelValue[] inputs, long limit, long spendLimit = long.MaxValue)
+    public void Begin(CelValue[] inputs, long limit, long spendLimit, CancellationToken cancellationToken)
     {
         _inputs = inputs;
         Budget.Reset(limit, spendLimit);
+        Budget.Cancellation = cancellationToken;
     }
 
     /// <summary>Lets go of all values.</summary>
     public void End()
     {
         _inputs = [];
+        Budget.Cancellation = default;
         Array.Clear(_locals);
     }
 }

@@ -52,6 +52,7 @@ internal sealed class LoopNode(LoopExpression loop, Node range, Node? filter, No
     /// <summary>Returns the result where it is certain before the last element.</summary>
     private CelValue? Step(Frame frame, in CelValue first, in CelValue second, LoopResult result)
     {
+        frame.Budget.Cancellation.ThrowIfCancellationRequested();
         if (first.IsError) return first;
         if (second.IsError) return second;
         frame.Budget.Read(first);
