@@ -182,6 +182,18 @@ public sealed class HostileExpressionTests
         Assert.True(program.Evaluate([list]).Value.IsTrue);
     }
 
+    [Theory]
+    [InlineData("", "false ? false : ", "true")]
+    [InlineData("dyn(true)", ".or(optional.none())", ".orValue(false)")]
+    public void A_choice_is_counted(string start, string link, string end)
+    {
+        var one = Compile($"self.all(n, {start}{end})");
+        var many = Compile($"self.all(n, {start}{string.Concat(Enumerable.Repeat(link, 200))}{end})");
+        CelValue[] inputs = [CelValue.ListOf(new CelValue[100])];
+        Assert.Equal(one.Evaluate(inputs).Cost, many.Evaluate(inputs).Cost);
+        Assert.InRange(many.Evaluate(inputs).Spent, 1000, 2000);
+    }
+
     /// <summary>The concatenation prevents a tail call.</summary>
     private static string AtEndOfStack(Func<string?> action) =>
         string.Concat(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? AtEndOfStack(action) : action(), string.Empty);

@@ -122,6 +122,7 @@ internal sealed class ConditionalNode(Node condition, Node then, Node otherwise)
     public override CelValue Evaluate(Frame frame)
     {
         var value = condition.Evaluate(frame);
+        frame.Budget.Work(1);
         return value.Kind == CelKind.Bool ? (value.AsBool ? then : otherwise).Evaluate(frame) : NotBool(value);
     }
 }
@@ -133,6 +134,7 @@ internal sealed class AlternativeNode(Node first, Node alternative, bool unwraps
     public override CelValue Evaluate(Frame frame)
     {
         var value = first.Evaluate(frame);
+        frame.Budget.Work(1);
         if (!value.Is<CelOptional>(out var optional)) return frame.Budget.IsKubernetes ? value : NotBool(value);
         frame.Budget.Charge(1);
         return !optional.HasValue ? alternative.Evaluate(frame) : unwraps ? optional.Value : value;
