@@ -194,6 +194,15 @@ public sealed class HostileExpressionTests
         Assert.InRange(many.Evaluate(inputs).Spent, 1000, 2000);
     }
 
+    [Theory]
+    [InlineData("self + self")]
+    [InlineData("self == self")]
+    public void The_names_of_the_keys_of_a_list_are_counted(string expression)
+    {
+        var list = new MergingList(CelValue.ListOf([CelDocument.Of(new JsonObject())]).AsList, [new string('k', 4000)]);
+        Assert.InRange(Compile(expression).Evaluate([list]).Spent, 500, 600);
+    }
+
     /// <summary>The concatenation prevents a tail call.</summary>
     private static string AtEndOfStack(Func<string?> action) =>
         string.Concat(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? AtEndOfStack(action) : action(), string.Empty);

@@ -34,13 +34,13 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
         if (Count != other.Count) return false;
         budget?.Work(16 * Count);
         var mine = new Dictionary<CelValue, CelValue>(new BudgetedComparer(budget));
-        foreach (var element in elements.ToArray()) mine[KeyOf(element)] = element;
+        foreach (var element in elements.ToArray()) mine[KeyOf(element, budget)] = element;
         // Keys that differ in the document can be equal as values, such as 1h and 60m. Then only the order tells the elements apart.
         if (keys.Count > 0 && mine.Count < Count) return base.IsEqualTo(other, budget);
         var matched = new HashSet<CelValue>(mine.Comparer); // the other list can repeat a value, for example a time in two notations
         foreach (var element in other.ToArray())
         {
-            var key = KeyOf(element);
+            var key = KeyOf(element, budget);
             if (!mine.TryGetValue(key, out var found) || !Equality.AreEqual(found, element, budget)) return false;
             matched.Add(key);
         }
@@ -53,16 +53,16 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
         budget.Work(32L * (Count + other.Count));
         var merged = elements.ToArray().ToList();
         var places = new Dictionary<CelValue, int>(new BudgetedComparer(budget));
-        for (var i = 0; i < merged.Count; i++) places[KeyOf(merged[i])] = i;
+        for (var i = 0; i < merged.Count; i++) places[KeyOf(merged[i], budget)] = i;
         foreach (var element in other.ToArray())
         {
-            if (places.TryGetValue(KeyOf(element), out var place))
+            if (places.TryGetValue(KeyOf(element, budget), out var place))
             {
                 merged[place] = element;
             }
             else
             {
-                places[KeyOf(element)] = merged.Count;
+                places[KeyOf(element, budget)] = merged.Count;
                 merged.Add(element);
             }
         }
@@ -70,9 +70,10 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
         return new MergingList(new ArrayList([.. merged]), keys);
     }
 
-    private CelValue KeyOf(in CelValue element)
+    private CelValue KeyOf(in CelValue element, CelBudget? budget)
     {
         if (keys.Count == 0 || element.Kind != CelKind.Map) return element;
+        for (var i = 0; i < keys.Count; i++) budget?.Work(keys[i].Length);
         if (keys.Count == 1) return element.AsMap.TryGetField(keys[0], out var only) ? only : CelValue.Null;
         var map = element.AsMap;
         return string.Join('\0', keys.Select(k => map.TryGetField(k, out var key) ? $"{key.Kind} {key}" : ""));
