@@ -203,6 +203,14 @@ public sealed class HostileExpressionTests
         Assert.InRange(Compile(expression).Evaluate([list]).Spent, 500, 600);
     }
 
+    [Theory]
+    [InlineData("double('0.' + self)", 1000)]
+    [InlineData("isSemver('1.1.1-a' + self)", 1000)]
+    [InlineData("string(ip('::1:2'))", 64)]
+    [InlineData("string(cidr('::1:2/128'))", 64)]
+    public void A_slow_conversion_is_counted(string expression, long spent) =>
+        Assert.InRange(Compile(expression).Evaluate([new string('1', 1000)]).Spent, spent, 2 * spent);
+
     /// <summary>The concatenation prevents a tail call.</summary>
     private static string AtEndOfStack(Func<string?> action) =>
         string.Concat(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? AtEndOfStack(action) : action(), string.Empty);

@@ -21,7 +21,8 @@ internal static class Conversions
         .. From("int", CelType.Int, ToInt,
             CelType.Int, CelType.Uint, CelType.Double, CelType.String, CelType.Timestamp, CelType.Duration),
         .. From("uint", CelType.Uint, ToUint, CelType.Int, CelType.Uint, CelType.Double, CelType.String),
-        .. From("double", CelType.Double, ToDouble, CelType.Int, CelType.Uint, CelType.Double, CelType.String),
+        .. From("double", CelType.Double, ToDouble, CelType.Int, CelType.Uint, CelType.Double),
+        Global("double", [CelType.String], CelType.Double, ParseDouble),
         .. From("bool", CelType.Bool, ToBool, CelType.Bool, CelType.String),
         .. From("string", CelType.String, v => v.ToString(),
             CelType.Bool, CelType.Int, CelType.Uint, CelType.Double, CelType.String, CelType.Timestamp, CelType.Duration),
@@ -88,9 +89,14 @@ internal static class Conversions
     {
         CelKind.Double => value,
         CelKind.Int => (double)value.AsInt,
-        CelKind.Uint => (double)value.AsUint,
-        _ => DoubleText.Parse(value.AsString) is { } parsed ? parsed : Failed(value, "double"),
+        _ => (double)value.AsUint,
     };
+
+    private static CelValue ParseDouble(CelCall call)
+    {
+        call.Budget.Work(CelLimits.WorkPerCost * call[0].AsString.Length);
+        return !EndsWithNul(call[0]) && DoubleText.Parse(call[0].AsString) is { } parsed ? parsed : Failed(call[0], "double");
+    }
 
     private static CelValue ToBool(CelValue value) => value.Kind == CelKind.Bool ? value : value.AsString switch
     {

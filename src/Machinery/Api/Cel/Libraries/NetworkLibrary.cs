@@ -25,7 +25,7 @@ internal static class NetworkLibrary
         {
             Cost = sizes => new(sizes[0].Times(2 * CelCosts.Traversal)),
         },
-        Global("string", [Ip], CelType.String, c => TextOf(AddressOf(c[0]))),
+        Global("string", [Ip], CelType.String, c => TextOf(AddressOf(c[0]), c.Budget)),
         Method("family", Ip, [], CelType.Int, c => IsV4(AddressOf(c[0])) ? 4 : 6),
         Test("isUnspecified", a => a.Equals(IPAddress.Any) || a.Equals(IPAddress.IPv6Any)),
         Test("isLoopback", IPAddress.IsLoopback),
@@ -36,7 +36,7 @@ internal static class NetworkLibrary
         Test("isGlobalUnicast", IsGlobal),
         Global("cidr", [CelType.String], Cidr, c => ParseCidr(c[0].AsString)) with { Cost = CelCosts.ReadFirst },
         Global("isCIDR", [CelType.String], CelType.Bool, c => !ParseCidr(c[0].AsString).IsError) with { Cost = CelCosts.ReadFirst },
-        Global("string", [Cidr], CelType.String, c => c[0].ToString()),
+        Global("string", [Cidr], CelType.String, c => RangeOf(c[0]).ToText(c.Budget)),
         Method("ip", Cidr, [], Ip, c => Of(RangeOf(c[0]).Address)),
         Method("prefixLength", Cidr, [], CelType.Int, c => RangeOf(c[0]).Length),
         Method("masked", Cidr, [], Cidr, c => new CidrObject(RangeOf(c[0]).Masked(), RangeOf(c[0]).Length)),
@@ -82,10 +82,11 @@ internal static class NetworkLibrary
     }
 
     /// <summary>As Go writes it. .NET ends some IPv6 addresses in the notation of IPv4.</summary>
-    private static string TextOf(IPAddress address)
+    private static string TextOf(IPAddress address, CelBudget? budget)
     {
         var text = address.ToString();
         if (IsV4(address) || !text.Contains('.', StringComparison.Ordinal)) return text;
+        budget?.Work(64 * CelLimits.WorkPerCost);
         string[] groups = [.. address.GetAddressBytes().Chunk(2).Select(b => $"{(b[0] << 8) | b[1]:x}")];
         var start = Enumerable.Range(0, groups.Length).MaxBy(ZerosAt);
         var zeros = ZerosAt(start);
@@ -97,7 +98,7 @@ internal static class NetworkLibrary
     private static CelValue IsCanonical(CelCall call)
     {
         var address = ParseIp(call[0].AsString);
-        return address.IsError ? address : TextOf(AddressOf(address)) == call[0].AsString;
+        return address.IsError ? address : TextOf(AddressOf(address), call.Budget) == call[0].AsString;
     }
 
     private static CelValue ParseIp(string text)
@@ -137,7 +138,9 @@ internal static class NetworkLibrary
         public override bool IsEqualTo(CelObject other, CelBudget? budget) =>
             other is CidrObject range && address.Equals(range.Address) && length == range.Length;
 
-        public override string ToString() => $"{TextOf(address)}/{length}";
+        public override string ToString() => ToText(budget: null);
+
+        public string ToText(CelBudget? budget) => $"{TextOf(address, budget)}/{length}";
 
         public bool Contains(IPAddress other) => other.AddressFamily == address.AddressFamily && Masked().Equals(Masked(other));
 

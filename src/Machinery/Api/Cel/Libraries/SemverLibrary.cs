@@ -12,10 +12,10 @@ internal static class SemverLibrary
 
     public static IEnumerable<CelOverload> All =>
     [
-        Global("semver", [CelType.String], Type, c => Parse(c[0].AsString, isTolerant: false)) with { Cost = CelCosts.ReadFirst },
-        Global("semver", [CelType.String, CelType.Bool], Type, c => Parse(c[0].AsString, c[1].AsBool)) with { Cost = CelCosts.ReadFirst },
-        Global("isSemver", [CelType.String], CelType.Bool, c => !Parse(c[0].AsString, false).IsError) with { Cost = CelCosts.ReadFirst },
-        Global("isSemver", [CelType.String, CelType.Bool], CelType.Bool, c => !Parse(c[0].AsString, c[1].AsBool).IsError) with
+        Global("semver", [CelType.String], Type, c => Parse(c, isTolerant: false)) with { Cost = CelCosts.ReadFirst },
+        Global("semver", [CelType.String, CelType.Bool], Type, c => Parse(c, c[1].AsBool)) with { Cost = CelCosts.ReadFirst },
+        Global("isSemver", [CelType.String], CelType.Bool, c => !Parse(c, false).IsError) with { Cost = CelCosts.ReadFirst },
+        Global("isSemver", [CelType.String, CelType.Bool], CelType.Bool, c => !Parse(c, c[1].AsBool).IsError) with
         {
             Cost = CelCosts.ReadFirst,
         },
@@ -29,10 +29,14 @@ internal static class SemverLibrary
 
     private static Semver Of(in CelValue value) => ((CelObject<Semver>)value.AsObject).Value;
 
-    private static CelValue Parse(string text, bool isTolerant) =>
-        Semver.Parse(isTolerant ? Semver.Complete(text) : text) is { } version
+    private static CelValue Parse(CelCall call, bool isTolerant)
+    {
+        var text = call[0].AsString;
+        call.Budget.Work(CelLimits.WorkPerCost * text.Length);
+        return Semver.Parse(isTolerant ? Semver.Complete(text) : text) is { } version
             ? new CelObject<Semver>(Type, version) { StepsToRead = 8L * version.Labels.Length }
             : CelValue.Fail($"\"{text}\" is not a semantic version");
+    }
 }
 
 /// <param name="Labels">What follows a hyphen, and makes the version an earlier one. The build, after a plus sign, does not count.</param>
