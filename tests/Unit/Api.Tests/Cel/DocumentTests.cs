@@ -56,6 +56,16 @@ public sealed class DocumentTests
         Assert.Equal("true", compilation.Program!.Evaluate(Inputs).Value.ToString());
     }
 
+    [Fact]
+    public void The_types_of_the_fields_of_metadata_are_computed_once()
+    {
+        var schema = OpenApiSchemaReader.ReadKind(JsonElement.Parse("""
+            {"type":"object","properties":{"metadata":{"type":"object","properties":{"name":{"type":"string","maxLength":5}}}}}
+            """), new ApiKindAttribute("example.com", "v1", "Example"), "");
+        var metadata = SchemaTypes.TypeOf(schema, "Example")!.Fields!("metadata")!;
+        Assert.Same(metadata.Fields!("name"), metadata.Fields!("name"));
+    }
+
     [Theory]
     [InlineData("30d", "720h")]
     [InlineData("22 ns", "22ns")]

@@ -57,8 +57,13 @@ public static class SchemaTypes
     private static CelType ObjectType(SchemaNode schema, string name)
     {
         name = CelType.LimitName(name); // each field's name starts with it
+        return WithCachedFields(name, field => FieldType(schema, field, name));
+    }
+
+    private static CelType WithCachedFields(string name, Func<string, CelType?> typeOf)
+    {
         var types = new ConcurrentDictionary<string, CelType?>(StringComparer.Ordinal);
-        return CelType.Object(name, field => types.GetOrAdd(field, f => FieldType(schema, f, name))).WithMaxSize(0);
+        return CelType.Object(name, field => types.GetOrAdd(field, typeOf)).WithMaxSize(0);
     }
 
     private static CelType? FieldType(SchemaNode schema, string field, string name)
@@ -72,8 +77,8 @@ public static class SchemaTypes
         return original == "metadata" ? MetadataType(declared, $"{name}.{field}") : TypeOf(declared, name) ?? TypeOf(found.Node, name);
     }
 
-    private static CelType MetadataType(SchemaNode declared, string name) => CelType.Object("metadata", field =>
-        FieldType(declared, field, name) ?? (field is "name" or "generateName" ? AnyText : null)).WithMaxSize(0);
+    private static CelType MetadataType(SchemaNode declared, string name) => WithCachedFields("metadata", field =>
+        FieldType(declared, field, name) ?? (field is "name" or "generateName" ? AnyText : null));
 
     private static CelType TextType(SchemaNode schema)
     {
