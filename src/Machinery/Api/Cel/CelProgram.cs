@@ -63,6 +63,10 @@ public sealed class CelProgram
                 ExceededOwnLimit = frame.Budget.ExactCost <= CelLimits.CostOfCall,
             };
         }
+        catch (CelRestartException e) when (e.Add(frame.Budget.Spent))
+        {
+            throw;
+        }
         finally
         {
             frame.End();

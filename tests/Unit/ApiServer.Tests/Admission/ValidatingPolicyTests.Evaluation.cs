@@ -18,4 +18,19 @@ public sealed partial class ValidatingPolicyTests
         };
         await Assert.ThrowsAsync<OperationCanceledException>(() => Plugin().ValidateAsync(write, default).AsTask());
     }
+
+    [Theory]
+    [InlineData(2, null)]
+    [InlineData(30, 422)]
+    public async Task An_evaluation_that_restarts_for_a_decision_is_charged_each_time(int checks, int? code)
+    {
+        var variables = Enumerable.Range(0, checks)
+            .Select(i => $$"""{"name":"v{{i}}","expression":"authorizer.path('/{{i}}').check('delete').allowed()"}""");
+        var all = string.Join(" && ", Enumerable.Range(0, checks).Select(i => $"variables.v{i}"));
+        Policy($$"""
+            "variables":[{{string.Join(',', variables)}}],"validations":[{"expression":"lists.range(150000).all(i, true) && {{all}}"}]
+            """);
+        Bind("""{"policyName":"p","validationActions":["Deny"]}""");
+        Assert.Equal(code, await RefusalAsync(Write(1)));
+    }
 }

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Libraries;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
@@ -43,7 +44,7 @@ internal sealed class PolicyAuthorizer(IAuthorizer authorizer, UserInfo user, Ca
 }
 
 /// <summary>An expression asks for a decision that is not there yet.</summary>
-internal sealed class PendingDecisionException(CelAccess access) : Exception
+internal sealed class PendingDecisionException(CelAccess access) : CelRestartException
 {
     public CelAccess Access => access;
 }

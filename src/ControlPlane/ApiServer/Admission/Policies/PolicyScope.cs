@@ -94,7 +94,8 @@ internal sealed class PolicyScope
             }
             catch (PendingDecisionException e)
             {
-                _budget.Left -= DecisionCost;
+                _budget.Left -= DecisionCost + e.Spent;
+                _context.PolicyCost += e.Spent;
                 await _authorizer.DecideAsync(e.Access);
             }
         }

@@ -99,6 +99,20 @@ internal enum ChargeKind
     Nominal,
 }
 
+/// <summary>Thrown by the host from within an evaluation that it will start again later.</summary>
+public abstract class CelRestartException : Exception
+{
+    /// <summary>What all evaluations that this exception has ended had spent.</summary>
+    public long Spent { get; private set; }
+
+    /// <summary>Returns false, for use in an exception filter. Rethrowing in each nested evaluation would fill the stack.</summary>
+    internal bool Add(long spent)
+    {
+        Spent += spent;
+        return false;
+    }
+}
+
 /// <summary>Ends an evaluation that costs more than it may. <c>||</c> does not hide this error, so it is not a value.</summary>
 public sealed class CelLimitException() : Exception(Text)
 {
