@@ -18,6 +18,7 @@ public sealed class KubernetesBehaviorTests
     [InlineData("!isCIDR('10.0.0.0/8 ')")]
     [InlineData(@"'\u017Fecret'.matches('(?i)secret') && '\u212A'.matches('(?i)[A-Z]')")]
     [InlineData("(lists.range(2000).map(i, 'a') + [lists.range(5000).map(i, 'long').join()]).join(' ').endsWith('long')")]
+    [InlineData("{'a': 1, 'a': 2} == {'a': 2} && {'a': 1, ?'a': optional.none()} == {}")]
     public void True(string expression) => Assert.Equal("true", Evaluate(expression).ToString());
 
     [Theory]
@@ -25,6 +26,7 @@ public sealed class KubernetesBehaviorTests
     [InlineData("double('NaN') > 5", "NaN values cannot be ordered")]
     [InlineData("quantity('1e30').asInteger()", "cannot convert value to integer")]
     [InlineData(@"int('1\x00')", "type conversion error")]
+    [InlineData("[1, 2].transformMapEntry(i, v, {'a': v})", "insert failed")]
     public void Error(string expression, string error) => Assert.Contains(error, Evaluate(expression).Error, StringComparison.Ordinal);
 
     private static CelValue Evaluate(string expression) => Environment.Compile(expression).Program!.Evaluate([CelValue.Null]).Value;

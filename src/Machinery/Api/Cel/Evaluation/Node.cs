@@ -168,6 +168,7 @@ internal sealed class ListNode((Node Value, bool IsOptional)[] elements) : Node
     }
 }
 
+/// <summary>In Kubernetes, the last entry with a key wins, even if it is an optional one without a value.</summary>
 /// <param name="type">The name of the type, if this creates an object.</param>
 internal sealed class MapNode((Node Key, Node Value, bool IsOptional)[] entries, string? type = null) : Node
 {
@@ -186,12 +187,13 @@ internal sealed class MapNode((Node Key, Node Value, bool IsOptional)[] entries,
             {
                 if (!value.Is<CelOptional>(out var optional))
                     return CelValue.Fail($"cannot initialize optional entry '{key}' from non-optional value {value}");
+                if (!optional.HasValue && frame.Budget.IsKubernetes && DictionaryMap.IsKey(key)) values.Remove(key);
                 if (!optional.HasValue) continue;
                 value = optional.Value;
             }
 
             if (value.IsError) return value;
-            if (DictionaryMap.Add(values, key, value) is { } error) return error;
+            if (DictionaryMap.Add(values, key, value, replaces: frame.Budget.IsKubernetes) is { } error) return error;
         }
 
         return type is null ? new DictionaryMap(values) : new CreatedObject(type, values);

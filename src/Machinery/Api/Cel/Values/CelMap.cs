@@ -48,12 +48,16 @@ internal class DictionaryMap(Dictionary<CelValue, CelValue> entries) : CelMap
     }
 
     /// <summary>Returns an error where the key is there already, or cannot be one.</summary>
-    public static CelValue? Add(Dictionary<CelValue, CelValue> entries, in CelValue key, in CelValue value)
+    /// <param name="replaces">A repeated key is not an error.</param>
+    public static CelValue? Add(Dictionary<CelValue, CelValue> entries, in CelValue key, in CelValue value, bool replaces = false)
     {
-        if (key.Kind is not (CelKind.Bool or CelKind.Int or CelKind.Uint or CelKind.String)) return CelValue.Fail("unsupported key type");
-        if (entries.TryAdd(key, value)) return null;
-        return CelValue.Fail($"Failed with repeated key: {key}");
+        if (!IsKey(key)) return CelValue.Fail("unsupported key type");
+        if (replaces) entries[key] = value;
+        else if (!entries.TryAdd(key, value)) return CelValue.Fail($"Failed with repeated key: {key}");
+        return null;
     }
+
+    public static bool IsKey(in CelValue key) => key.Kind is CelKind.Bool or CelKind.Int or CelKind.Uint or CelKind.String;
 }
 
 /// <summary>An object that an expression has created.</summary>
