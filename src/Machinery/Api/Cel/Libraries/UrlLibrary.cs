@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using System.Web;
@@ -18,7 +17,7 @@ internal static class UrlLibrary
         Global("url", [CelType.String], Url, c => UrlParts.TryParse(c[0].AsString, out var url) is { } error
             ? CelValue.Fail($"URL parse error during conversion from string: parse \"{c[0]}\": {error}")
             : new CelObject<UrlParts>(Url, url) { StepsToRead = c[0].AsString.Length }) with { Cost = CelCosts.Transform },
-        Global("isURL", [CelType.String], CelType.Bool, c => UrlParts.TryParse(c[0].AsString, out _) is null) with
+        Global("isURL", [CelType.String], CelType.Bool, c => UrlParts.IsValid(c[0].AsString)) with
         {
             Cost = CelCosts.ReadFirst,
             IsEstimated = false,
@@ -67,18 +66,27 @@ internal static class UrlLibrary
 internal sealed partial record UrlParts(string Scheme, string Host, string Path, string Query)
 {
     /// <summary>Without brackets around an IPv6 address.</summary>
-    public string HostName => (PortStart is >= 0 and var colon ? Host[..colon] : Host).Trim('[', ']');
+    public string HostName =>
+        (PortStart < 0 ? Host : Host[..PortStart]) switch { ['[', .. var address, ']'] => address, var name => name };
 
     public string Port => PortStart is >= 0 and var colon ? Host[(colon + 1)..] : "";
 
     private int PortStart => Host.LastIndexOf(':') is var colon && colon > Host.LastIndexOf(']') ? colon : -1;
 
-    /// <summary>Returns an error, or null. Kubernetes checks the text as the URL of a request, in which <c>#</c> has no meaning, and then
-    /// takes it apart without its fragment.</summary>
-    public static string? TryParse(string text, out UrlParts url) => TryParseRequest(text, out url)
-        ?? (text.IndexOf('#', StringComparison.Ordinal) is >= 0 and var fragment ? TryParseRequest(text[..fragment], out url) : null);
+    /// <summary>Kubernetes checks the text as the URL of a request, in which <c>#</c> has no meaning, and only a scheme is followed by a
+    /// host. A valid text can still fail in <see cref="TryParse"/>.</summary>
+    public static bool IsValid(string text) => Read(text, isRequest: true, out _) is null;
 
-    private static string? TryParseRequest(string text, out UrlParts url)
+    /// <summary>Returns an error, or null. The text is checked, and then taken apart without its fragment.</summary>
+    public static string? TryParse(string text, out UrlParts url)
+    {
+        if (Read(text, isRequest: true, out url) is { } error) return error;
+        var parts = text.Split('#', 2);
+        if (parts.Length > 1 && !HasValidEscapes(parts[1])) return "invalid URL escape";
+        return parts.Length > 1 || url.Scheme.Length == 0 ? Read(parts[0], isRequest: false, out url) : null;
+    }
+
+    private static string? Read(string text, bool isRequest, out UrlParts url)
     {
         url = new UrlParts("", "", text == "*" ? text : "", "");
         if (text == "*") return null;
@@ -92,7 +100,7 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
         var query = rest.IndexOf('?', StringComparison.Ordinal);
         if (query >= 0) (url, rest) = (url with { Query = rest[(query + 1)..] }, rest[..query]);
         if (!rest.StartsWith('/')) return length > 0 ? null : "invalid URI for request";
-        if (rest.StartsWith("//", StringComparison.Ordinal) && (url.Scheme.Length > 0 || rest is not [_, _, '/', ..]))
+        if (rest.StartsWith("//", StringComparison.Ordinal) && (url.Scheme.Length > 0 || (!isRequest && rest is not [_, _, '/', ..])))
         {
             var end = rest.IndexOf('/', 2);
             var authority = end < 0 ? rest[2..] : rest[2..end];
@@ -121,13 +129,16 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
 
     private static string? HostError(UrlParts url)
     {
-        if (url.Port.AsSpan().ContainsAnyExceptInRange('0', '9'))
-            return string.Create(CultureInfo.InvariantCulture, $"invalid port \":{url.Port}\" after host");
-        if (url.Host.StartsWith('[') != url.Host.Contains(']', StringComparison.Ordinal)) return "missing ']' in host";
-        if (url.Host.AsSpan().ContainsAny('[', ']') && !IsIPv6(url.PortStart < 0 ? url.Host : url.Host[..url.PortStart]))
-            return "invalid IP-literal";
-        if (InvalidEscapeInHost().IsMatch(url.Host)) return "invalid URL escape";
-        return url.Host.AsSpan().ContainsAny(" #<>\"\\^`{|}") ? "invalid character in host name" : null;
+        var host = url.Host;
+        var hasBracket = host.Contains('[', StringComparison.Ordinal);
+        if (host.StartsWith('[') && !host.Contains(']', StringComparison.Ordinal)) return "missing ']' in host";
+        if (hasBracket && !IsIPv6(url.PortStart < 0 ? host : host[..url.PortStart])) return "invalid IP-literal";
+        // Other schemes can have a list of hosts, such as postgres://a:1,b:2.
+        var colon = hasBracket ? url.PortStart
+            : url.Scheme is "http" or "https" ? host.IndexOf(':', StringComparison.Ordinal) : host.LastIndexOf(':');
+        if (colon >= 0 && host.AsSpan(colon + 1).ContainsAnyExceptInRange('0', '9')) return $"invalid port \"{host[colon..]}\" after host";
+        if (InvalidEscapeInHost().IsMatch(host)) return "invalid URL escape";
+        return host.AsSpan().ContainsAny(" #\\^`{|}") ? "invalid character in host name" : null;
     }
 
     private static bool IsIPv6(string host) => host is ['[', .. var inner, ']'] && !inner.AsSpan().ContainsAny('[', ']')
