@@ -1,5 +1,8 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.Machinery.Api.Cel.Libraries;
 
 namespace MiniKube.ApiServer.Tests.Admission;
 
@@ -32,5 +35,20 @@ public sealed partial class ValidatingPolicyTests
             """);
         Bind("""{"policyName":"p","validationActions":["Deny"]}""");
         Assert.Equal(code, await RefusalAsync(Write(1)));
+    }
+
+    [Fact]
+    public async Task A_service_account_in_a_check_has_only_the_groups_of_service_accounts()
+    {
+        var authorizer = new PolicyAuthorizer(new GroupReporter(), Requests.User("alice"), default);
+        var access = new CelAccess { ServiceAccount = "system:serviceaccount:a:b" };
+        await authorizer.DecideAsync(access);
+        Assert.Equal("system:serviceaccounts system:serviceaccounts:a", authorizer.Decide(access).Reason);
+    }
+
+    private sealed class GroupReporter : IAuthorizer
+    {
+        public ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken) =>
+            new(new AuthorizationDecision(AuthorizationVerdict.Deny, string.Join(' ', attributes.User.Groups)));
     }
 }

@@ -36,10 +36,11 @@ internal sealed class PolicyAuthorizer(IAuthorizer authorizer, UserInfo user, Ca
         _decisions[access] = new CelDecision(decision.IsAllowed, decision.Reason, decision.HasFailed ? decision.Reason : "");
     }
 
+    /// <summary>As in Kubernetes, the account is not in <c>system:authenticated</c>.</summary>
     private static UserInfo ServiceAccount(string name) => new()
     {
         Name = name,
-        Groups = ["system:serviceaccounts", $"system:serviceaccounts:{name.Split(':')[2]}", UserInfo.Authenticated],
+        Groups = ["system:serviceaccounts", $"system:serviceaccounts:{name.Split(':')[2]}"],
     };
 }
 
