@@ -144,6 +144,17 @@ public sealed class MutatingPolicyTests
         Assert.InRange(write.Context.PolicyCost, 10_000, 20_000);
     }
 
+    [Theory]
+    [InlineData("[JSONPatch{op: 'add', path: '/spec', value: dyn(variables)}]", "cannot be part of an object")]
+    [InlineData("[JSONPatch{op: 'add', path: '/spec', value: optional.of([variables])}]", "cannot be part of an object")]
+    [InlineData("[JSONPatch{op: 'remove', path: '/spec'}] + dyn([variables])", "is not a JSONPatch")]
+    public async Task The_map_of_variables_cannot_be_written(string expression, string why)
+    {
+        Policy(Patch(expression), """ "variables":[{"name":"a","expression":"authorizer.path('/').check('get').reason()"}], """);
+        var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync());
+        Assert.Contains(why, error.Message, StringComparison.Ordinal);
+    }
+
     private static string Apply(string expression) =>
         $$$"""{"patchType":"ApplyConfiguration","applyConfiguration":{"expression":"{{{expression}}}"}}""";
 

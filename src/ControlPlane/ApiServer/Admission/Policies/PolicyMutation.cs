@@ -109,7 +109,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
         var (patch, writer) = (new JsonArray(), new DocumentWriter());
         foreach (var operation in operations.AsList.ToArray())
         {
-            if (operation.Kind != CelKind.Map) throw new FormatException($"{operation} is not a JSONPatch");
+            if (operation.Kind != CelKind.Map || operation.AsMap.IsLazy) throw new FormatException($"{operation} is not a JSONPatch");
             var members = new JsonObject();
             foreach (var name in operation.AsMap.Keys(budget: null))
             {

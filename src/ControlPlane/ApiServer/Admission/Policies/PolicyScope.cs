@@ -125,6 +125,8 @@ internal sealed class PolicyScope
 
         public override int Count => scope._policy.Variables.Count;
 
+        public override bool IsLazy => true;
+
         public override IEnumerable<CelValue> Keys(CelBudget? budget) => scope._policy.Variables.Keys.Select(k => (CelValue)k);
 
         public override bool TryGet(in CelValue key, out CelValue value)

@@ -31,7 +31,7 @@ public sealed class DocumentWriter
             CelKind.String or CelKind.Timestamp or CelKind.Duration => Text(value.ToString()),
             CelKind.Bytes => Text(Convert.ToBase64String(value.AsBytes.Span)),
             CelKind.List => List(value.AsList, path, depth),
-            CelKind.Map => Map(value.AsMap, path, depth),
+            CelKind.Map when !value.AsMap.IsLazy => Map(value.AsMap, path, depth),
             _ => throw new FormatException($"{value} cannot be part of an object"),
         };
     }

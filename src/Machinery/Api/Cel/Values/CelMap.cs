@@ -7,6 +7,9 @@ public abstract class CelMap
 {
     public abstract int Count { get; }
 
+    /// <summary>Whether reading a value evaluates an expression. Such a map cannot be printed or written to a document.</summary>
+    public virtual bool IsLazy => false;
+
     /// <summary>Whether it can have members that are not among its keys.</summary>
     internal virtual bool HidesMembers => false;
 

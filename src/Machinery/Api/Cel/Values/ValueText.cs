@@ -44,9 +44,9 @@ internal static class ValueText
                 Append(text.Append(separator), value.AsList[i]);
             text.Append(']');
         }
-        else if (value.Kind == CelKind.Map && value.AsMap.HidesMembers)
+        else if (value.Kind == CelKind.Map && (value.AsMap.HidesMembers || value.AsMap.IsLazy))
         {
-            text.Append("{...}"); // there is no budget here to count the hidden members
+            text.Append("{...}"); // there is no budget here to count hidden members or to evaluate lazy ones
         }
         else if (value.Kind == CelKind.Map)
         {
