@@ -16,7 +16,7 @@ public sealed class ValidationRulesTests
         {"type":"object","properties":{"spec":{"type":"object",
           "x-kubernetes-validations":[
             {"rule":"self.min <= self.replicas","message":"min must not exceed replicas","fieldPath":".min","reason":"FieldValueForbidden"},
-            {"rule":"self.replicas < 100","messageExpression":"'too many: ' + string(self.replicas)"},
+            {"rule":"self.replicas < 100","messageExpression":"'too many: %d'.format([self.replicas])"},
             {"rule":"!has(self.mode) || self.mode != 'broken'"}],
           "properties":{
             "min":{"type":"integer"},
@@ -105,6 +105,22 @@ public sealed class ValidationRulesTests
     [Fact]
     public void Rules_end_with_their_request() => Assert.Throws<OperationCanceledException>(() =>
         RuleEvaluation.Check(Tree, new JsonObject { ["spec"] = new JsonObject() }, null, new CancellationToken(canceled: true)));
+
+    [Theory]
+    [InlineData(100, 1, "")]
+    [InlineData(10_000, 1, "estimated messageExpression cost exceeds budget")]
+    [InlineData(1000, 30, "cost total for entire OpenAPIv3 schema exceeds budget")]
+    public void The_cost_of_a_message_is_estimated(int items, int rules, string expected)
+    {
+        const string Rule = """{"rule":"true","messageExpression":"self.all(a, self.all(b, a == b)) ? 'a' : 'b'"}""";
+        List<FieldError> errors = [];
+        Build($$"""
+            {"type":"object","properties":{"l":{"type":"array","maxItems":{{items}},"items":{"type":"integer"},
+              "x-kubernetes-validations":[{{string.Join(',', Enumerable.Repeat(Rule, rules))}}]} } }
+            """, errors);
+        Assert.Equal(expected.Length == 0, errors.Count == 0);
+        Assert.Contains(expected, string.Join('\n', errors), StringComparison.Ordinal);
+    }
 
     private static IReadOnlyList<FieldError> CheckList(string rule, int rules, int elements)
     {

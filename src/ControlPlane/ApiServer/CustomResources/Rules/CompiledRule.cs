@@ -50,6 +50,8 @@ internal sealed class RuleCompiler(SchemaNode schema, CelType self, PatternSet p
             errors.Add(FieldError.Invalid(path.Child("optionalOldSelf"), isOptional, "may not be set if oldSelf is not used in rule"));
         if (program is not null)
             CheckCost("estimated rule cost", program, cardinality, path.Child("rule"), errors);
+        if (message is not null) // Kubernetes counts it once, however many values there are
+            CheckCost("estimated messageExpression cost", message, 1, path.Child("messageExpression"), errors);
         if (errors.Count > before && !patterns.IsStored)
             return null;
         return program is null ? Broken(rule, compilation) : new CompiledRule(rule, program, message, environment != _plain);

@@ -60,7 +60,7 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
         }
         double times = cardinality ?? SchemaTypes.MostInRequest(schema);
         List<CompiledRule> rules = Compile(schema, name, path.Child(Keyword), times, hasOld, patterns, errors);
-        total += rules.Sum(r => r.Program.EstimatedCost.Max * times);
+        total += rules.Sum(r => (r.Program.EstimatedCost.Max * times) + (r.Message?.EstimatedCost.Max ?? 0));
         return rules.Count == 0 && fields.Count == 0 && element is null ? null : new RuleTree(schema, rules, fields, element);
     }
 
