@@ -78,10 +78,11 @@ public sealed class ForgedStatusTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_running_pod_has_the_folder_that_proves_its_admission()
+    public async Task A_pod_that_waits_for_its_image_has_the_folder_that_proves_its_admission()
     {
-        _pods.Apply(Pod());
-        await _world.SeeAsync(s => s.Phase == "Running");
+        _world.Runtime.PullError = "no such image";
+        _pods.Apply(Pod(Container("main", "nope:1")));
+        await _world.SeeAsync(s => s.StartTime is not null);
         Assert.True(Directory.Exists(_services.Paths.Pod(Pod().Uid)));
     }
 }
