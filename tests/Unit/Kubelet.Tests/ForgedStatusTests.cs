@@ -59,22 +59,28 @@ public sealed class ForgedStatusTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_pod_gets_the_limits_of_its_spec()
+    public async Task A_new_pod_gets_and_reports_the_limits_of_its_spec()
     {
-        static ResourceRequirements Memory(string amount) =>
-            new() { Limits = new Dictionary<string, Quantity> { ["memory"] = new(amount) } };
+        static ResourceRequirements Memory(string amount)
+        {
+            var memory = new Dictionary<string, Quantity> { ["memory"] = new(amount) };
+            return new() { Requests = memory, Limits = memory };
+        }
         var main = new ContainerStatus { Name = "main", Resources = Memory("8Gi") };
         var forged = new PodStatus { StartTime = new Time(Start), ContainerStatuses = [main] };
         var services = _services with { Node = _services.Node with { Allocatable = Memory("1Gi").Limits! } };
         var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
         pods.Start(_stop.Token);
+        var first = _world.SeeAsync(_ => true);
 
         pods.Apply(Pod(Container("main") with { Resources = Memory("32Mi") }) with { Status = forged });
+        var reported = await first;
         var granted = Assert.Single(pods.List()).Spec!.Containers[0].Resources!;
         await _stop.CancelAsync();
         await pods.DrainAsync();
 
         Assert.Equal("32Mi", granted.Limits!["memory"].ToString());
+        Assert.Equal("32Mi", reported.ContainerStatuses![0].AllocatedResources!["memory"].ToString());
     }
 
     [Fact]
