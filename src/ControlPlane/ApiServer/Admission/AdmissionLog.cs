@@ -16,4 +16,8 @@ internal static partial class AdmissionLog
         "webhook {Webhook} annotates {Resource} {Namespace}/{Name} written by {User}: {Key}={Value}")]
     public static partial void WebhookAnnotated(ILogger log, string webhook, string resource, string @namespace, string name, string user,
         string key, string value);
+
+    [LoggerMessage(204, LogLevel.Warning,
+        "ignored the change of a mutating webhook or policy to {Fields} of {Resource} {Namespace}/{Name} written by {User}")]
+    public static partial void MutationIgnored(ILogger log, string fields, string resource, string @namespace, string name, string user);
 }

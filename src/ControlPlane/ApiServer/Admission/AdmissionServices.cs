@@ -47,7 +47,8 @@ public static class AdmissionServices
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             () => s.GetRequiredService<Resources.ServedResources>().Current, Clients(s, settings => settings.Mutating),
             s.GetRequiredService<TimeProvider>(), s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
-        (ProtectedFields.PluginName, _ => new ProtectedFields()),
+        (ProtectedFields.PluginName, s => new ProtectedFields(
+            s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"), s.GetRequiredService<TimeProvider>())),
         (ValidatingPolicies.PluginName, s => new ValidatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             s.GetRequiredService<Resources.ServedResources>())),

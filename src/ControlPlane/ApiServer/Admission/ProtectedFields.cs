@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
@@ -8,9 +9,11 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 /// <summary>A webhook or a policy changes an object with the permissions of the writer, which is often a component. This plugin runs after
 /// them, and undoes their changes to fields that the users of a namespace cannot write and that other components trust. It warns instead
 /// of refusing, so that the component's own write succeeds.</summary>
-public sealed class ProtectedFields : IMutatingAdmission
+public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingAdmission
 {
     public const string PluginName = "ProtectedFields";
+
+    private long _loggedSecond;
 
     public string Name => PluginName;
 
@@ -20,13 +23,23 @@ public sealed class ProtectedFields : IMutatingAdmission
     {
         if (attributes is { Object: { BeforeMutation: { } sent } obj, Resource: { Namespaced: true, IsCustom: false } })
         {
-            foreach (var member in Fields(attributes, obj, sent).Where(m => !JsonNode.DeepEquals(m.In(obj), m.In(sent))).ToArray())
+            var changed = Fields(attributes, obj, sent).Where(m => !JsonNode.DeepEquals(m.In(obj), m.In(sent))).ToArray();
+            if (changed.Length > 0) Log(attributes, string.Join(", ", changed.Select(m => m.ToString())));
+            foreach (var member in changed)
             {
                 member.Set(obj, member.In(sent));
                 attributes.Context.AddWarning($"a mutating webhook or policy cannot make this change to {member}; it was ignored");
             }
         }
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Components do not show warnings. They write often, so at most one line is logged each second.</summary>
+    private void Log(AdmissionAttributes a, string fields)
+    {
+        var second = time.GetUtcNow().ToUnixTimeSeconds();
+        if (Interlocked.Exchange(ref _loggedSecond, second) != second)
+            AdmissionLog.MutationIgnored(log, fields, a.Resource.Resource, a.Namespace, a.ObjectName, a.User.Name);
     }
 
     private static IEnumerable<Member> Fields(AdmissionAttributes a, ApiObject obj, ApiObject sent)

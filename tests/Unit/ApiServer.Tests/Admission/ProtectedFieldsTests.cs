@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -7,11 +8,14 @@ using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 namespace MiniKube.ApiServer.Tests.Admission;
 
 /// <summary>Each case has the members that a component has sent, and what a webhook has made of them.</summary>
-public sealed class ProtectedFieldsTests
+public sealed class ProtectedFieldsTests : ILogger
 {
     private const string Pending = "'status':{'phase':'Pending'}";
     private const string Balanced = "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}";
     private const string Slice = "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7']}]";
+
+    private readonly List<string> _lines = [];
+    private readonly FixedTime _time = new(Requests.Now);
 
     [Theory]
     [InlineData("pods/status", Pending, "'status':{'phase':'Pending','startTime':'2026-01-01T00:00:00Z'}")]
@@ -31,7 +35,7 @@ public sealed class ProtectedFieldsTests
     {
         var write = Mutated(resource, sent, mutated);
 
-        await new ProtectedFields().AdmitAsync(write, default);
+        await new ProtectedFields(this, _time).AdmitAsync(write, default);
 
         var (expected, actual) = (write.Object!.BeforeMutation!.Document, write.Object.Document);
         Assert.All(expected, m => Assert.True(JsonNode.DeepEquals(m.Value, actual[m.Key]), actual.ToJsonString()));
@@ -50,10 +54,32 @@ public sealed class ProtectedFieldsTests
         var write = Mutated(resource, sent, mutated);
         var expected = write.Object!.Copy();
 
-        await new ProtectedFields().AdmitAsync(write, default);
+        await new ProtectedFields(this, _time).AdmitAsync(write, default);
 
         Assert.True(write.Object.HasSameContent(expected), write.Object.Document.ToJsonString());
     }
+
+    [Fact]
+    public async Task An_undone_change_is_logged_at_most_once_each_second()
+    {
+        var plugin = new ProtectedFields(this, _time);
+        ValueTask WriteAsync() => plugin.AdmitAsync(Mutated("pods/status", Pending, "'status':{'phase':'Running'}"), default);
+
+        await WriteAsync();
+        await WriteAsync();
+        Assert.Contains("status.phase of pods", Assert.Single(_lines), StringComparison.Ordinal);
+
+        _time.Now += TimeSpan.FromSeconds(1);
+        await WriteAsync();
+        Assert.Equal(2, _lines.Count);
+    }
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => true;
+
+    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+        Func<TState, Exception?, string> formatter) => _lines.Add(formatter(state, exception));
 
     private static AdmissionAttributes Mutated(string resource, string sent, string mutated)
     {
