@@ -49,7 +49,7 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
         {
             // A pod whose resize is infeasible does not count with the requests of its spec.
             "conditions" => !a.Is("", "pods", "status") || PendingResizes(obj).SequenceEqual(PendingResizes(sent)),
-            "loadBalancer" => a.Is("", "services", "status") && !Adds(LoadBalancerAddresses),
+            "loadBalancer" => a.Is("", "services", "status") && !Adds(LoadBalancerAddresses) && !Adds(VirtualAddresses),
             _ => false,
         };
         return (a.Resource.Group, a.Resource.Resource, a.Subresource) switch
@@ -75,6 +75,10 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
 
     private static IEnumerable<string?> LoadBalancerAddresses(ApiObject service) =>
         (service.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip);
+
+    /// <summary>The addresses of a load balancer whose traffic every node redirects to the pods.</summary>
+    private static IEnumerable<string?> VirtualAddresses(ApiObject service) =>
+        (service.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Where(i => i.IpMode is null or "VIP").Select(i => i.Ip);
 
     private static IEnumerable<string?> EndpointAddresses(ApiObject endpoints) =>
         (endpoints.As<Endpoints>().Subsets ?? []).SelectMany(s => (s.Addresses ?? []).Concat(s.NotReadyAddresses ?? [])).Select(e => e.Ip);

@@ -12,6 +12,7 @@ public sealed class ProtectedFieldsTests : ILogger
 {
     private const string Pending = "'status':{'phase':'Pending'}";
     private const string Balanced = "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}";
+    private const string Proxied = "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1','ipMode':'Proxy'}]}}";
     private const string Slice = "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7']}]";
 
     private readonly List<string> _lines = [];
@@ -26,6 +27,8 @@ public sealed class ProtectedFieldsTests : ILogger
     [InlineData("bindings", "'target':{'name':'a'}", "'target':{'name':'b'}")]
     [InlineData("services", "'spec':{}", "'spec':{'externalIPs':['10.96.0.1']}")]
     [InlineData("services/status", Balanced, "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'},{'ip':'192.0.2.2'}]}}")]
+    [InlineData("services/status", Proxied, "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1','ipMode':'VIP'}]}}")]
+    [InlineData("services/status", Proxied, Balanced)]
     [InlineData("persistentvolumeclaims/status", Pending, "'status':{'phase':'Bound'}")]
     [InlineData("resourcequotas/status", "'status':{'hard':{'pods':'1'}}", "'spec':{}")]
     [InlineData("resourcequotas/status", "'metadata':{'name':'a'}", "'metadata':{'name':'a','ownerReferences':[{'name':'gone'}]}")]
@@ -48,6 +51,7 @@ public sealed class ProtectedFieldsTests : ILogger
     [InlineData("services", "'spec':{'externalIPs':['192.0.2.1']}", "'spec':{}")]
     [InlineData("services/status", Balanced, "'status':{'loadBalancer':{'ingress':[{'hostname':'example.com'}]}}")]
     [InlineData("endpointslices", Slice, "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7'],'zone':'a'}]")]
+    [InlineData("services/status", Balanced, Proxied)]
     [InlineData("nodes/status", "'status':{'allocatable':{'cpu':'1'}}", "'status':{'allocatable':{'cpu':'2'}}")]
     public async Task Other_changes_are_kept(string resource, string sent, string mutated)
     {
