@@ -30,6 +30,14 @@ public sealed class NamespaceContentTests
     }
 
     [Fact]
+    public async Task After_a_deletion_times_out_the_next_resource_is_deleted()
+    {
+        using var server = new Server(HttpStatusCode.OK, """{"items":[{"metadata":{"name":"stuck"}}]}""");
+        Assert.Contains("things.example.com", await MessageAsync(server), StringComparison.Ordinal);
+        Assert.True(server.HasDeletedOther);
+    }
+
+    [Fact]
     public async Task A_long_error_is_shortened()
     {
         using var server = new Server(HttpStatusCode.InternalServerError, $$"""{"kind":"Status","message":"{{new string('x', 9000)}}"}""");
@@ -75,6 +83,7 @@ public sealed class NamespaceContentTests
             {
                 "apis" => Groups,
                 "things" => things ?? throw new HttpRequestException("the response ended prematurely", Cause),
+                "stuck" => throw new HttpRequestException("no response", new TimeoutException()),
                 "others" when !HasDeletedOther => """{"items":[{"metadata":{"name":"other"}}]}""",
                 _ => "{}",
             };

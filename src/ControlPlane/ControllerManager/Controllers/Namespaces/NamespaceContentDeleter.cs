@@ -68,7 +68,8 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException)
         {
             progress.Failures.Add($"{resource.GroupResource}: {LongText.Shorten(e.Message, 500)}");
-            if (e.InnerException is TimeoutException) progress.TimedOut.Add(resource.ApiVersion);
+            // Only the first list shows that the server hangs. A deletion can also wait for an admission webhook.
+            if (e.InnerException is TimeoutException && items.Count == 0) progress.TimedOut.Add(resource.ApiVersion);
         }
     }
 
