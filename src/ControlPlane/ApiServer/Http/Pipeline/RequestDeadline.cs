@@ -5,21 +5,28 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
-/// <summary>The query parameter <c>timeout</c>, with which a client limits how long the server works on its request.</summary>
+/// <summary>Limits how long the server works on a request. A client can set a limit with the query parameter <c>timeout</c>.</summary>
 internal static class RequestDeadline
 {
     /// <summary>Longer timeouts have no effect, because the server's own limits apply first.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
+    /// <summary>Ends rules and policies whose cost is lower than their work. It leaves time for a slow body and slow webhooks.</summary>
+    private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(2);
+
     /// <returns>Null if the request has no timeout.</returns>
     /// <exception cref="StatusException">400.</exception>
     public static TimeSpan? Of(HttpRequest request)
     {
-        if (!request.QueryString.HasValue || ListQuery.Text(request.Query, "timeout") is not { Length: > 0 } text || IsLongRunning(request))
+        TimeSpan? limit = request.Method is "POST" or "PUT" or "PATCH" ? LongestWrite : null;
+        string text = request.QueryString.HasValue ? ListQuery.Text(request.Query, "timeout") : "";
+        if ((text.Length == 0 && limit is null) || IsLongRunning(request))
             return null;
+        if (text.Length == 0)
+            return limit;
         if (!GoDuration.TryParse(text, out TimeSpan timeout))
             throw ApiErrors.BadRequest("invalid timeout specified in the request URL");
-        return timeout > TimeSpan.Zero && timeout < Longest ? timeout : null;
+        return timeout > TimeSpan.Zero && timeout < (limit ?? Longest) ? timeout : limit;
     }
 
     /// <summary>Cancels the request at its deadline, as if the client had disconnected. A write that has been sent to the store is
