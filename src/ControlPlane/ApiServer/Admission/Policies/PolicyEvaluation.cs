@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
 /// <summary>Why a policy refuses a request.</summary>
-/// <param name="Reason">Of the answer: Unauthorized, Forbidden, Invalid or RequestEntityTooLarge.</param>
+/// <param name="Reason">Of the answer: Forbidden, Invalid or RequestEntityTooLarge. Older policies may have Unauthorized.</param>
 internal sealed record PolicyViolation(string Message, string Reason = "Invalid")
 {
     /// <summary>The index of the validation that failed.</summary>

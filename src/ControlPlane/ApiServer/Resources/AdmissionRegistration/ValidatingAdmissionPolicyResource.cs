@@ -88,7 +88,8 @@ public sealed class ValidatingAdmissionPolicyStrategy : TypedStrategy<Validating
 
         if (validation.MessageExpression is { Length: > 0 } expression && string.IsNullOrWhiteSpace(expression))
             errors.Invalid(at.Child("messageExpression"), expression, "must be non-empty if specified");
-        if (validation.Reason is { } reason && !Reasons.Contains(reason)) errors.NotSupported(at.Child("reason"), reason, Reasons);
+        if (validation.Reason is { } reason && !Reasons.Contains(reason))
+            errors.Add(FieldError.NotSupported(at.Child("reason"), reason, Reasons) with { OnlyIfNew = true });
     }
 
     private static ValidatingAdmissionPolicy WithTypeCheck(RequestContext c, ValidatingAdmissionPolicy policy)
