@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
@@ -75,6 +76,22 @@ public sealed class GroupWorkerTests
         Assert.Equal(["PATCH x", "PATCH y"], server.Writes.TakeWhile(w => w != "PATCH owner").Distinct().Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public async Task An_absent_owner_is_requested_again_if_it_returns_before_its_dependent_is_decided()
+    {
+        using var server = new Groups(_api, new Thing("b", "alive", []));
+        await CreateAsync("first", Owner("b", "hanging"));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await CreateAsync("both", Owner("a", "restored"), Owner("b", "alive"));
+            await server.ReadAsync("restored", times: 2); // for the unknown owner, and for its dependent
+            await server.ReportAsync(new Thing("a", "restored", []));
+            server.Recovers.SetResult();
+            await server.ReadAsync("restored", times: 3);
+        });
+    }
+
     private static OwnerReference Owner(string group, string name) =>
         new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
 
@@ -99,7 +116,7 @@ public sealed class GroupWorkerTests
         }
         finally
         {
-            server.Recovers.SetResult();
+            server.Recovers.TrySetResult();
             await stop.CancelAsync();
             await running;
         }
@@ -108,15 +125,16 @@ public sealed class GroupWorkerTests
     private sealed record Thing(string Group, string Name, OwnerReference[] Owners, bool IsOrphaning = false)
     {
         public string Json => $$"""
-            {"metadata":{"namespace":"default","name":"{{Name}}","uid":"{{Name}}",{{Deletion}}"ownerReferences":{{References}} } }
-            """;
+            {"metadata":{"namespace":"default","name":"{{Name}}","uid":"{{Name}}","resourceVersion":"1",
+              {{Deletion}}"ownerReferences":{{References}} } }
+            """.ReplaceLineEndings("");
 
         private string Deletion => IsOrphaning ? """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"],""" : "";
 
         private JsonArray References => new([.. Owners.Select(o => (JsonNode?)Machinery.Api.ApiJson.ToDocument(o))]);
     }
 
-    /// <summary>Adds the aggregated groups <c>a.io</c> and <c>b.io</c>, whose objects never change.</summary>
+    /// <summary>Adds the aggregated groups <c>a.io</c> and <c>b.io</c>, whose objects ignore writes.</summary>
     private sealed class Groups(InMemoryApi api, params Thing[] things) : DelegatingHandler(api)
     {
         private const string Versions = """
@@ -124,6 +142,9 @@ public sealed class GroupWorkerTests
               {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["get","list","watch","delete"]}]}]
             """;
 
+        private readonly ConcurrentQueue<Thing> _things = new(things);
+        private readonly ConcurrentQueue<string> _reads = new();
+        private readonly Channel<string> _eventsOfA = Channel.CreateUnbounded<string>();
         private int _hanging;
 
         public int Hanging => _hanging;
@@ -136,10 +157,23 @@ public sealed class GroupWorkerTests
 
         private TaskCompletionSource StoreWatched { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public async Task WrittenAsync(string write)
+        public Task WrittenAsync(string write) => UntilAsync(() => Writes.Contains(write));
+
+        public Task ReadAsync(string name, int times) => UntilAsync(() => _reads.Count(r => r == name) >= times);
+
+        /// <summary>Adds an object to <c>a.io</c>, and waits until the garbage collector has deleted one that is reported later.</summary>
+        public Task ReportAsync(Thing thing)
+        {
+            Thing[] added = [thing, new Thing("a", "marker", [Owner("a", "nobody")])];
+            foreach (var one in added) _things.Enqueue(one);
+            _eventsOfA.Writer.TryWrite(string.Concat(added.Select(t => $$"""{"type":"ADDED","object":{{t.Json}} }""" + "\n")));
+            return WrittenAsync("DELETE marker");
+        }
+
+        private static async Task UntilAsync(Func<bool> condition)
         {
             using var late = new CancellationTokenSource(Patience);
-            while (!Writes.Contains(write)) await Task.Delay(1, late.Token);
+            while (!condition()) await Task.Delay(1, late.Token);
         }
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -151,8 +185,10 @@ public sealed class GroupWorkerTests
             if (name == "apiservices") return List("""{"spec":{"group":"a.io","service":{}}},{"spec":{"group":"b.io","service":{}}}""");
             if (name == "configmaps" && isWatch) StoreWatched.TrySetResult();
             if (!path.Contains("/things", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
+            if (isWatch && path.StartsWith("/apis/a.io/", StringComparison.Ordinal))
+                return Answer(await _eventsOfA.Reader.ReadAsync(cancellationToken));
             await (isWatch ? Task.Delay(Timeout.Infinite, cancellationToken) : StoreWatched.Task.WaitAsync(cancellationToken));
-            var served = things.Where(t => path.StartsWith($"/apis/{t.Group}.io/", StringComparison.Ordinal));
+            var served = _things.Where(t => path.StartsWith($"/apis/{t.Group}.io/", StringComparison.Ordinal)).ToList();
             if (name == "things") return List(string.Join(',', served.Select(t => t.Json)));
             if (request.Method != HttpMethod.Get)
             {
@@ -160,6 +196,7 @@ public sealed class GroupWorkerTests
                 return Answer(await request.Content!.ReadAsStringAsync(cancellationToken));
             }
 
+            _reads.Enqueue(name);
             if (name == "hanging")
             {
                 Interlocked.Increment(ref _hanging);

@@ -19,7 +19,7 @@ public sealed partial class GarbageCollector
         // Skip objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the deletion.
         var dependents = _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>().UnionBy(stored, d => d.Uid)
             .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace).ToList();
-        var progress = node.Progress ??= new GroupProgress();
+        var progress = node.Progress ??= new GroupProgress(_time.GetTimestamp());
         foreach (var group in dependents.GroupBy(d => d.Resource.Group).Where(g => !progress.IsOrphaned(g.Key)))
         {
             foreach (var known in group) await OrphanAsync(known, node, client, cancellationToken);

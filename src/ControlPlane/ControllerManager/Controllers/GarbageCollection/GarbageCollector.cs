@@ -84,6 +84,12 @@ public sealed partial class GarbageCollector : KeyedController
         {
             e.Queue.Add(key);
         }
+        catch
+        {
+            // An absent owner may be restored. Newer results are kept, because a handover resets the delay between retries.
+            if (node.Progress is { } progress && _time.GetElapsedTime(progress.Started) > Unseen) node.Progress = null;
+            throw;
+        }
     }
 
     protected override string NamespaceOf(string key) => _graph.Find(key) is { } node
@@ -162,7 +168,7 @@ public sealed partial class GarbageCollector : KeyedController
     private async Task CollectAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         // Aggregated owners come first, because the dependent must be read and written by one worker.
-        var (known, progress) = (node.Object!, node.Progress ??= new GroupProgress());
+        var (known, progress) = (node.Object!, node.Progress ??= new GroupProgress(_time.GetTimestamp()));
         foreach (var owner in known.Owners.Where(o => IsAggregated(o) && progress.StateOf(o) is null).OrderBy(GroupOf))
             progress.Add(owner, await StateOfAsync(owner, known.Namespace, client, cancellationToken));
         if (await LatestAsync(known, client, cancellationToken) is not { IsBeingDeleted: false } latest) return;
@@ -233,7 +239,10 @@ public sealed partial class GarbageCollector : KeyedController
 
     private void Seen(PartialObject now)
     {
-        _absent.Forget(now, before: _graph.Find(now.Uid)?.Object);
+        var before = _graph.Find(now.Uid)?.Object;
+        _absent.Forget(now, before);
+        // An unfinished reconcile of a dependent may have found this owner absent.
+        foreach (var dependent in before is null ? _graph.DependentsOf(now.Uid) : []) dependent.Progress = null;
         _orphaned.Forget(now);
         var queueOfGroup = _groups.QueueOf(now.Resource.Group);
         Enqueue(_graph.Upsert(now, isAggregated: queueOfGroup is not null));

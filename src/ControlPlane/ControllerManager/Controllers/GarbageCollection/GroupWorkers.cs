@@ -14,10 +14,13 @@ internal sealed class OtherWorkerException(string group, WorkQueue<string> queue
 
 /// <summary>What the workers of aggregated API groups have done for a key. Without it, a key that involves two groups would move between
 /// their workers forever. Safe for concurrent use.</summary>
-internal sealed class GroupProgress
+internal sealed class GroupProgress(long started)
 {
     private readonly ConcurrentDictionary<(string, string, string, string), OwnerState> _owners = new(concurrencyLevel: 1, capacity: 1);
     private readonly ConcurrentDictionary<string, bool> _orphaned = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
+
+    /// <summary>A timestamp of the <see cref="TimeProvider"/>.</summary>
+    public long Started => started;
 
     /// <summary>Null if the owner has not been requested.</summary>
     public OwnerState? StateOf(OwnerReference owner) => _owners.TryGetValue(KeyOf(owner), out var state) ? state : null;
