@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
@@ -19,6 +19,7 @@ public sealed class GroupWorkerTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private readonly InMemoryApi _api = new();
+    private readonly ConcurrentQueue<string> _logged = new();
 
     [Fact]
     public async Task A_dependent_with_owners_in_two_groups_does_not_stop_the_healthy_one()
@@ -92,6 +93,22 @@ public sealed class GroupWorkerTests
         });
     }
 
+    [Fact]
+    public async Task Keys_that_do_not_fit_into_the_queue_of_a_group_are_not_logged()
+    {
+        using var server = new Groups(_api);
+        await CreateAsync("first", Owner("b", "hanging"));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            for (var i = 0; i < 101; i++)
+                await CreateAsync($"many-{i}", [.. Enumerable.Range(i * 100, 100).Select(n => Owner("b", $"{n}"))]);
+            await CreateAsync("last", new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "gone", Uid = "stored" });
+            await _api.UntilAsync(() => _api.All("configmaps").Count == 102, "the dependent of a stored owner is collected");
+            Assert.DoesNotContain(_logged, line => line.Contains("must wait for the worker", StringComparison.Ordinal));
+        });
+    }
+
     private static OwnerReference Owner(string group, string name) =>
         new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
 
@@ -104,7 +121,8 @@ public sealed class GroupWorkerTests
 
     private async Task RunAsync(Groups server, Func<Task> test)
     {
-        var (logs, time) = (NullLoggerFactory.Instance, new FakeTimeProvider());
+        var time = new FakeTimeProvider();
+        using var logs = new ListLog(_logged);
         await using var client = _api.Client("informers");
         await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
             new MetricRegistry(), time, logs);
@@ -119,6 +137,24 @@ public sealed class GroupWorkerTests
             server.Recovers.TrySetResult();
             await stop.CancelAsync();
             await running;
+        }
+    }
+
+    private sealed class ListLog(ConcurrentQueue<string> lines) : ILoggerFactory, ILogger
+    {
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter) => lines.Enqueue(formatter(state, exception));
+
+        public void Dispose()
+        {
         }
     }
 

@@ -80,9 +80,10 @@ public sealed partial class GarbageCollector : KeyedController
             await (owner is null ? CheckAsync(node, client, cancellationToken) : OrphanDependentsAsync(node, client, cancellationToken));
             node.Progress = null;
         }
-        catch (OtherWorkerException e) when (e.Queue.Count < LongestQueueForHandover)
+        catch (OtherWorkerException e)
         {
-            e.Queue.Add(key);
+            if (e.Queue.Count < LongestQueueForHandover) e.Queue.Add(key);
+            else (owner is null ? QueueOf(node) : OrphaningQueueOf(node.Uid)).AddAfter(key, Unseen);
         }
         catch
         {
