@@ -109,6 +109,21 @@ public sealed class GroupWorkerTests
         });
     }
 
+    [Fact]
+    public async Task A_dependent_is_orphaned_if_it_is_reported_after_the_others_of_its_group_were()
+    {
+        using var server = new Groups(_api, new Thing("a", "owner", [], IsOrphaning: true),
+            new Thing("a", "x", [Owner("a", "owner")]), new Thing("b", "hanging", [Owner("a", "owner")]));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await server.ReportAsync(new Thing("a", "late", [Owner("a", "owner")]));
+            server.Recovers.SetResult();
+            await server.WrittenAsync("PATCH owner");
+        });
+        Assert.Contains("PATCH late", server.Writes.TakeWhile(w => w != "PATCH owner"));
+    }
+
     private static OwnerReference Owner(string group, string name) =>
         new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
 

@@ -20,10 +20,10 @@ public sealed partial class GarbageCollector
         var dependents = _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>().UnionBy(stored, d => d.Uid)
             .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace).ToList();
         var progress = node.Progress ??= new GroupProgress(_time.GetTimestamp());
-        foreach (var group in dependents.GroupBy(d => d.Resource.Group).Where(g => !progress.IsOrphaned(g.Key)))
+        foreach (var known in dependents.Where(d => !progress.IsOrphaned(d)).OrderBy(d => d.Resource.Group, StringComparer.Ordinal))
         {
-            foreach (var known in group) await OrphanAsync(known, node, client, cancellationToken);
-            if (_groups.Contains(group.Key)) progress.AddOrphaned(group.Key);
+            await OrphanAsync(known, node, client, cancellationToken);
+            if (_groups.Contains(known.Resource.Group)) progress.AddOrphaned(known);
         }
         if (await LatestAsync(owner, client, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
@@ -17,7 +18,7 @@ internal sealed class OtherWorkerException(string group, WorkQueue<string> queue
 internal sealed class GroupProgress(long started)
 {
     private readonly ConcurrentDictionary<(string, string, string, string), OwnerState> _owners = new(concurrencyLevel: 1, capacity: 1);
-    private readonly ConcurrentDictionary<string, bool> _orphaned = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string, string), bool> _orphaned = new(concurrencyLevel: 1, capacity: 1);
 
     /// <summary>A timestamp of the <see cref="TimeProvider"/>.</summary>
     public long Started => started;
@@ -27,10 +28,9 @@ internal sealed class GroupProgress(long started)
 
     public void Add(OwnerReference owner, OwnerState state) => _owners[KeyOf(owner)] = state;
 
-    /// <summary>Whether the dependents in this group have been orphaned.</summary>
-    public bool IsOrphaned(string group) => _orphaned.ContainsKey(group);
+    public bool IsOrphaned(PartialObject dependent) => _orphaned.ContainsKey((dependent.Resource.Group, dependent.Uid));
 
-    public void AddOrphaned(string group) => _orphaned[group] = true;
+    public void AddOrphaned(PartialObject dependent) => _orphaned[(dependent.Resource.Group, dependent.Uid)] = true;
 
     private static (string, string, string, string) KeyOf(OwnerReference owner) => (owner.ApiVersion, owner.Kind, owner.Name, owner.Uid);
 }
