@@ -77,6 +77,28 @@ public sealed class DefinitionRulesTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_estimated_cost_of_a_stored_schema_is_limited_only_if_it_changes(bool changes)
+    {
+        JsonObject definition = Decode(Valid);
+        definition["spec"]!["versions"]![0]!["schema"]!["openAPIV3Schema"] = Decode("""
+            type: object
+            properties: {replicas: {type: integer}}
+            x-kubernetes-validations: [{rule: "self.replicas < 100", messageExpression: "'too many: ' + string(self.replicas)"}]
+            """);
+        JsonObject old = Changed(await Strategies.CreateAsync(Context, definition), """{"metadata":{"resourceVersion":"1"}}""");
+        JsonObject now = Changed(old, "spec: {names: {shortNames: [tb]}}");
+        if (changes)
+            now["spec"]!["versions"]![0]!["schema"]!["openAPIV3Schema"]!["description"] = "new";
+
+        string errors = await Strategies.UpdateErrorsAsync(Context, new ApiObject(now), new ApiObject(old));
+
+        Assert.Equal(changes, errors.Contains("estimated messageExpression cost exceeds budget", StringComparison.Ordinal));
+        Assert.Equal(changes, errors.Length > 0);
+    }
+
+    [Theory]
     [InlineData("https://example.com/1", "True")]
     [InlineData("unapproved, a test", "False")]
     public void The_status_says_whether_an_API_in_a_group_of_Kubernetes_is_approved(string approval, string expected)

@@ -34,7 +34,7 @@ internal static class DefinitionRules
             errors.Invalid(Spec.Child("preserveUnknownFields"), true,
                 "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead");
         }
-        CheckVersions(spec, errors, cancellationToken);
+        CheckVersions(spec, old?.Spec, errors, cancellationToken);
         CheckNames(names, errors);
         ConversionRules.Check(spec.Conversion, Spec.Child("conversion"), errors);
         if (old?.Spec is { } was)
@@ -93,7 +93,8 @@ internal static class DefinitionRules
         Labels(path.Child("categories"), names.Categories, errors);
     }
 
-    private static void CheckVersions(CustomResourceDefinitionSpec spec, FieldErrors errors, CancellationToken cancellationToken)
+    private static void CheckVersions(CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? was, FieldErrors errors,
+        CancellationToken cancellationToken)
     {
         if (spec.Versions.Count > MostVersions)
         {
@@ -108,9 +109,11 @@ internal static class DefinitionRules
         var budget = new DefinitionBudget(cancellationToken);
         Dictionary<string, bool> same = new(StringComparer.Ordinal);
         for (int i = 0; i < spec.Versions.Count; i++)
-            VersionRules.Check(spec.Versions[i], Versions.Index(i), IsSame, budget, errors);
+            VersionRules.Check(spec.Versions[i], Versions.Index(i), IsSame, StoredSchema(spec.Versions[i].Name), budget, errors);
         // Kubernetes keeps the name of the first version in a field of v1beta1, too.
         errors.IfSet(FieldPath.Of("spec", "version"), spec.Versions is [var first, ..] ? first.Name : null, NameRules.Dns1035Label);
+
+        JSONSchemaProps? StoredSchema(string name) => was?.Versions.FirstOrDefault(v => v.Name == name)?.Schema?.OpenAPIV3Schema;
 
         bool IsSame(string member) => same.TryGetValue(member, out bool known)
             ? known

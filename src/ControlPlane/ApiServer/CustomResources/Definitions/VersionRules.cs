@@ -25,8 +25,9 @@ internal static class VersionRules
     private static readonly string[] ColumnFormats = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
 
     /// <param name="isSame">Whether all versions agree on a member. Kubernetes then reports it as a member of the spec.</param>
-    public static void Check(CustomResourceDefinitionVersion version, FieldPath path, Func<string, bool> isSame, DefinitionBudget budget,
-        FieldErrors errors)
+    /// <param name="stored">The schema of this version before an update.</param>
+    public static void Check(CustomResourceDefinitionVersion version, FieldPath path, Func<string, bool> isSame, JSONSchemaProps? stored,
+        DefinitionBudget budget, FieldErrors errors)
     {
         errors.Rule(path.Child("name"), version.Name, NameRules.Dns1035Label(version.Name));
         CheckWarning(version, path.Child("deprecationWarning"), errors);
@@ -40,13 +41,14 @@ internal static class VersionRules
         if (version.Schema?.OpenAPIV3Schema is not { } root)
             errors.Required(path.Child("schema").Child("openAPIV3Schema"));
         else
-            CheckSchema(root, schema, hasStatus: version.Subresources?.Status is not null, budget, errors);
+            CheckSchema(root, stored, schema, hasStatus: version.Subresources?.Status is not null, budget, errors);
         CheckSelectable(version, At("selectableFields"), errors);
 
         FieldPath At(string member) => (isSame(member) ? FieldPath.Of("spec") : path).Child(member);
     }
 
-    private static void CheckSchema(JSONSchemaProps schema, FieldPath path, bool hasStatus, DefinitionBudget budget, FieldErrors errors)
+    private static void CheckSchema(JSONSchemaProps schema, JSONSchemaProps? stored, FieldPath path, bool hasStatus,
+        DefinitionBudget budget, FieldErrors errors)
     {
         int before = errors.Count;
         new SchemaRules(budget, errors).CheckRoot(schema, path, hasStatus);
@@ -55,7 +57,13 @@ internal static class VersionRules
         JsonElement document = ApiJson.ToElement(schema);
         SchemaNode node = OpenApiSchemaReader.ReadKind(document, AnyKind, "", budget.Patterns);
         DefaultRules.Check(node, path, budget.Defaults, errors);
-        if (RuleTree.Build(node, path, errors, budget.Patterns) is { } rules && errors.Count == before)
+        List<FieldError> ofRules = [];
+        RuleTree? rules = RuleTree.Build(node, path, ofRules, budget.Patterns);
+        // An upgrade may raise the estimates, which must not make a stored definition read-only.
+        if (ofRules.Count > 0 && stored is not null && JsonElement.DeepEquals(document, ApiJson.ToElement(stored)))
+            ofRules.RemoveAll(RuleCompiler.IsAboutCost);
+        errors.AddRange(ofRules);
+        if (rules is not null && errors.Count == before)
             errors.AddRange(budget.RulesOfDefaults.CheckDefaults(rules, path));
     }
 

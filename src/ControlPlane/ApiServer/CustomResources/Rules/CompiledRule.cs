@@ -22,6 +22,9 @@ internal sealed record CompiledRule(ValidationRule Rule, CelProgram Program, Cel
 /// <summary>Compiles the rules that stand at one value.</summary>
 internal sealed class RuleCompiler(SchemaNode schema, CelType self, PatternSet patterns)
 {
+    private const string CostAdvice =
+        "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
+
     private static readonly string[] Reasons = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 
     private readonly CelEnvironment _plain = CelEnvironment.Kubernetes.With(new CelVariable("self", self));
@@ -61,8 +64,10 @@ internal sealed class RuleCompiler(SchemaNode schema, CelType self, PatternSet p
     {
         double factor = cost / limit;
         string text = factor > 100 ? "more than 100x" : factor.ToString(factor < 1.5 ? "F6" : "F1", CultureInfo.InvariantCulture) + "x";
-        return $"{name} exceeds budget by factor of {text} (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
+        return $"{name} exceeds budget by factor of {text} {CostAdvice}";
     }
+
+    public static bool IsAboutCost(FieldError error) => error.Body.EndsWith(CostAdvice, StringComparison.Ordinal);
 
     /// <summary>A stored rule that does not compile any more refuses every value, as in Kubernetes.</summary>
     private CompiledRule Broken(ValidationRule rule, CelCompilation compilation) => new(
