@@ -43,7 +43,7 @@ public static partial class ValueFormats
         "mac" => Mac.IsMatch(text),
         "email" => Email.IsMatch(text),
         "hostname" => Encoding.UTF8.GetByteCount(text) <= 255 && IsHostName(text.Split('.')),
-        "uri" => UrlParts.TryParse(text, out _) is null,
+        "uri" => UrlParts.IsValid(text),
         "hexcolor" => Color.IsMatch(text),
         "rgbcolor" => Rgb().IsMatch(text),
         "bsonobjectid" => text.Length == 24 && text.All(char.IsAsciiHexDigit),

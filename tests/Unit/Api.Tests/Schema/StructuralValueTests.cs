@@ -52,6 +52,7 @@ public sealed class StructuralValueTests
     [InlineData("hostname", "bücher.example", "a.example.")]
     [InlineData("mac", "0011.2233.4455", "00:11:22-33:44:55")]
     [InlineData("uri", "http://a:99999/b", "http://a/%")]
+    [InlineData("uri", "https://h/p?a=b#100%", "https://h/p#100%")]
     [InlineData("cidr", "1.2.3.0/24", @"1.2.3.0/24\u0000")]
     [InlineData("uuid4", "00000000-0000-4000-8000-000000000000", "00000000-0000-4000-0000-000000000000")]
     [InlineData("rgbcolor", "rgb(255, 0,9)", "rgb(256,0,9)")]

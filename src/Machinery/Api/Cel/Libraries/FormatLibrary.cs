@@ -24,7 +24,7 @@ internal static class FormatLibrary
         new("dns1123SubdomainPrefix", text => NameRules.AsPrefix(text, NameRules.Dns1123Subdomain)),
         new("dns1035LabelPrefix", text => NameRules.AsPrefix(text, NameRules.Dns1035Label)),
         new("labelValue", NameRules.LabelValue),
-        new("uri", text => UrlParts.TryParse(text, out _) is { } error ? $"parse \"{text}\": {error}" : null),
+        new("uri", text => UrlParts.Complaint(text) is { } error ? $"parse \"{text}\": {error}" : null),
         new("uuid", text => ValueFormats.Fits(text, "uuid") ? null : "does not match the UUID format"),
         new("byte", text => ValueFormats.Fits(text, "byte") ? null : "invalid base64"),
         new("date", text => ValueFormats.Fits(text, "date") ? null : "invalid date"),

@@ -75,7 +75,10 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
 
     /// <summary>Kubernetes checks the text as the URL of a request, in which <c>#</c> has no meaning, and only a scheme is followed by a
     /// host. A valid text can still fail in <see cref="TryParse"/>.</summary>
-    public static bool IsValid(string text) => Read(text, isRequest: true, out _) is null;
+    public static bool IsValid(string text) => Complaint(text) is null;
+
+    /// <summary>Why <see cref="IsValid"/> is false; null if it is true.</summary>
+    public static string? Complaint(string text) => Read(text, isRequest: true, out _);
 
     /// <summary>Returns an error, or null. The text is checked, and then taken apart without its fragment.</summary>
     public static string? TryParse(string text, out UrlParts url)
