@@ -64,11 +64,18 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
             ("", "pods", "binding") or ("", "bindings", "") => [new(null, "target")],
             ("", "services", "") when Adds(o => o.As<Service>().Spec?.ExternalIPs ?? []) =>
                 [new("spec", "externalIPs"), new("spec", "externalTrafficPolicy")], // the policy is a default for these addresses
-            ("", "endpoints", "") when Adds(EndpointAddresses) => [new(null, "subsets")],
-            ("discovery.k8s.io", "endpointslices", "") when Adds(SliceAddresses) => [new(null, "addressType"), new(null, "endpoints")],
+            ("", "endpoints", "") => Management(obj, sent).Concat(Adds(EndpointAddresses) ? [new(null, "subsets")] : []),
+            ("discovery.k8s.io", "endpointslices", "") =>
+                Management(obj, sent).Concat(Adds(SliceAddresses) ? [new(null, "addressType"), new(null, "endpoints")] : []),
             _ => [],
         };
     }
+
+    /// <summary>What controllers recognize their endpoints by. They would not remove the addresses of deleted pods from others.</summary>
+    private static Member[] Management(ApiObject obj, ApiObject sent) =>
+        sent.Metadata.Labels.Except(obj.Metadata.Labels).Any(label => label.Key.Contains("kubernetes.io/", StringComparison.Ordinal))
+            ? [new("metadata", "ownerReferences"), new("metadata", "labels")]
+            : [new("metadata", "ownerReferences")];
 
     private static IEnumerable<(string?, long?)> PendingResizes(ApiObject pod) =>
         (pod.As<Pod>().Status?.Conditions ?? []).Where(c => c.Type == "PodResizePending").Select(c => (c.Reason, c.ObservedGeneration));
@@ -80,11 +87,14 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
     private static IEnumerable<string?> VirtualAddresses(ApiObject service) =>
         (service.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Where(i => i.IpMode is null or "VIP").Select(i => i.Ip);
 
-    private static IEnumerable<string?> EndpointAddresses(ApiObject endpoints) =>
-        (endpoints.As<Endpoints>().Subsets ?? []).SelectMany(s => (s.Addresses ?? []).Concat(s.NotReadyAddresses ?? [])).Select(e => e.Ip);
+    private static IEnumerable<string?> EndpointAddresses(ApiObject endpoints) => (endpoints.As<Endpoints>().Subsets ?? [])
+        .SelectMany(s => (s.Addresses ?? []).Concat(s.NotReadyAddresses ?? [])).Select(e => WithTarget(e.Ip, e.TargetRef));
 
     private static IEnumerable<string?> SliceAddresses(ApiObject slice) =>
-        (slice.As<EndpointSlice>().Endpoints ?? []).SelectMany(e => e.Addresses ?? []);
+        (slice.As<EndpointSlice>().Endpoints ?? []).SelectMany(e => (e.Addresses ?? []).Select(ip => WithTarget(ip, e.TargetRef)));
+
+    /// <summary>An address with another target counts as new, because it would not be removed with its pod.</summary>
+    private static string WithTarget(string ip, ObjectReference? to) => $"{ip} {to?.Kind} {to?.Namespace} {to?.Name} {to?.Uid}";
 
     /// <param name="Parent">Null for a member of the object itself.</param>
     private sealed record Member(string? Parent, string Name)

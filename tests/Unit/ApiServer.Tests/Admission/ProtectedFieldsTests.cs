@@ -14,6 +14,8 @@ public sealed class ProtectedFieldsTests : ILogger
     private const string Balanced = "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}";
     private const string Proxied = "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1','ipMode':'Proxy'}]}}";
     private const string Slice = "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7']}]";
+    private const string Managed = "'metadata':{'name':'a','labels':{'endpointslice.kubernetes.io/managed-by':'a'}}";
+    private const string OfPod = "'targetRef':{'kind':'Pod','name':'a','uid':'1'}";
 
     private readonly List<string> _lines = [];
     private readonly FixedTime _time = new(Requests.Now);
@@ -34,6 +36,9 @@ public sealed class ProtectedFieldsTests : ILogger
     [InlineData("resourcequotas/status", "'metadata':{'name':'a'}", "'metadata':{'name':'a','ownerReferences':[{'name':'gone'}]}")]
     [InlineData("endpoints", "'subsets':[{'addresses':[{'ip':'10.244.0.7'}]}]", "'subsets':[{'notReadyAddresses':[{'ip':'10.89.0.1'}]}]")]
     [InlineData("endpointslices", Slice, "'addressType':'IPv4','endpoints':[{'addresses':['10.89.0.1']}]")]
+    [InlineData("endpointslices", "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7']," + OfPod + "}]", Slice)]
+    [InlineData("endpointslices", Managed, "'metadata':{'name':'a','labels':{'endpointslice.kubernetes.io/managed-by':'b'}}")]
+    [InlineData("endpoints", "'subsets':[{'addresses':[{'ip':'1.0.0.7'," + OfPod + "}]}]", "'subsets':[{'addresses':[{'ip':'1.0.0.7'}]}]")]
     public async Task A_change_to_what_components_trust_is_undone(string resource, string sent, string mutated)
     {
         var write = Mutated(resource, sent, mutated);
@@ -52,6 +57,7 @@ public sealed class ProtectedFieldsTests : ILogger
     [InlineData("services/status", Balanced, "'status':{'loadBalancer':{'ingress':[{'hostname':'example.com'}]}}")]
     [InlineData("endpointslices", Slice, "'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.7'],'zone':'a'}]")]
     [InlineData("services/status", Balanced, Proxied)]
+    [InlineData("endpointslices", Managed, "'metadata':{'name':'a','labels':{'endpointslice.kubernetes.io/managed-by':'a','b':'c'}}")]
     [InlineData("nodes/status", "'status':{'allocatable':{'cpu':'1'}}", "'status':{'allocatable':{'cpu':'2'}}")]
     public async Task Other_changes_are_kept(string resource, string sent, string mutated)
     {
