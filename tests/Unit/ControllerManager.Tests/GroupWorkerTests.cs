@@ -124,6 +124,16 @@ public sealed class GroupWorkerTests
         Assert.Contains("PATCH late", server.Writes.TakeWhile(w => w != "PATCH owner"));
     }
 
+    [Fact]
+    public async Task An_object_with_long_names_is_refused_even_if_only_a_read_shows_them()
+    {
+        OwnerReference huge = new() { ApiVersion = "v1", Kind = "ConfigMap", Name = "gone", Uid = new string('u', 1000) };
+        using var server = new Groups(_api, new Thing("a", "liar", [Owner("a", "gone")]) { OwnersWhenRead = [huge] });
+        await RunAsync(server, () => Groups.UntilAsync(
+            () => !server.Writes.IsEmpty || _logged.Any(line => line.Contains("liar", StringComparison.Ordinal))));
+        Assert.Empty(server.Writes);
+    }
+
     private static OwnerReference Owner(string group, string name) =>
         new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
 
@@ -175,6 +185,8 @@ public sealed class GroupWorkerTests
 
     private sealed record Thing(string Group, string Name, OwnerReference[] Owners, bool IsOrphaning = false)
     {
+        public OwnerReference[] OwnersWhenRead { get; init; } = Owners;
+
         public string Json => $$"""
             {"metadata":{"namespace":"default","name":"{{Name}}","uid":"{{Name}}","resourceVersion":"1",
               {{Deletion}}"ownerReferences":{{References}} } }
@@ -221,7 +233,7 @@ public sealed class GroupWorkerTests
             return WrittenAsync("DELETE marker");
         }
 
-        private static async Task UntilAsync(Func<bool> condition)
+        public static async Task UntilAsync(Func<bool> condition)
         {
             using var late = new CancellationTokenSource(Patience);
             while (!condition()) await Task.Delay(1, late.Token);
@@ -256,7 +268,7 @@ public sealed class GroupWorkerTests
             }
 
             return served.FirstOrDefault(t => t.Name == name) is { } found
-                ? Answer(found.Json)
+                ? Answer((found with { Owners = found.OwnersWhenRead }).Json)
                 : Answer("""{"kind":"Status","reason":"NotFound","details":{"name":"thing"}}""", HttpStatusCode.NotFound);
         }
 

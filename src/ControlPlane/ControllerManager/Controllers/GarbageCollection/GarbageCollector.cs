@@ -209,6 +209,9 @@ public sealed partial class GarbageCollector : KeyedController
     private async Task<PartialObject?> LatestAsync(PartialObject known, MetadataClient client, CancellationToken cancellationToken)
     {
         var latest = await client.FindAsync(known.Resource, known.Namespace, known.Name, cancellationToken);
+        // Its names end up in caches, which limit only the number of their entries.
+        if (latest is not null && _groups.Contains(known.Resource.Group) && GroupLimits.HasLongNames(latest))
+            throw ApiErrors.InternalError(GroupLimits.LongNames);
         if (latest?.Uid == known.Uid) return latest;
         Gone(known.Resource.GroupResource, known.Uid);
         return null;

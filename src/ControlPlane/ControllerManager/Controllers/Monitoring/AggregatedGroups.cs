@@ -10,6 +10,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 /// <param name="Arriving">For the lists that are not complete yet.</param>
 internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
 {
+    public const string LongNames = "an object or its owner has a uid or a name that is too long";
+
     /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
@@ -19,14 +21,10 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
         new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, maxConcurrencyLevel: 1, maxItemsPerTask: 1).ExclusiveScheduler;
 
     /// <summary>UIDs and names need a limit because they are kept after their objects are deleted.</summary>
-    /// <exception cref="TooMuchMetadataException">One of them is longer than that of any stored object.</exception>
-    public static void CheckNames(PartialObject item)
-    {
-        if (IsLong(item.Uid, item.Namespace, item.Name) || item.Owners.Any(o => IsLong(o.Uid, o.ApiVersion, o.Kind, o.Name)))
-            throw new TooMuchMetadataException("an object or its owner has a uid or a name that is too long");
+    public static bool HasLongNames(PartialObject item) =>
+        IsLong(item.Uid, item.Namespace, item.Name) || item.Owners.Any(o => IsLong(o.Uid, o.ApiVersion, o.Kind, o.Name));
 
-        static bool IsLong(string uid, params string[] names) => uid.Length > 128 || names.Any(name => name.Length > 1024);
-    }
+    private static bool IsLong(string uid, params string[] names) => uid.Length > 128 || names.Any(name => name.Length > 1024);
 }
 
 /// <summary>The groups of aggregated API servers. Neither the store nor quotas limit their objects. Safe for concurrent use.</summary>

@@ -130,7 +130,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         var bytes = 0;
         if (_limits is not null)
         {
-            GroupLimits.CheckNames(item);
+            if (GroupLimits.HasLongNames(item)) throw new TooMuchMetadataException(GroupLimits.LongNames);
             bytes = (int)MetadataBudget.SizeOf(item);
             _limits.Held.Take(bytes - _known.GetValueOrDefault(item.Uid));
         }
