@@ -71,7 +71,7 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
         };
     }
 
-    /// <summary>What controllers recognize their endpoints by. They would not remove the addresses of deleted pods from others.</summary>
+    /// <summary>A controller removes the addresses of deleted pods only from objects that it recognizes by these fields.</summary>
     private static Member[] Management(ApiObject obj, ApiObject sent) =>
         sent.Metadata.Labels.Except(obj.Metadata.Labels).Any(label => label.Key.Contains("kubernetes.io/", StringComparison.Ordinal))
             ? [new("metadata", "ownerReferences"), new("metadata", "labels")]

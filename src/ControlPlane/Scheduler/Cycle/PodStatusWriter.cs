@@ -24,7 +24,7 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
 {
     private const string Condition = "PodScheduled";
 
-    /// <summary>Four more are reserved for other namespaces, one each, because a webhook can block writers.</summary>
+    /// <summary>Four more writers are reserved for other namespaces, one each, because a webhook can block them.</summary>
     private const int Writers = 2;
     private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time, groupOf: key => key.Namespace, sharedWorkers: Writers);
     private readonly ConcurrentDictionary<string, Wanted> _wanted = new(StringComparer.Ordinal);

@@ -8,8 +8,8 @@ namespace MiniKube.ControlPlane.Scheduler.Queue;
 /// them.</summary>
 public sealed partial class SchedulingQueue : IDisposable
 {
-    /// <summary>While this many bindings are running, only namespaces without one get their turn, because a webhook can delay them.
-    /// </summary>
+    /// <summary>While this many bindings are running, only namespaces that have none get a turn.
+    /// A webhook can delay the bindings of its namespace.</summary>
     public const int SharedBindings = 64;
 
     private readonly Lock _gate = new();

@@ -12,11 +12,11 @@ namespace MiniKube.Machinery.Client.Events;
 /// counted in one Event, and many similar ones are combined. <see cref="RunAsync"/> does the writing.</summary>
 public sealed class EventRecorder : IEventRecorder
 {
-    /// <summary>As many again are reserved for namespaces that have fewer than <see cref="ReservedPerNamespace"/> in the buffer.</summary>
+    /// <summary>The same number is reserved for namespaces with fewer than <see cref="ReservedPerNamespace"/> buffered events.</summary>
     private const int BufferSize = 1000;
     private const int ReservedPerNamespace = 100;
 
-    /// <summary>A namespace gets one at a time, so its events keep their order, and its webhooks cannot block all writers.</summary>
+    /// <summary>A namespace gets one writer at a time, so its events keep their order and its webhooks cannot block the others.</summary>
     private const int Writers = 5;
     private const int Tries = 4;
     private readonly Lock _gate = new();

@@ -4,8 +4,8 @@ using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.Machinery.Client.Rest;
 
-/// <summary>Decodes the Status of a failed response or an ERROR event. Of a large one it keeps only the kind, code, reason and the start of
-/// the message, because causes and unknown members take many times their size in memory.</summary>
+/// <summary>Decodes the Status of a failed response or an ERROR event. A large one is reduced to its kind, code, reason and the start of
+/// its message, because causes and unknown members take many times their size in memory.</summary>
 internal static class StatusReader
 {
     private const int LongestStatus = 64 * 1024;

@@ -22,7 +22,7 @@ public sealed class ClusterRoles
     /// <summary>That of the snapshot.</summary>
     public long LastChange { get; }
 
-    /// <summary>Those of all aggregation rules.</summary>
+    /// <summary>The selectors of all aggregation rules.</summary>
     public IReadOnlyList<Selector> Selectors { get; }
 
     /// <summary>The rules of a role; null if it does not exist.</summary>

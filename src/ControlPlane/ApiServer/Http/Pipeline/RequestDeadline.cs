@@ -11,7 +11,7 @@ internal static class RequestDeadline
     /// <summary>Longer timeouts have no effect, because the server's own limits apply first.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
-    /// <summary>Ends rules and policies whose cost is lower than their work. It leaves time for a slow body and slow webhooks.</summary>
+    /// <summary>Ends rules that do more work than they are charged for, but leaves time for slow bodies and webhooks.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(2);
 
     /// <returns>Null if the request has no timeout.</returns>

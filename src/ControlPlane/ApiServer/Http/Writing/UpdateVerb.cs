@@ -21,7 +21,7 @@ public sealed class UpdateVerb(ObjectRegistry registry, IAdmissionGate admission
         catch (StatusException e)
             when (e.InnerException is DecodeException { ExceedsLimits: true } && request.Resource.StoredAs?.Converter is not null)
         {
-            // A webhook may have taken the stored object beyond the limits. The body is read again with the extent of that.
+            // A webhook may have taken the stored object beyond the limits. The body is read again with its extent.
         }
         var update = new UpdateRequest
         {

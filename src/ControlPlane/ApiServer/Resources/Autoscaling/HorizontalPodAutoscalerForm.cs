@@ -51,7 +51,7 @@ public static class HorizontalPodAutoscalerForm
             ? obj with { Spec = spec with { TargetCPUUtilizationPercentage = DefaultUtilization } }
             : obj;
 
-    /// <summary>Rewrites the annotations from their parsed form, so that admission cannot read something else than is stored.</summary>
+    /// <summary>Rewrites the annotations from their parsed form, so that admission sees exactly what will be stored.</summary>
     internal static HorizontalPodAutoscalerV1 WithNormalizedAnnotations(HorizontalPodAutoscalerV1 obj)
     {
         IReadOnlyDictionary<string, string> annotations = obj.Annotations;

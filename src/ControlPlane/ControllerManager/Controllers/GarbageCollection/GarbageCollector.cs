@@ -17,7 +17,7 @@ public sealed partial class GarbageCollector : KeyedController
     private const string Orphaning = "orphan/";
     private const int LongestQueueOfGroup = 100_000;
 
-    /// <summary>A key for a longer queue is retried later, so that other groups cannot fill the queue of a server that hangs.</summary>
+    /// <summary>If a group's queue is this long, keys are handed over later, so that it stays bounded while its server hangs.</summary>
     private const int LongestQueueForHandover = 10_000;
     private static readonly TimeSpan Unseen = TimeSpan.FromMinutes(1);
 

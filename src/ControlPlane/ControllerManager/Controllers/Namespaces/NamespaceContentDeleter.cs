@@ -73,7 +73,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         }
     }
 
-    /// <summary>Of a very long list, only the beginning is read. The rest is deleted with it, or in a later round. An object that cannot be
+    /// <summary>Only the beginning of a very long list is read. The rest is deleted with it, or in a later round. An object that cannot be
     /// decoded still exists, so it is returned without metadata.</summary>
     private static async Task<IReadOnlyList<PartialObject>> ListAsync(ResourceClient<PartialObject> objects, string ns,
         CancellationToken cancellationToken)

@@ -29,7 +29,7 @@ public sealed class CelBudget
     /// <summary>The regular expressions that the program has as literals. Their size is limited, and is not paid for.</summary>
     internal PatternSet? Patterns { get; init; }
 
-    /// <summary>Checked by <see cref="Work"/> and in each step of a loop, so that work which neither measure counts ends too.</summary>
+    /// <summary>Checked by <see cref="Work"/> and in each step of a loop, so that even uncounted work ends with the request.</summary>
     internal CancellationToken Cancellation { get; set; }
 
     /// <summary>What <see cref="Work"/> still accepts.</summary>
