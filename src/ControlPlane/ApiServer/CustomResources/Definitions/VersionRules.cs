@@ -58,7 +58,7 @@ internal static class VersionRules
         SchemaNode node = OpenApiSchemaReader.ReadKind(document, AnyKind, "", budget.Patterns);
         DefaultRules.Check(node, path, budget.Defaults, errors);
         List<FieldError> ofRules = [];
-        RuleTree? rules = RuleTree.Build(node, path, ofRules, budget.Patterns);
+        var rules = RuleTree.Build(node, path, ofRules, budget.Patterns);
         // An upgrade may raise the estimates, which must not make a stored definition read-only.
         if (ofRules.Count > 0 && stored is not null && JsonElement.DeepEquals(document, ApiJson.ToElement(stored)))
             ofRules.RemoveAll(RuleCompiler.IsAboutCost);
