@@ -18,6 +18,6 @@ internal static partial class AdmissionLog
         string key, string value);
 
     [LoggerMessage(204, LogLevel.Warning,
-        "ignored the change of a mutating webhook or policy to {Fields} of {Resource} {Namespace}/{Name} written by {User}")]
+        "ignored a webhook's or policy's changes to {Fields} of {Resource} {Namespace}/{Name} in a request from {User}")]
     public static partial void MutationIgnored(ILogger log, string fields, string resource, string @namespace, string name, string user);
 }

@@ -34,7 +34,7 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Components do not show warnings. They write often, so at most one line is logged each second.</summary>
+    /// <summary>Logs ignored changes, at most once per second, because components do not display warnings.</summary>
     private void Log(AdmissionAttributes a, string fields)
     {
         var second = time.GetUtcNow().ToUnixTimeSeconds();
@@ -64,15 +64,15 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
             ("", "pods", "binding") or ("", "bindings", "") => [new(null, "target")],
             ("", "services", "") when Adds(o => o.As<Service>().Spec?.ExternalIPs ?? []) =>
                 [new("spec", "externalIPs"), new("spec", "externalTrafficPolicy")], // the policy is a default for these addresses
-            ("", "endpoints", "") => Management(obj, sent).Concat(Adds(EndpointAddresses) ? [new(null, "subsets")] : []),
+            ("", "endpoints", "") => OwnershipFields(obj, sent).Concat(Adds(EndpointAddresses) ? [new(null, "subsets")] : []),
             ("discovery.k8s.io", "endpointslices", "") =>
-                Management(obj, sent).Concat(Adds(SliceAddresses) ? [new(null, "addressType"), new(null, "endpoints")] : []),
+                OwnershipFields(obj, sent).Concat(Adds(SliceAddresses) ? [new(null, "addressType"), new(null, "endpoints")] : []),
             _ => [],
         };
     }
 
     /// <summary>A controller removes the addresses of deleted pods only from objects that it recognizes by these fields.</summary>
-    private static Member[] Management(ApiObject obj, ApiObject sent) =>
+    private static Member[] OwnershipFields(ApiObject obj, ApiObject sent) =>
         sent.Metadata.Labels.Except(obj.Metadata.Labels).Any(label => label.Key.Contains("kubernetes.io/", StringComparison.Ordinal))
             ? [new("metadata", "ownerReferences"), new("metadata", "labels")]
             : [new("metadata", "ownerReferences")];
@@ -83,7 +83,7 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
     private static IEnumerable<string?> LoadBalancerAddresses(ApiObject service) =>
         (service.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip);
 
-    /// <summary>The addresses of a load balancer whose traffic every node redirects to the pods.</summary>
+    /// <summary>The load balancer addresses that nodes redirect to the Service's pods.</summary>
     private static IEnumerable<string?> VirtualAddresses(ApiObject service) =>
         (service.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Where(i => i.IpMode is null or "VIP").Select(i => i.Ip);
 
@@ -93,7 +93,7 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
     private static IEnumerable<string?> SliceAddresses(ApiObject slice) =>
         (slice.As<EndpointSlice>().Endpoints ?? []).SelectMany(e => (e.Addresses ?? []).Select(ip => WithTarget(ip, e.TargetRef)));
 
-    /// <summary>An address with another target counts as new, because it would not be removed with its pod.</summary>
+    /// <summary>An address counts as new if its target changes, because deleting its pod would no longer remove it.</summary>
     private static string WithTarget(string ip, ObjectReference? to) => $"{ip} {to?.Kind} {to?.Namespace} {to?.Name} {to?.Uid}";
 
     /// <param name="Parent">Null for a member of the object itself.</param>

@@ -32,7 +32,7 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
         // A webhook can make the garbage collector write any object that it matches, and must not get its permissions that way.
         if (obj.BeforeMutation is { } sent && RequestShares.IsControlPlane(a.User)
             && await ChangedGrantAsync(a, sent, obj, cancellationToken) is { } changed)
-            throw a.Forbidden($"a mutating webhook or policy cannot change {changed} in a request of the control plane");
+            throw a.Forbidden($"a mutating webhook or policy cannot change {changed} in a request from the control plane");
         if (a.User.InGroup(UserInfo.Masters)) return;
         if (a.OldObject is { } old && JsonNode.DeepEquals(GrantingPart(obj), GrantingPart(old))) return;
         switch (a.Resource.Resource)

@@ -43,10 +43,10 @@ public static class CelLimits
     /// <summary>The errors that are reported for one expression.</summary>
     internal const int Issues = 100;
 
-    /// <summary>The characters of these errors, with the source lines that they quote, after which no more are reported.</summary>
+    /// <summary>The total length of errors, including their quoted source lines, after which no more are reported.</summary>
     internal const int IssuesLength = 16 * 1024;
 
-    /// <summary>The characters of a type's name, and of a type in a message.</summary>
+    /// <summary>The maximum length of a type's name, and of a type as shown in a message.</summary>
     internal const int TypeLength = 500;
 
     /// <summary>The types that a type consists of: <c>map(string, int)</c> has three.</summary>

@@ -119,7 +119,7 @@ internal static class LetterCases
         .GroupBy(Fold, Rune[] (folded, others) => [folded, .. others])
         .SelectMany(cases => cases.Select(c => KeyValuePair.Create(c.Value, cases))).ToFrozenDictionary();
 
-    /// <summary>All cases of the letter, including itself; empty if it has no other.</summary>
+    /// <summary>All case variants of the letter, including itself; empty if it has no others.</summary>
     public static Rune[] Of(Rune c) => Cases.TryGetValue(c.Value, out var cases) ? cases : [];
 
     /// <summary>.NET does not map the long s.</summary>

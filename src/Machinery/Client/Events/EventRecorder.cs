@@ -12,7 +12,7 @@ namespace MiniKube.Machinery.Client.Events;
 /// counted in one Event, and many similar ones are combined. <see cref="RunAsync"/> does the writing.</summary>
 public sealed class EventRecorder : IEventRecorder
 {
-    /// <summary>The same number is reserved for namespaces with fewer than <see cref="ReservedPerNamespace"/> buffered events.</summary>
+    /// <summary>A namespace with fewer than <see cref="ReservedPerNamespace"/> buffered events can add more, up to twice this.</summary>
     private const int BufferSize = 1000;
     private const int ReservedPerNamespace = 100;
 

@@ -71,7 +71,7 @@ public sealed record ContainerRecord
     /// <summary>The kubelet has killed it in order to start it again, so its exit code does not decide that.</summary>
     public bool IsReplaced { get; init; }
 
-    /// <summary>Known only from the pod's status. The ID could be any container's, so it must not be passed to the runtime.</summary>
+    /// <summary>Whether only the pod's status lists this container. Its ID may be forged, so do not pass it to the runtime.</summary>
     public bool IsLost { get; init; }
 
     public bool IsRunning => Phase == ContainerPhase.Running;

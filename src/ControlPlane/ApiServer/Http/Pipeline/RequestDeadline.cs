@@ -11,7 +11,7 @@ internal static class RequestDeadline
     /// <summary>Longer timeouts have no effect, because the server's own limits apply first.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
-    /// <summary>Ends rules that do more work than they are charged for, but leaves time for slow bodies and webhooks.</summary>
+    /// <summary>Stops CEL rules whose cost is underestimated, but allows for slow uploads and webhooks.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(2);
 
     /// <returns>Null if the request has no timeout.</returns>

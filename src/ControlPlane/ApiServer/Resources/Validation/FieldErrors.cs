@@ -61,7 +61,7 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
         Rule(path, text, rule(text));
     }
 
-    /// <summary>Requires a text, and checks it with the rule unless it is empty.</summary>
+    /// <summary>Reports an empty value as required, and otherwise applies the rule.</summary>
     public void RequireValid(FieldPath path, string? text, Func<string, string?> rule)
     {
         RequireText(path, text);

@@ -157,7 +157,7 @@ public sealed partial class GarbageCollector : KeyedController
         return Task.CompletedTask;
     }
 
-    /// <summary>Lets an owner that is deleted in the foreground go when no dependent blocks it any more.</summary>
+    /// <summary>Removes the foreground deletion finalizer from an owner once no dependent blocks it.</summary>
     private async Task ReleaseOwnerAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         if (!_graph.CanRelease(node.Uid)) return;

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Client.WorkQueues;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
-/// <summary>Only the worker of this queue may send the request.</summary>
+/// <summary>Thrown when a request must be sent by the worker of another queue.</summary>
 internal sealed class OtherWorkerException(string group, WorkQueue<string> queue)
     : HttpRequestException($"the request must wait for the worker of the API group {group}")
 {
@@ -20,10 +20,10 @@ internal sealed class GroupProgress(long started)
     private readonly ConcurrentDictionary<(string, string, string, string), OwnerState> _owners = new(concurrencyLevel: 1, capacity: 1);
     private readonly ConcurrentDictionary<(string, string), bool> _orphaned = new(concurrencyLevel: 1, capacity: 1);
 
-    /// <summary>A timestamp of the <see cref="TimeProvider"/>.</summary>
+    /// <summary>When the first attempt started, from <see cref="TimeProvider.GetTimestamp"/>.</summary>
     public long Started => started;
 
-    /// <summary>Null if the owner has not been requested.</summary>
+    /// <summary>Returns null if the owner has not been looked up yet.</summary>
     public OwnerState? StateOf(OwnerReference owner) => _owners.TryGetValue(KeyOf(owner), out var state) ? state : null;
 
     public void Add(OwnerReference owner, OwnerState state) => _owners[KeyOf(owner)] = state;

@@ -77,10 +77,10 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
     /// host. A valid text can still fail in <see cref="TryParse"/>.</summary>
     public static bool IsValid(string text) => Complaint(text) is null;
 
-    /// <summary>Why <see cref="IsValid"/> is false; null if it is true.</summary>
+    /// <summary>Returns the reason why the URL is invalid, or null if it is valid.</summary>
     public static string? Complaint(string text) => Read(text, isRequest: true, out _);
 
-    /// <summary>Returns an error, or null. The text is checked, and then taken apart without its fragment.</summary>
+    /// <summary>Validates the URL and parses it without its fragment. Returns an error message, or null on success.</summary>
     public static string? TryParse(string text, out UrlParts url)
     {
         if (Read(text, isRequest: true, out url) is { } error) return error;
