@@ -53,6 +53,8 @@ public sealed class UpdateRulesTests
     [InlineData("persistentvolumeclaims",
         "{spec: {volumeAttributesClassName: a}, status: {phase: Bound, currentVolumeAttributesClassName: a}}",
         "{spec: {volumeAttributesClassName: null}}", "spec.volumeAttributesClassName")]
+    [InlineData("persistentvolumeclaims", "{spec: {storageClassName: a}}",
+        "{metadata: {annotations: {" + ClassKey + ": b}}, status: {phase: Lost}}", "metadata.annotations." + ClassKey)]
     [InlineData("pods", "{}", Cost, "metadata.annotations[controller.kubernetes.io/pod-deletion-cost]")]
     [InlineData("pods", Cost, "{spec: {activeDeadlineSeconds: 5}}", "")]
     [InlineData("pods", "{spec: {containers: [{name: c, image: i, " + Pages, "{spec: {activeDeadlineSeconds: 5}}", "")]

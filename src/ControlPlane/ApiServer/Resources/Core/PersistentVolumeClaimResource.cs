@@ -29,7 +29,8 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
     }
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        ClaimRules.CheckStatus(obj.As<PersistentVolumeClaim>().Status, FieldPath.Of("status"));
+        ClaimRules.CheckStatus(obj.As<PersistentVolumeClaim>().Status, FieldPath.Of("status"))
+            .Concat(CheckClassAnnotation(obj.As<PersistentVolumeClaim>(), old.As<PersistentVolumeClaim>()));
 
     protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) => ClaimRules.WithPhase(obj.Spec switch
     {
@@ -53,9 +54,7 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         Validate(c, obj, errors);
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
-        if (obj.StorageClass != old.StorageClass && (HasAnnotation(old) || HasAnnotation(obj)))
-            errors.Invalid(FieldPath.Of("metadata", "annotations", VolumeAnnotations.StorageClassBeta), obj.StorageClass,
-                FieldErrors.Immutable);
+        errors.AddRange(CheckClassAnnotation(obj, old));
         PersistentVolumeClaimSpec allowed = was;
         if (string.IsNullOrEmpty(was.VolumeName))
             allowed = allowed with { VolumeName = now.VolumeName };
@@ -85,6 +84,16 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
             errors.Forbidden(Spec.Child("volumeAttributesClassName"),
                 $"update to {(now.VolumeAttributesClassName is null ? "nil" : "empty string")} is forbidden "
                 + "when status.currentVolumeAttributesClassName is not nil");
+    }
+
+    /// <summary>A write to the status can change annotations too, and would otherwise bypass the quota of a class.</summary>
+    private static FieldErrors CheckClassAnnotation(PersistentVolumeClaim obj, PersistentVolumeClaim old)
+    {
+        var errors = new FieldErrors();
+        if (obj.StorageClass != old.StorageClass && (HasAnnotation(old) || HasAnnotation(obj)))
+            errors.Invalid(FieldPath.Of("metadata", "annotations", VolumeAnnotations.StorageClassBeta), obj.StorageClass,
+                FieldErrors.Immutable);
+        return errors;
     }
 
     private static bool HasAnnotation(PersistentVolumeClaim claim) => claim.Annotations.ContainsKey(VolumeAnnotations.StorageClassBeta);
