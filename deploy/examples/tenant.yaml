@@ -5,7 +5,7 @@ kind: Namespace
 metadata:
   name: tenant-a
   labels: { pod-security.kubernetes.io/enforce: restricted, example.mk.dev/user-id: "10001" }
-  annotations: { mk.dev/max-object-size: 64Ki }
+  annotations: { mk.dev/max-object-size: 64Ki, mk.dev/hide-system-writes-from-webhooks: "true" }
 ---
 apiVersion: v1
 kind: LimitRange

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -17,6 +18,7 @@ namespace MiniKube.ApiServer.Tests.Admission;
 public sealed partial class WebhookTests : IAsyncLifetime
 {
     private const string Group = "admissionregistration.k8s.io";
+    private const string Everything = """{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*/*"]}""";
     private const string Name = "hook.example.com";
 
     private static readonly ResourceMap Served = new(ResourceTable.All);
@@ -128,10 +130,25 @@ public sealed partial class WebhookTests : IAsyncLifetime
     [InlineData("finalize", 1)]
     public async Task The_subresources_of_a_namespace_are_selected_by_its_stored_labels(string subresource, int calls)
     {
-        Register("validating", "a", ""","namespaceSelector":{"matchLabels":{"team":"a"}}""",
-            rule: """{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*/*"]}""");
+        Register("validating", "a", ""","namespaceSelector":{"matchLabels":{"team":"a"}}""", rule: Everything);
         await ValidateAsync(Requests.Write(_objects, "namespaces", """{"metadata":{"name":"n"}}""", ns: "", name: "n",
             old: """{"metadata":{"name":"n","labels":{"team":"a"}}}""", operation: AdmissionOperation.Update, subresource: subresource));
+        Assert.Equal(calls, _hook.Requests.Count);
+    }
+
+    [Theory]
+    [InlineData("true", "system:kube-scheduler", "pods", "status", 0)]
+    [InlineData("true", "system:kube-controller-manager", "endpoints", "", 0)]
+    [InlineData("true", "system:kube-controller-manager", "pods", "", 1)]
+    [InlineData("true", "ann", "pods", "status", 1)]
+    [InlineData("false", "system:kube-scheduler", "pods", "status", 1)]
+    public async Task A_namespace_can_hide_what_components_record(string hides, string user, string resource, string subresource, int calls)
+    {
+        _objects.With("", "namespaces",
+            $$$$"""{"metadata":{"name":"n","annotations":{"{{{{HiddenWrites.Annotation}}}}":"{{{{hides}}}}"}}}""");
+        Register("validating", "a", rule: Everything);
+        await ValidateAsync(Requests.Write(_objects, resource, """{"metadata":{"name":"a"}}""", ns: "n", subresource: subresource,
+            user: Requests.User(user)));
         Assert.Equal(calls, _hook.Requests.Count);
     }
 
@@ -139,7 +156,7 @@ public sealed partial class WebhookTests : IAsyncLifetime
     public async Task No_webhook_is_called_for_webhook_configurations()
     {
         _answer = (_, _) => new JsonObject { ["allowed"] = false };
-        Register("validating", "a", rule: """{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*/*"]}""");
+        Register("validating", "a", rule: Everything);
         await ValidateAsync(Requests.Write(_objects, "validatingwebhookconfigurations", """{"metadata":{"name":"a"}}""", Group, ns: ""));
         Assert.Empty(_hook.Requests);
     }

@@ -23,7 +23,7 @@ internal sealed class WebhookMatcher(
     {
         if (RequestMatch.Version(webhook.Rules, webhook.MatchesOtherVersions, served, a) is not { } resource) return null;
         if (space.Labels is not null && !webhook.Namespaces.Matches(space.Labels)) return null;
-        if (!RequestMatch.IsSelected(webhook.Objects, a)) return null;
+        if (!RequestMatch.IsSelected(webhook.Objects, a) || HiddenWrites.Contains(a, space)) return null;
         var call = new WebhookCall(webhook, resource, await RequestMatch.InVersionAsync(a, resource, cancellationToken));
         return webhook.Conditions is null || await SatisfiesAsync(webhook.Conditions, call) ? call : null;
     }

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -94,6 +95,8 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
     {
         if (obj.Annotations.TryGetValue(NamespaceSizeLimit.Annotation, out string? size) && NamespaceSizeLimit.Parse(size) is null)
             errors.Invalid(FieldPath.Of("metadata", "annotations").Key(NamespaceSizeLimit.Annotation), size, NamespaceSizeLimit.Rule);
+        if (obj.Annotations.GetValueOrDefault(HiddenWrites.Annotation) is not (null or "true" or "false") and var hides)
+            errors.Invalid(FieldPath.Of("metadata", "annotations").Key(HiddenWrites.Annotation), hides, "must be \"true\" or \"false\"");
         foreach (string finalizer in obj.Spec?.Finalizers ?? [])
         {
             errors.Rule(Spec.Child("finalizers"), finalizer, NameRules.QualifiedName(finalizer));

@@ -1,0 +1,19 @@
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
+
+/// <summary>A namespace can hide from all webhooks the writes in which components record the state of the cluster. A webhook that changes,
+/// refuses or delays these makes that record wrong, which affects other namespaces: it can keep the address of an ended pod, for
+/// example.</summary>
+internal static class HiddenWrites
+{
+    public const string Annotation = "mk.dev/hide-system-writes-from-webhooks";
+
+    /// <summary>Their other writes, such as the creation of a pod, pass on what users have asked for, and stay visible.</summary>
+    public static bool Contains(AdmissionAttributes a, RequestNamespace space) =>
+        (a.Resource, a.Subresource) is ({ IsCustom: false }, "status" or "binding" or "token")
+            or ({ IsCustom: false, Resource: "endpoints" or "endpointslices" or "events" or "bindings" }, _)
+        && RequestShares.IsComponent(a.User) && space.Object?.As<Namespace>().Annotations.GetValueOrDefault(Annotation) == "true";
+}
