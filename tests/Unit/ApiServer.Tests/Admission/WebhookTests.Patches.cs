@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Api.Errors;
@@ -23,6 +24,23 @@ public sealed partial class WebhookTests
         Assert.Equal("""{"k":"v","a":"3","b":"2"}""", write.Object!.Document["data"]!.ToJsonString());
         Assert.False(write.Object.Document.ContainsKey("unknown"));
         Assert.Equal(3, _hook.Requests.Count);
+    }
+
+    [Fact]
+    public async Task A_second_call_cannot_set_a_priority_that_the_pod_has_no_class_for()
+    {
+        _answer = (_, _) => Patch(_hook.Requests.Count == 1
+            ? """[{"op":"remove","path":"/spec/priority"}]"""
+            : """[{"op":"replace","path":"/spec/priority","value":2000001000}]""");
+        Register("mutating", "a", ""","reinvocationPolicy":"IfNeeded" """, rule: Everything);
+        var write = Requests.Write(_objects, "pods", """{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p"},"spec":{}}""");
+        var gate = new AdmissionGate([new PriorityPlugin(), Mutating()], []);
+
+        var failure = await Assert.ThrowsAsync<StatusException>(
+            () => gate.MutateAsync(write.Context, AdmissionOperation.Create, write.Object, null, default).AsTask());
+
+        Assert.Contains("priority (2000001000) must not be provided", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(2, _hook.Requests.Count);
     }
 
     [Theory]

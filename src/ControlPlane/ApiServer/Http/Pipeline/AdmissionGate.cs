@@ -6,7 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
 /// <summary>Runs the admission plugins in order, each for the operations that it handles. If a webhook or a policy has changed the object, the
-/// mutating plugins run a second time, so that they see what it has added.</summary>
+/// mutating plugins run again, so that they see what it has added.</summary>
 public sealed class AdmissionGate(IReadOnlyList<IMutatingAdmission> mutating, IReadOnlyList<IValidatingAdmission> validating)
     : IAdmissionGate
 {
