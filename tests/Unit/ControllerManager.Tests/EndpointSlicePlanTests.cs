@@ -110,18 +110,6 @@ public sealed class EndpointSlicePlanTests
     }
 
     [Fact]
-    public void AReplacedSliceThatAFinalizerKeepsLosesItsEndpoints()
-    {
-        Pod[] pods = [Pod("a", ip: "10.0.0.1")];
-        var own = Stored(Plan(Service(), pods))[0];
-        var kept = own with { Metadata = own.Metadata! with { Name = "kept", OwnerReferences = null, DeletionTimestamp = Now } };
-        var emptied = Assert.Single(Plan(Service(), pods, [kept, own]).Update);
-        Assert.Equal(("kept", 0), (emptied.Name, emptied.Endpoints!.Count));
-        var plan = Plan(Service(), pods, [emptied, own]);
-        Assert.Equal((0, 0, 0), (plan.Create.Count, plan.Update.Count, plan.Delete.Count));
-    }
-
-    [Fact]
     public void OneChangedPodCostsOneSlice()
     {
         var pods = Enumerable.Range(1, 10).Select(i => Pod($"p{i:00}", ip: $"10.0.0.{i}")).ToList();

@@ -1,4 +1,5 @@
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSliceMirroring;
 using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -115,6 +116,31 @@ public sealed class StaleEndpointsTests
         };
         await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
         await world.Api.UntilAsync(() => world.All<Event>().Any(e => e.Reason == reason && e.InvolvedObject?.Name == "web"), reason);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task AnUnwantedSliceThatAFinalizerKeepsLosesItsEndpoints(bool isMirrored)
+    {
+        await using var world = new ControllerWorld();
+        var managedBy = isMirrored ? MirrorPlan.ManagedBy : EndpointSlicePlan.ManagedBy;
+        var labels = new Dictionary<string, string>
+        {
+            [EndpointSlicePlan.ServiceNameLabel] = "web",
+            [EndpointSlicePlan.ManagedByLabel] = managedBy,
+        };
+        await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
+
+        await world.CreateAsync(new EndpointSlice
+        {
+            Metadata = Named("kept") with { Labels = labels, Finalizers = ["example.com/keep"] },
+            AddressType = "IPv4",
+            Endpoints = [new() { Addresses = ["10.0.0.1"] }],
+        });
+
+        await world.Api.UntilAsync(
+            () => world.All<EndpointSlice>().Any(s => s is { IsBeingDeleted: true, Endpoints: null or [] }), "an empty slice");
     }
 
     [Fact]

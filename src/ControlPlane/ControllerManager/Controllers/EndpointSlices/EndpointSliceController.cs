@@ -107,7 +107,9 @@ public sealed class EndpointSliceController : KeyedController
     {
         try
         {
-            await client.DeleteAsync(slice.Namespace, slice.Name, null, cancellationToken);
+            // A slice that waits for a finalizer is emptied, because other pods can get its addresses.
+            if (!slice.IsBeingDeleted) await client.DeleteAsync(slice.Namespace, slice.Name, null, cancellationToken);
+            else if (slice.Endpoints?.Count > 0) await client.UpdateAsync(slice with { Endpoints = [] }, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {

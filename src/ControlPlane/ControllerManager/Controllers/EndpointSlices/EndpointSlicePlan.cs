@@ -30,10 +30,8 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         var plans = families.Select(family => ForPrimaryFamily(service with { Spec = service.Spec! with { IpFamilies = [family] } },
             selected, zoneOf, [.. usable[true].Where(s => s.AddressType == family)], maxPerSlice)).ToList();
 
-        // Empty the slices that wait for a finalizer, because their addresses can be reused by other pods.
-        var emptied = usable[false].Where(s => s.IsBeingDeleted && s.Endpoints?.Count > 0).Select(s => s with { Endpoints = [] });
-        return new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update), .. emptied],
-            [.. plans.SelectMany(p => p.Delete), .. usable[false].Where(s => !s.IsBeingDeleted)]);
+        return new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update)],
+            [.. plans.SelectMany(p => p.Delete), .. usable[false]]);
     }
 
     private static EndpointSlicePlan ForPrimaryFamily(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
