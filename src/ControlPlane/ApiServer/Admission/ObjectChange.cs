@@ -77,6 +77,7 @@ internal static class ObjectChange
         if (changed.HasSameContent(a.Object)) return false;
         a.Object.BeforeMutation ??= new ApiObject(a.Object.Json);
         a.Object.Set(changed.Json);
+        a.Context.IsMutated = true;
         return true;
     }
 

@@ -80,6 +80,9 @@ public sealed class RequestContext
     /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
     public Namespace? AdmittedNamespace { get; set; }
 
+    /// <summary>Whether a webhook or a policy has changed the incoming object.</summary>
+    public bool IsMutated { get; set; }
+
     /// <summary>The uid of the pod that a node has been allowed to evict. Another pod may take its name before the eviction.</summary>
     public string? AdmittedUid { get; set; }
 

@@ -25,8 +25,10 @@ internal static class NamespaceSizeLimit
         if (c.AdmittedNamespace?.Metadata?.Annotations?.GetValueOrDefault(Annotation) is not { } text || Parse(text) is not { } bytes)
             return null;
         bool isComponent = RequestShares.IsComponent(c.User);
-        if (c.Subresource is "binding" or "eviction"
-            || (isComponent && (c.Subresource == "status" || old?.Metadata.IsBeingDeleted == true)))
+        bool isExempt = c.Subresource is "binding" or "eviction"
+            || (isComponent && (c.Subresource == "status" || old?.Metadata.IsBeingDeleted == true));
+        // A webhook or a policy could add anything to an exempt write.
+        if (isExempt && !c.IsMutated)
             return null;
         // Controllers need room for what they add. They are not exempt, because they copy what users have written.
         if (isComponent)

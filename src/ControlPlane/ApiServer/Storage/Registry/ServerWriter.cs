@@ -35,9 +35,11 @@ public sealed class ServerWriter(ObjectRegistry registry, IObjectReader reader, 
                 return ValueTask.FromResult(old!);
             },
         };
-        UpdateResult result = await registry.UpdateAsync(
-            Context(cause, "update", resource, ns, name, subresource), request, NoAdmission.Instance, cancellationToken);
-        return result.Object;
+        RequestContext context = Context(cause, "update", resource, ns, name, subresource);
+        // The labels and annotations of a binding are copied to the pod, so the size limit of its namespace may apply.
+        if (subresource == "binding" && cause is not null)
+            (context.AdmittedNamespace, context.IsMutated) = (cause.AdmittedNamespace, cause.IsMutated);
+        return (await registry.UpdateAsync(context, request, NoAdmission.Instance, cancellationToken)).Object;
     }
 
     public async ValueTask ApplyStatusAsync(ResourceDescriptor resource, ApiObject configuration, string manager,
