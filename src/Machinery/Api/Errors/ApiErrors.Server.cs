@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.Machinery.Api.Errors;
@@ -59,7 +58,8 @@ public static partial class ApiErrors
     /// <summary>The status a client makes of a response that carries none: by code, with the body's start as a cause.</summary>
     public static StatusException FromResponse(int code, ReadOnlySpan<byte> body)
     {
-        if (TryReadStatus(body) is { } status) return new StatusException(status.Code is > 0 ? status : status with { Code = code });
+        if (StatusReader.TryRead(body) is { } status)
+            return new StatusException(status.Code is > 0 ? status : status with { Code = code });
         var text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, 2048)]).Trim();
         var (reason, message) = ByCode(code, text);
         StatusCause[]? causes = text.Length == 0
@@ -73,20 +73,6 @@ public static partial class ApiErrors
     {
         var distinct = messages.Distinct(StringComparer.Ordinal).ToList();
         return distinct.Count == 1 ? distinct[0] : $"[{string.Join(", ", distinct)}]";
-    }
-
-    private static Status? TryReadStatus(ReadOnlySpan<byte> body)
-    {
-        if (body.IsEmpty || body[0] != (byte)'{') return null;
-        try
-        {
-            var status = ApiJson.Deserialize<Status>(body);
-            return status is { Kind: "Status", StatusValue: not null } ? status : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
     }
 
     private static (string Reason, string Message) ByCode(int code, string text) => code switch

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
-using System.Text.Json;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
@@ -12,7 +11,7 @@ internal static class ResponseErrors
 {
     public static StatusException From(HttpStatusCode code, ReadOnlySpan<byte> body, RetryConditionHeaderValue? retryAfter)
     {
-        var status = Parse(body) ?? FromCode(code, body);
+        var status = StatusReader.TryRead(body) ?? FromCode(code, body);
         if (status.Code is null) status = status with { Code = (int)code };
         if (retryAfter?.Delta is { } wait && status.Details?.RetryAfterSeconds is null)
         {
@@ -26,19 +25,6 @@ internal static class ResponseErrors
         }
 
         return new StatusException(status);
-    }
-
-    private static Status? Parse(ReadOnlySpan<byte> body)
-    {
-        if (body.IndexOf("\"Status\""u8) < 0) return null;
-        try
-        {
-            return StatusReader.Read(body) is { Kind: "Status" } status ? status : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
     }
 
     private static Status FromCode(HttpStatusCode code, ReadOnlySpan<byte> body)

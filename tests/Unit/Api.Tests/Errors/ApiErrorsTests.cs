@@ -91,6 +91,15 @@ public class ApiErrorsTests
     }
 
     [Fact]
+    public void The_causes_of_a_large_status_are_not_decoded()
+    {
+        var causes = string.Join(',', Enumerable.Repeat("{}", 100_000));
+        var json = $$"""{"kind":"Status","status":"Failure","details":{"causes":[{{causes}}]},"message":"no"}""";
+        var error = ApiErrors.FromResponse(500, Encoding.UTF8.GetBytes(json));
+        Assert.Equal((500, "no", false), (error.Code, error.Message, error.Status.Details is not null));
+    }
+
+    [Fact]
     public void A_response_without_a_status_is_told_by_its_code()
     {
         var error = ApiErrors.FromResponse(503, "upstream is gone"u8);

@@ -1,12 +1,11 @@
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 
-namespace MiniKube.Machinery.Client.Rest;
+namespace MiniKube.Machinery.Api.Errors;
 
 /// <summary>Decodes the Status of a failed response or an ERROR event. A large one is reduced to its kind, code, reason and the start of
 /// its message, because causes and unknown members take many times their size in memory.</summary>
-internal static class StatusReader
+public static class StatusReader
 {
     private const int LongestStatus = 64 * 1024;
 
@@ -21,6 +20,20 @@ internal static class StatusReader
         catch (Exception e) when (e is InvalidOperationException or FormatException)
         {
             throw new JsonException(e.Message, e);
+        }
+    }
+
+    /// <returns>Null if the body is not a Status.</returns>
+    public static Status? TryRead(ReadOnlySpan<byte> body)
+    {
+        if (body.IndexOf("\"Status\""u8) < 0) return null;
+        try
+        {
+            return Read(body) is { Kind: "Status" } status ? status : null;
+        }
+        catch (JsonException)
+        {
+            return null;
         }
     }
 
