@@ -60,6 +60,34 @@ public sealed class PodLevelResourcesTests
         Assert.Contains("resize init 1024 1073741824", world.Runtime.Calls);
     }
 
+    [Theory]
+    [InlineData("1Gi")]
+    [InlineData("2Gi")]
+    public async Task The_status_has_the_old_limit_until_a_container_that_must_restart_has_stopped(string memory)
+    {
+        var pod = Pod(Container("main") with
+        {
+            ResizePolicy = [new ContainerResizePolicy { ResourceName = "cpu", RestartPolicy = "RestartContainer" }],
+        });
+        await using var world = new WorkerWorld();
+        world.Start(Limited("2", pod));
+        await world.SeeAsync(s => s.Phase == "Running");
+        var whileStopping = new TaskCompletionSource<PodStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.Runtime.Stopping = _ =>
+        {
+            whileStopping.TrySetResult(world.Latest(pod.Uid)!);
+            return null;
+        };
+
+        world.Worker.Update(new PodTarget(Limited("1", pod, memory)));
+        await world.SeeLaterAsync((s, _) => s.ContainerStatuses![0].RestartCount == 1);
+
+        var limits = (await whileStopping.Task).Resources!.Limits!;
+        Assert.Equal(("2", memory), (limits["cpu"].Text, limits["memory"].Text));
+        world.Worker.Wake();
+        await world.SeeAsync(s => s.Resources!.Limits!["cpu"].Text == "1" && s.Conditions!.All(c => c.Type != "PodResizeInProgress"));
+    }
+
     [Fact]
     public void A_pod_without_requests_of_its_own_is_allocated_those_of_its_containers()
     {
@@ -70,11 +98,11 @@ public sealed class PodLevelResourcesTests
 
     private static Dictionary<string, Quantity> Cpu(string amount) => new() { ["cpu"] = new(amount) };
 
-    private static Pod Limited(string cpu, Pod pod) => pod with
+    private static Pod Limited(string cpu, Pod pod, string memory = "1Gi") => pod with
     {
         Spec = pod.Spec! with
         {
-            Resources = new ResourceRequirements { Limits = new Dictionary<string, Quantity>(Cpu(cpu)) { ["memory"] = new("1Gi") } },
+            Resources = new ResourceRequirements { Limits = new Dictionary<string, Quantity>(Cpu(cpu)) { ["memory"] = new(memory) } },
         },
     };
 }
