@@ -62,9 +62,11 @@ public sealed class OciMountsTests : IDisposable
         Assert.Throws<ClusterException>(() => OciMounts.Resolve(config.ToJsonString(), _image));
     }
 
-    [Fact]
-    public void With_runsc_a_volume_cannot_cover_an_earlier_one() =>
-        Assert.Throws<ClusterException>(() => OciMounts.Resolve(Config("/run/secrets /var/run"), _image, isRunsc: true));
+    [Theory]
+    [InlineData("/run/secrets /var/run")]
+    [InlineData("/run /var/run")]
+    public void With_runsc_a_volume_cannot_cover_an_earlier_one(string destinations) =>
+        Assert.Throws<ClusterException>(() => OciMounts.Resolve(Config(destinations), _image, isRunsc: true));
 
     /// <param name="expected">Null if it is refused.</param>
     [Theory]

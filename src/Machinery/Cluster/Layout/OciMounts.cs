@@ -54,8 +54,10 @@ public static class OciMounts
             var path = Resolve((string)mount!["destination"]!, image, volumes, isRunsc);
             if (path is "" or "/dev" || KernelFolders.Any(folder => IsInside(path + "/", folder)))
                 throw new ClusterException($"a volume cannot be mounted at {path}/");
-            // runsc looks up all paths again after it has mounted them.
-            if (isRunsc && volumes.Any(volume => IsInside(volume, path))) throw new ClusterException($"{path} covers another volume");
+            // runsc looks up all paths again after it has mounted them. Of two volumes at one path, it would serve the upper one
+            // with the write access of the lower one.
+            if (isRunsc && volumes.Any(volume => IsInside(volume + "/", path)))
+                throw new ClusterException($"{path} covers another volume");
             mount["destination"] = path;
             volumes.Add(path);
         }
