@@ -58,6 +58,11 @@ public sealed class BridgeTests
         static string Target(string source) => source.Contains(':') ? "fd00:10:89::12" : source == "127.0.0.2" ? "127.0.0.1" : "10.89.0.12";
     }
 
+    [Fact]
+    public async Task Only_the_machine_can_send_to_a_load_balancer_across_the_bridge() =>
+        Assert.Equal(["10.244.3.99"], await ArrivingAsync(mac: "0c", ["10.89.0.13", "10.244.3.5", "10.244.3.99"],
+            s => s == "10.244.3.99" ? $"{s},10.89.0.12,80" : $"{s},10.89.0.64,80"));
+
     /// <summary>The machine may forward packets, and its load balancer limits connections by address.</summary>
     [Theory]
     [InlineData("10.96.0.10", "10.89.0.1", 40000, true)]

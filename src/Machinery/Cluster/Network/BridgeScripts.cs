@@ -94,11 +94,12 @@ internal static class BridgeScripts
     }
 
     /// <summary>API servers and their load balancer divide connections among addresses, so a node must reach them with its own address.
-    /// It must not use those of its pods, nor be masqueraded by another node. Each node translates cluster IPs itself.</summary>
+    /// It must not use those of its pods, nor be masqueraded by another node. Each node translates cluster IPs and the addresses of
+    /// load balancers itself; another node would see its pods with the masqueraded address.</summary>
     private static string ApiRules(ClusterSpec spec) => $$"""
         ip daddr { {{spec.Network.ControlPlane}}, {{NodeIps(spec)}} } ip saddr != { {{NodeIps(spec)}} } \
           tcp dport {{ClusterNetwork.LoadBalancerPort}}-{{ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas)}} jump replies
-        ip daddr {{ClusterNetwork.ServiceCidr}} drop
+        ip daddr { {{ClusterNetwork.ServiceCidr}}, {{spec.Network.LoadBalancerCidr}} } drop
         ip6 daddr {{ClusterNetwork.ServiceCidrV6}} drop
         """;
 
