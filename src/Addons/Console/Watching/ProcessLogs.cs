@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Addons.Console.Watching;
 
@@ -14,9 +15,9 @@ internal sealed class ProcessLogs(string folder, ClusterFeed cluster)
     /// <returns>Whole lines; null if there is no such log.</returns>
     public async Task<LogPart?> ReadAsync(string process, long after, CancellationToken cancellationToken)
     {
-        var file = Path.Combine(folder, process + ".log");
-        if (!cluster.Processes.Contains(process) || !File.Exists(file)) return null;
-        await using var log = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        if (!cluster.Processes.Contains(process)) return null;
+        await using var log = RegularFiles.OpenRead(RegularFiles.FollowOnce(Path.Combine(folder, process + ".log")));
+        if (log is null) return null;
         var isContinued = after >= 0 && after <= log.Length && log.Length - after <= MaxPart;
         var begin = isContinued ? after : Math.Max(0, log.Length - MaxPart);
         log.Seek(begin, SeekOrigin.Begin);

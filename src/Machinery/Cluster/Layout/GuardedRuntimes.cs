@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Hosting.Files;
+
 namespace MiniKube.Machinery.Cluster.Layout;
 
 /// <summary>
@@ -117,8 +119,6 @@ public static class GuardedRuntimes
     private static void Replace(string file, string text)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        File.WriteAllText(file + ".new", text);
-        File.SetUnixFileMode(file + ".new", UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        File.Move(file + ".new", file, overwrite: true);
+        RegularFiles.Replace(file, text, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 }

@@ -36,7 +36,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         var images = progress.StepAsync("images", () => BuildImagesAsync(cancellationToken),
             _ => "pause, busybox, the example's web server and the add-ons are available");
         await StopServersWithoutKeyAsync(cancellationToken).ConfigureAwait(false);
-        await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time).Ensure(PkiPlan.Local(_spec))),
+        await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time, progress).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
         if (!_spec.HasContainers) await CreateNodesAsync(cancellationToken).ConfigureAwait(false);
         await new ConfigurationFiles(cluster, progress, StopGrace).WriteAsync(cancellationToken).ConfigureAwait(false);

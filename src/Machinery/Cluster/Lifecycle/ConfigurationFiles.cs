@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
@@ -20,7 +21,17 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
             cancellationToken).ConfigureAwait(false);
         var shims = _spec.HasContainers ? [] : RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? "");
         if (shims.Count > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", shims.Select(s => s.Name))}");
-        foreach (var n in _spec.NodeNumbers) await WriteNodeAsync(n, shims, cancellationToken).ConfigureAwait(false);
+        foreach (var n in _spec.NodeNumbers)
+        {
+            try
+            {
+                await WriteNodeAsync(n, shims, cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception e) when (_spec.HasContainers && ClusterContainer.IsVolumeError(e))
+            {
+                progress.Line("!", "configuration", $"{ClusterNetwork.NodeName(n)} was not updated: {e.Message}");
+            }
+        }
     }
 
     private async Task WriteNodeAsync(int n, IReadOnlyList<RuntimeShim> shims, CancellationToken cancellationToken)
@@ -28,8 +39,7 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         if (_spec.HasStaticPods) Directory.CreateDirectory(_paths.Manifests(n));
         Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
         GuardedRuntimes.Write(n, _paths);
-        await File.WriteAllTextAsync(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths),
-            cancellationToken).ConfigureAwait(false);
+        RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths));
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, shims: shims),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);
@@ -38,13 +48,12 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
     /// <summary>Stops the process before writing its file, so that an interrupted run cannot leave it with the old settings.</summary>
     private async Task ReplaceAsync(string file, string text, Func<ClusterProcess, bool> isReader, CancellationToken cancellationToken)
     {
-        if (cluster.Processes.FirstOrDefault(isReader) is { IsRunning: true } reader
-            && !(File.Exists(file) && await File.ReadAllTextAsync(file, cancellationToken).ConfigureAwait(false) == text))
+        if (cluster.Processes.FirstOrDefault(isReader) is { IsRunning: true } reader && RegularFiles.ReadEnd(file) != text)
         {
             progress.Line("…", "configuration", $"restarting {reader.Name}, because {file} has changed");
             await reader.StopAsync(stopGrace, cancellationToken).ConfigureAwait(false);
         }
 
-        await File.WriteAllTextAsync(file, text, cancellationToken).ConfigureAwait(false);
+        RegularFiles.Replace(file, text);
     }
 }

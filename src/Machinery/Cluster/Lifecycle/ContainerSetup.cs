@@ -48,10 +48,17 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
         for (var n = 1; n <= cluster.Spec.Nodes; n++)
         {
             var own = cluster.Paths.Of(ClusterNetwork.NodeName(n));
-            cluster.Spec.Save(own);
-            Directory.CreateDirectory(own.Node(n));
             Link(cluster.Paths.Node(n), own.Node(n));
             foreach (var process in cluster.Processes.Where(p => p.Spec.Node == n)) Link(process.Spec.LogFile, own.Log(process.Name));
+            try
+            {
+                cluster.Spec.Save(own);
+                Directory.CreateDirectory(own.Node(n));
+            }
+            catch (Exception e) when (ClusterContainer.IsVolumeError(e))
+            {
+                progress.Line("!", "containers", $"{ClusterNetwork.NodeName(n)} was not updated: {e.Message}");
+            }
         }
     }
 

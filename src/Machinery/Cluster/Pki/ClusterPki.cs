@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Pki;
@@ -6,7 +8,8 @@ namespace MiniKube.Machinery.Cluster.Pki;
 /// <summary>Issues the certificates of a cluster into the files that kubeadm uses: there is a certificate authority for the API, one for
 /// front proxies and one for the store, and each component has the identity that Kubernetes gives it. Existing files are kept. Private
 /// files have mode 0600.</summary>
-public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
+/// <param name="progress">If given, a node whose volume cannot be written is reported there and skipped.</param>
+public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? progress = null)
 {
     private int _issued;
     private bool _isRenewal;
@@ -26,7 +29,18 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         EnsureComponents(cluster, plan);
         if (!File.Exists(paths.PkiFile("sa.key"))) PemFiles.WriteRsaKeyPair(paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
         if (!File.Exists(paths.EncryptionConfig)) PemFiles.WritePrivate(paths.EncryptionConfig, EncryptionConfiguration());
-        foreach (var node in plan.Nodes) HandOver(node.Name);
+        foreach (var node in plan.Nodes)
+        {
+            try
+            {
+                HandOver(node.Name);
+            }
+            catch (Exception e) when (progress is not null && ClusterContainer.IsVolumeError(e))
+            {
+                progress.Line("!", "certificates", $"{node.Name} was not updated: {e.Message}");
+            }
+        }
+
         return _issued;
     }
 
@@ -69,7 +83,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         foreach (var file in files)
         {
             var (copy, text) = (Path.Combine(own.Root, Path.GetRelativePath(paths.Root, file)), File.ReadAllText(file));
-            if (!File.Exists(copy) || File.ReadAllText(copy) != text) PemFiles.WritePrivate(copy, text);
+            if (RegularFiles.ReadEnd(copy) != text) PemFiles.WritePrivate(copy, text);
         }
     }
 

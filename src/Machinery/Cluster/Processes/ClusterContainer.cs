@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Hosting.Files;
+
 namespace MiniKube.Machinery.Cluster.Processes;
 
 /// <summary>A container of <c>docker compose</c>. Its main program, <c>deploy/compose/serve</c>, records itself like a process of the
@@ -34,6 +36,9 @@ internal sealed class ClusterContainer(string name, ClusterPaths paths, TimeProv
     public ProcessRecord? Load(string file) => ProcessRecord.Load(file) is { } record
         && (Paths == paths || (record.PidNamespace ?? ProcessFinder.OwnNamespace) != ProcessFinder.OwnNamespace) ? record : null;
 
+    /// <summary>A stolen node can make writes to its volume fail, which must not affect the rest of the cluster.</summary>
+    public static bool IsVolumeError(Exception error) => error is IOException or UnauthorizedAccessException;
+
     /// <exception cref="ClusterException">It is not running.</exception>
     public int RequirePid() => Pid ?? throw new ClusterException(NotRunning);
 
@@ -54,7 +59,7 @@ internal sealed class ClusterContainer(string name, ClusterPaths paths, TimeProv
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
         }
 
-        var error = await File.ReadAllTextAsync(reply, cancellationToken).ConfigureAwait(false);
+        var error = RegularFiles.ReadEnd(reply) ?? $"the reply of the container {name} is not a regular file";
         File.Delete(reply);
         if (error.Length > 0) throw new ClusterException(error.Replace("error: ", "", StringComparison.Ordinal).Trim());
     }

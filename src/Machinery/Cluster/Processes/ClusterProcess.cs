@@ -136,7 +136,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     /// </summary>
     public bool Pause()
     {
-        if (Find() is { IsPaused: false }) File.WriteAllText(PausedFile, "");
+        if (Find() is { IsPaused: false }) RegularFiles.Replace(PausedFile, "");
         return Send(Signal.Stop);
     }
 
@@ -186,7 +186,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
 
     private void PreventRestart()
     {
-        File.WriteAllText(StoppedFile, "");
+        RegularFiles.Replace(StoppedFile, "");
         if (Spec.StaticPod is { } pod) Withdraw(pod);
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -29,12 +30,12 @@ public sealed record ProcessRecord
 
     internal static ProcessRecord? Load(string file)
     {
-        if (!File.Exists(file)) return null;
+        if (RegularFiles.ReadEnd(file) is not { } json) return null;
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllText(file), ClusterJson.Default.ProcessRecord);
+            return JsonSerializer.Deserialize(json, ClusterJson.Default.ProcessRecord);
         }
-        catch (Exception e) when (e is JsonException or FileNotFoundException)
+        catch (JsonException)
         {
             return null;
         }

@@ -1,15 +1,15 @@
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Status;
 
 /// <summary>Reads the end of a log file, and follows it.</summary>
 public static partial class LogTail
 {
-    private const int EndOfLog = 64 * 1024;
-
     /// <summary>The last lines, indented.</summary>
     public static string Of(string file, int lines) =>
-        File.Exists(file) ? string.Join('\n', File.ReadLines(file).TakeLast(lines).Select(l => "  " + Plain(l)))
+        RegularFiles.ReadEnd(RegularFiles.FollowOnce(file)) is { } end
+            ? string.Join('\n', end.TrimEnd('\n').Split('\n').TakeLast(lines).Select(l => "  " + Plain(l)))
             : $"  ({file} does not exist)";
 
     /// <summary>
@@ -17,11 +17,8 @@ public static partial class LogTail
     /// </summary>
     public static string? LastMessage(string file)
     {
-        if (!File.Exists(file)) return null;
-        using var log = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        log.Seek(-Math.Min(log.Length, EndOfLog), SeekOrigin.End);
-        using var reader = new StreamReader(log);
-        var last = reader.ReadToEnd().Split('\n').LastOrDefault(l => l.Length > 0 && !char.IsWhiteSpace(l[0]));
+        var last = RegularFiles.ReadEnd(RegularFiles.FollowOnce(file))?.Split('\n')
+            .LastOrDefault(l => l.Length > 0 && !char.IsWhiteSpace(l[0]));
         return last is null ? null : KlogHeader().Replace(last, "");
     }
 
@@ -30,8 +27,8 @@ public static partial class LogTail
     public static async Task CopyAsync(string file, int? lines, bool follow, TextWriter output, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        if (!File.Exists(file)) throw new ClusterException($"{file} does not exist");
-        using var reader = new StreamReader(new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        using var reader = new StreamReader(
+            RegularFiles.OpenRead(RegularFiles.FollowOnce(file)) ?? throw new ClusterException($"{file} does not exist"));
         var kept = new Queue<string>();
         while (await reader.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
         {
