@@ -78,18 +78,15 @@ public sealed class GroupWorkerTests
     }
 
     [Fact]
-    public async Task An_absent_owner_is_requested_again_if_it_returns_before_its_dependent_is_decided()
+    public async Task A_dependent_with_owners_in_two_groups_is_decided_by_one_worker()
     {
-        using var server = new Groups(_api, new Thing("b", "alive", []));
+        using var server = new Groups(_api);
         await CreateAsync("first", Owner("b", "hanging"));
         await RunAsync(server, async () =>
         {
             await server.Hangs.Task.WaitAsync(Patience);
-            await CreateAsync("both", Owner("a", "restored"), Owner("b", "alive"));
-            await server.ReadAsync("restored", times: 2); // for the unknown owner, and for its dependent
-            await server.ReportAsync(new Thing("a", "restored", []));
-            server.Recovers.SetResult();
-            await server.ReadAsync("restored", times: 3);
+            await CreateAsync("both", Owner("a", "gone"), Owner("b", "gone-too"));
+            await Groups.UntilAsync(() => _api.All("configmaps").Count == 1);
         });
     }
 
@@ -206,7 +203,6 @@ public sealed class GroupWorkerTests
             """;
 
         private readonly ConcurrentQueue<Thing> _things = new(things);
-        private readonly ConcurrentQueue<string> _reads = new();
         private readonly Channel<string> _eventsOfA = Channel.CreateUnbounded<string>();
         private int _hanging;
 
@@ -221,8 +217,6 @@ public sealed class GroupWorkerTests
         private TaskCompletionSource StoreWatched { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public Task WrittenAsync(string write) => UntilAsync(() => Writes.Contains(write));
-
-        public Task ReadAsync(string name, int times) => UntilAsync(() => _reads.Count(r => r == name) >= times);
 
         /// <summary>Adds an object to <c>a.io</c>, and waits until the garbage collector has deleted one that is reported later.</summary>
         public Task ReportAsync(Thing thing)
@@ -259,7 +253,6 @@ public sealed class GroupWorkerTests
                 return Answer(await request.Content!.ReadAsStringAsync(cancellationToken));
             }
 
-            _reads.Enqueue(name);
             if (name == "hanging")
             {
                 Interlocked.Increment(ref _hanging);

@@ -16,14 +16,12 @@ public sealed partial class GarbageCollector
         }
 
         var stored = await _stored.OfAsync(owner, cancellationToken);
-        // Skip objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the deletion.
-        var dependents = _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>().UnionBy(stored, d => d.Uid)
-            .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace).ToList();
-        var progress = node.Progress ??= new GroupProgress(_time.GetTimestamp());
-        foreach (var known in dependents.Where(d => !progress.IsOrphaned(d)).OrderBy(d => d.Resource.Group, StringComparer.Ordinal))
+        var dependents = DependentsOf(owner).UnionBy(stored, d => d.Uid).ToList();
+        foreach (var known in dependents) await OrphanAsync(known, node, client, cancellationToken);
+        if (DependentsOf(owner).ExceptBy(dependents.Select(d => d.Uid), d => d.Uid).Any())
         {
-            await OrphanAsync(known, node, client, cancellationToken);
-            if (_groups.Contains(known.Resource.Group)) progress.AddOrphaned(known);
+            OrphaningQueueOf(owner.Uid).Add(Orphaning + owner.Uid);
+            return;
         }
         if (await LatestAsync(owner, client, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
         {
@@ -31,6 +29,11 @@ public sealed partial class GarbageCollector
             await client.RemoveFinalizerAsync(fresh, OwnershipGraph.OrphanFinalizer, cancellationToken);
         }
     }
+
+    /// <summary>Skips objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the
+    /// deletion.</summary>
+    private IEnumerable<PartialObject> DependentsOf(PartialObject owner) => _graph.DependentsOf(owner.Uid).Select(d => d.Object)
+        .OfType<PartialObject>().Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace);
 
     private async Task OrphanAsync(PartialObject dependent, GraphNode owner, MetadataClient client, CancellationToken cancellationToken)
     {

@@ -61,6 +61,7 @@ public sealed partial class GarbageCollector : KeyedController
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => new LoopGroup(_time)
         .Add("monitors", MonitorAsync)
         .Add("slow workers", stop => ReconcileLoop.RunAsync(_slow, 4, ReconcileAsync, Log, stop))
+        .Add("several groups", _groups.RunAsync)
         .Add("circles", stop => ReconcileLoop.RunAsync(_circles, 1, (_, _) => BreakCirclesAsync(), Log, stop))
         .RunAsync(cancellationToken);
 
@@ -78,18 +79,11 @@ public sealed partial class GarbageCollector : KeyedController
         try
         {
             await (owner is null ? CheckAsync(node, client, cancellationToken) : OrphanDependentsAsync(node, client, cancellationToken));
-            node.Progress = null;
         }
         catch (OtherWorkerException e)
         {
             if (e.Queue.Count < LongestQueueForHandover) e.Queue.Add(key);
             else (owner is null ? QueueOf(node) : OrphaningQueueOf(node.Uid)).AddAfter(key, Unseen);
-        }
-        catch
-        {
-            // An absent owner may be restored. Newer results are kept, because a handover resets the delay between retries.
-            if (node.Progress is { } progress && _time.GetElapsedTime(progress.Started) > Unseen) node.Progress = null;
-            throw;
         }
     }
 
@@ -168,19 +162,12 @@ public sealed partial class GarbageCollector : KeyedController
 
     private async Task CollectAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
-        // Aggregated owners come first, because the dependent must be read and written by one worker.
-        var (known, progress) = (node.Object!, node.Progress ??= new GroupProgress(_time.GetTimestamp()));
-        foreach (var owner in known.Owners.Where(o => IsAggregated(o) && progress.StateOf(o) is null).OrderBy(GroupOf))
-            progress.Add(owner, await StateOfAsync(owner, known.Namespace, client, cancellationToken));
-        if (await LatestAsync(known, client, cancellationToken) is not { IsBeingDeleted: false } latest) return;
+        if (await LatestAsync(node.Object!, client, cancellationToken) is not { IsBeingDeleted: false } latest) return;
         ReportOwnerInAnotherNamespace(latest);
         var owners = new List<OwnerState>();
         foreach (var owner in latest.Owners)
         {
-            // A reference that is not in the graph yet is checked when the watch reports it.
-            var state = IsAggregated(owner)
-                ? progress.StateOf(owner) ?? OwnerState.Solid
-                : await StateOfAsync(owner, latest.Namespace, client, cancellationToken);
+            var state = await StateOfAsync(owner, latest.Namespace, client, cancellationToken);
             owners.Add(state == OwnerState.Absent && _orphaned.Contains(owner, latest.Namespace) ? OwnerState.Orphaned : state);
         }
         var plan = CollectionPlan.For(latest, owners, _graph.HasDependents(node.Uid));
@@ -243,10 +230,7 @@ public sealed partial class GarbageCollector : KeyedController
 
     private void Seen(PartialObject now)
     {
-        var before = _graph.Find(now.Uid)?.Object;
-        _absent.Forget(now, before);
-        // An unfinished reconcile of a dependent may have found this owner absent.
-        foreach (var dependent in before is null ? _graph.DependentsOf(now.Uid) : []) dependent.Progress = null;
+        _absent.Forget(now, _graph.Find(now.Uid)?.Object);
         _orphaned.Forget(now);
         var queueOfGroup = _groups.QueueOf(now.Resource.Group);
         Enqueue(_graph.Upsert(now, isAggregated: queueOfGroup is not null));
@@ -263,10 +247,6 @@ public sealed partial class GarbageCollector : KeyedController
 
     private void Lost(GroupResource resource, string uid) => Enqueue(_graph.Remove(resource, uid));
 
-    private static string GroupOf(OwnerReference owner) => OwnerIdentity.Of(owner, "").Group;
-
-    private bool IsAggregated(OwnerReference owner) => _groups.Contains(GroupOf(owner));
-
     private WorkQueue<string> QueueOf(GraphNode node) => _groups.QueueOf(node.Group) ?? (node.IsSlow ? _slow : Queue);
 
     private WorkQueue<string> OrphaningQueueOf(string uid) => _groups.QueueOf(_graph.Find(uid)?.Group ?? "") ?? _slow;
@@ -274,11 +254,7 @@ public sealed partial class GarbageCollector : KeyedController
     private void Enqueue(GraphWork work)
     {
         _objects.Set(_graph.Count);
-        foreach (var node in work.Check.Select(_graph.Find).OfType<GraphNode>())
-        {
-            node.Progress = null;
-            QueueOf(node).Add(node.Uid);
-        }
+        foreach (var node in work.Check.Select(_graph.Find).OfType<GraphNode>()) QueueOf(node).Add(node.Uid);
         foreach (var uid in work.Orphan) OrphaningQueueOf(uid).Add(Orphaning + uid);
         if (work.MayHaveCircles) _circles.AddAfter("circles", CircleSearchDelay);
     }

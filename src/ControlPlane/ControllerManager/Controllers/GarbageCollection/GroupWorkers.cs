@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
@@ -13,45 +11,33 @@ internal sealed class OtherWorkerException(string group, WorkQueue<string> queue
     public WorkQueue<string> Queue => queue;
 }
 
-/// <summary>What the workers of aggregated API groups have done for a key. Without it, a key that involves two groups would move between
-/// their workers forever. Safe for concurrent use.</summary>
-internal sealed class GroupProgress(long started)
-{
-    private readonly ConcurrentDictionary<(string, string, string, string), OwnerState> _owners = new(concurrencyLevel: 1, capacity: 1);
-    private readonly ConcurrentDictionary<(string, string), bool> _orphaned = new(concurrencyLevel: 1, capacity: 1);
-
-    /// <summary>When the first attempt started, from <see cref="TimeProvider.GetTimestamp"/>.</summary>
-    public long Started => started;
-
-    /// <summary>Returns null if the owner has not been looked up yet.</summary>
-    public OwnerState? StateOf(OwnerReference owner) => _owners.TryGetValue(KeyOf(owner), out var state) ? state : null;
-
-    public void Add(OwnerReference owner, OwnerState state) => _owners[KeyOf(owner)] = state;
-
-    public bool IsOrphaned(PartialObject dependent) => _orphaned.ContainsKey((dependent.Resource.Group, dependent.Uid));
-
-    public void AddOrphaned(PartialObject dependent) => _orphaned[(dependent.Resource.Group, dependent.Uid)] = true;
-
-    private static (string, string, string, string) KeyOf(OwnerReference owner) => (owner.ApiVersion, owner.Kind, owner.Name, owner.Uid);
-}
-
-/// <summary>A queue and a worker for each aggregated API group, because its server may never respond.</summary>
+/// <summary>A queue and a worker for each aggregated API group, because its server may never respond. One more worker has the
+/// keys that involve several such groups.</summary>
 /// <param name="reconcile">Gets a key and the worker's group.</param>
 internal sealed class GroupWorkers(Func<string, string, CancellationToken, Task> reconcile, Func<string, string> namespaceOf,
     TimeProvider time, ILogger log)
 {
+    private const string AnyGroup = "*";
     private readonly ConcurrentDictionary<string, Worker> _workers = new(StringComparer.Ordinal);
+    private readonly WorkQueue<string> _severalGroups = new(time, groupOf: namespaceOf);
+
+    /// <summary>Runs the worker for keys that involve several groups.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        ReconcileLoop.RunAsync(_severalGroups, 1, (key, token) => reconcile(key, AnyGroup, token), log, cancellationToken);
 
     /// <summary>Null if the group has no worker. Safe for concurrent use.</summary>
     public WorkQueue<string>? QueueOf(string group) => _workers.GetValueOrDefault(group)?.Queue;
 
     public bool Contains(string group) => _workers.ContainsKey(group);
 
+    /// <summary>A key moves at most twice, so each worker can start from the beginning: from a shared worker to that of a group, and from
+    /// there to the one for several groups.</summary>
     /// <param name="ownGroup">The group of the calling worker; null for a shared worker.</param>
     /// <exception cref="OtherWorkerException">The group has a worker, and it is not the caller.</exception>
     public void RequireWorker(string group, string? ownGroup)
     {
-        if (group != ownGroup && QueueOf(group) is { } queue) throw new OtherWorkerException(group, queue);
+        if (ownGroup != group && ownGroup != AnyGroup && QueueOf(group) is { } queue)
+            throw new OtherWorkerException(group, ownGroup is null ? queue : _severalGroups);
     }
 
     /// <summary>Starts the missing workers of these groups, and stops all others. Calls must not overlap.</summary>

@@ -22,9 +22,6 @@ public sealed record GraphNode
     /// <summary>Whether an aggregated API server has reported the object.</summary>
     public bool IsAggregated { get; init; }
 
-    /// <summary>The results of an unfinished reconcile. They are discarded with the node, and whenever it must be checked again.</summary>
-    internal GroupProgress? Progress { get; set; }
-
     public bool IsVirtual => Object is null;
 
     public bool HasOwnerIn(string group) => (Object?.Owners ?? [Reference!]).Any(o => OwnerIdentity.Of(o, "").Group == group);
