@@ -91,7 +91,7 @@ public sealed class GroupWorkerTests
     }
 
     [Fact]
-    public async Task Keys_that_do_not_fit_into_the_queue_of_a_group_are_not_logged()
+    public async Task A_namespace_that_fills_the_queue_of_a_group_neither_delays_others_nor_fills_the_log()
     {
         using var server = new Groups(_api);
         await CreateAsync("first", Owner("b", "hanging"));
@@ -103,6 +103,12 @@ public sealed class GroupWorkerTests
             await CreateAsync("last", new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "gone", Uid = "stored" });
             await _api.UntilAsync(() => _api.All("configmaps").Count == 102, "the dependent of a stored owner is collected");
             Assert.DoesNotContain(_logged, line => line.Contains("must wait for the worker", StringComparison.Ordinal));
+
+            await CreateInAsync("other", "dependent", Owner("b", "gone"));
+            await CreateInAsync("other", "last", new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "x", Uid = "x" });
+            await _api.UntilAsync(() => _api.All("configmaps").Count == 103, "the key of the other namespace is handed over");
+            server.Recovers.SetResult();
+            await Groups.UntilAsync(() => _api.Writes.Any(w => w.Contains("/other/configmaps/dependent", StringComparison.Ordinal)));
         });
     }
 
@@ -134,11 +140,13 @@ public sealed class GroupWorkerTests
     private static OwnerReference Owner(string group, string name) =>
         new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
 
-    private async Task CreateAsync(string name, params OwnerReference[] owners)
+    private Task CreateAsync(string name, params OwnerReference[] owners) => CreateInAsync("default", name, owners);
+
+    private async Task CreateInAsync(string ns, string name, params OwnerReference[] owners)
     {
         await using var client = _api.Client("test");
         await client.Resource<ConfigMap>().CreateAsync(
-            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = name, OwnerReferences = owners } }, default);
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = ns, Name = name, OwnerReferences = owners } }, default);
     }
 
     private async Task RunAsync(Groups server, Func<Task> test)

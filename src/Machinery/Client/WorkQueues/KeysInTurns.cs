@@ -6,6 +6,8 @@ internal sealed class KeysInTurns<TKey>
     private readonly Dictionary<string, Queue<TKey>> _groups = new(StringComparer.Ordinal);
     private readonly Queue<string> _turns = new();
 
+    public int CountOf(string group) => _groups.GetValueOrDefault(group)?.Count ?? 0;
+
     public void Enqueue(TKey key, string group)
     {
         if (!_groups.TryGetValue(group, out var keys))

@@ -51,6 +51,12 @@ public sealed class WorkQueue<TKey>
     /// <summary>The number of keys that are ready, without delayed ones.</summary>
     public int Count => _count;
 
+    /// <summary>The part of <see cref="Count"/> that belongs to one group.</summary>
+    public int CountOf(string group)
+    {
+        lock (_gate) return _order.CountOf(group);
+    }
+
     public void Add(TKey key)
     {
         lock (_gate)

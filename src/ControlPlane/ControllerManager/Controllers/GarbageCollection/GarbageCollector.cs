@@ -17,8 +17,10 @@ public sealed partial class GarbageCollector : KeyedController
     private const string Orphaning = "orphan/";
     private const int LongestQueueOfGroup = 100_000;
 
-    /// <summary>If a group's queue is this long, keys are handed over later, so that it stays bounded while its server hangs.</summary>
+    /// <summary>If a group's queue is this long, keys are handed over later, so that it stays bounded while its server hangs. A namespace
+    /// with fewer than <see cref="ReservedPerNamespace"/> keys in it can add more, up to five times this.</summary>
     private const int LongestQueueForHandover = 10_000;
+    private const int ReservedPerNamespace = 1000;
     private static readonly TimeSpan Unseen = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a new monitor usually takes to list its resource.</summary>
@@ -82,7 +84,8 @@ public sealed partial class GarbageCollector : KeyedController
         }
         catch (OtherWorkerException e)
         {
-            if (e.Queue.Count < LongestQueueForHandover) e.Queue.Add(key);
+            var limit = e.Queue.CountOf(NamespaceOf(key)) < ReservedPerNamespace ? 5 * LongestQueueForHandover : LongestQueueForHandover;
+            if (e.Queue.Count < limit) e.Queue.Add(key);
             else (owner is null ? QueueOf(node) : OrphaningQueueOf(node.Uid)).AddAfter(key, Unseen);
         }
     }
