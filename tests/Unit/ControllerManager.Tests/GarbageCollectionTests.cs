@@ -1,5 +1,4 @@
 using System.Text;
-using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Catalogue;
@@ -138,22 +137,6 @@ public sealed class GarbageCollectionTests
         Assert.False(absent.Contains(reference, "default"));
         absent.Add(OwnerIdentity.Of(reference, ""));
         Assert.True(absent.Contains(reference, "default"));
-    }
-
-    [Fact]
-    public void OrphanedOwnersAreLimitedInNumberAndTime()
-    {
-        var time = new FakeTimeProvider();
-        var (orphaned, references) = (new OrphanedOwners(time), Item("x", ["first", "0"]).Owners);
-        orphaned.Add(Item("first"));
-        Assert.True(orphaned.Contains(references[0], "default"));
-        Assert.False(orphaned.Contains(references[0], "elsewhere"));
-        time.Advance(TimeSpan.FromSeconds(1));
-        for (var i = 0; i < OrphanedOwners.Size; i++) orphaned.Add(Item($"{i}"));
-        Assert.False(orphaned.Contains(references[0], "default"));
-        Assert.True(orphaned.Contains(references[1], "default"));
-        time.Advance(OrphanedOwners.Retention);
-        Assert.False(orphaned.Contains(references[1], "default"));
     }
 
     [Fact]

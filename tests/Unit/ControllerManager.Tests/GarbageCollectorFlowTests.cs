@@ -72,19 +72,6 @@ public sealed class GarbageCollectorFlowTests
     }
 
     [Fact]
-    public async Task A_dependent_that_is_seen_after_an_orphaning_deletion_is_orphaned()
-    {
-        await using var world = new ControllerWorld();
-        var owner = await CreateOwnerAsync(world);
-        await OrphanAsync(world);
-
-        await world.CreateAsync(DependentOf(owner, "default"));
-
-        await world.Api.UntilAsync(() => world.All<Secret>().All(s => s.Metadata!.OwnerReferences is null or []), "a decision");
-        Assert.Single(world.All<Secret>());
-    }
-
-    [Fact]
     public async Task An_owner_that_is_restored_after_an_orphaning_deletion_takes_its_dependents_with_it()
     {
         await using var world = new ControllerWorld();

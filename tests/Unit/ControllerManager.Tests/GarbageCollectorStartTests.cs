@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -42,6 +43,30 @@ public sealed class GarbageCollectorStartTests
             // All steps together are shorter than the minute after which every unseen owner is looked for.
             await UntilLeftAsync(0, step: TimeSpan.FromMilliseconds(2));
         });
+    }
+
+    [Fact]
+    public async Task ADependentOfANewKindIsOrphaned()
+    {
+        _api.Undiscovered = "secrets";
+        await using var client = _api.Client("test");
+        var metadata = new ObjectMeta { Namespace = "default", Name = "a" };
+        var owner = await client.Resource<ConfigMap>().CreateAsync(new() { Metadata = metadata with { Finalizers = ["orphan"] } }, default);
+        await CreateDependentAsync("marker", "ConfigMap");
+        await CollectAsync(async () =>
+        {
+            await UntilLeftAsync(1, step: TimeSpan.Zero);
+            _api.Undiscovered = null;
+            var absent = new OwnerReference { ApiVersion = "v1", Kind = "Node", Name = "absent", Uid = "absent" };
+            await client.Resource<APIService>().CreateAsync(new() { Metadata = new() { Name = "a", OwnerReferences = [absent] } }, default);
+            await _api.UntilAsync(() => _api.All("apiservices").Count == 0, "the collector has seen the definition");
+
+            await client.Resource<Secret>().CreateAsync(
+                new() { Metadata = metadata with { OwnerReferences = [ControllerReference.To(owner)] } }, default);
+            await client.Resource<ConfigMap>().DeleteAsync("default", "a", null, default);
+            await UntilLeftAsync(0, step: TimeSpan.FromMilliseconds(2));
+        });
+        Assert.Empty((await client.Resource<Secret>().GetAsync("default", "a", default)).Metadata!.OwnerReferences ?? []);
     }
 
     private async Task CreateDependentAsync(string name, string ownerKind)

@@ -1,7 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
-using System.Text.Json.Nodes;
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
@@ -15,10 +12,11 @@ using MiniKube.Machinery.Hosting.Metrics;
 namespace MiniKube.ControllerManager.Tests;
 
 /// <summary>Only the garbage collector's worker for an aggregated group waits for that group's server.</summary>
-public sealed class GroupWorkerTests
+public sealed partial class GroupWorkerTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private readonly InMemoryApi _api = new();
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
     private readonly ConcurrentQueue<string> _logged = new();
 
     [Fact]
@@ -122,7 +120,7 @@ public sealed class GroupWorkerTests
             await server.Hangs.Task.WaitAsync(Patience);
             await server.ReportAsync(new Thing("a", "late", [Owner("a", "owner")]));
             server.Recovers.SetResult();
-            await server.WrittenAsync("PATCH owner");
+            await AdvanceUntilAsync(() => server.Writes.Contains("PATCH owner"));
         });
         Assert.Contains("PATCH late", server.Writes.TakeWhile(w => w != "PATCH owner"));
     }
@@ -151,11 +149,10 @@ public sealed class GroupWorkerTests
 
     private async Task RunAsync(Groups server, Func<Task> test)
     {
-        var time = new FakeTimeProvider();
         using var logs = new ListLog(_logged);
         await using var client = _api.Client("informers");
-        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
-            new MetricRegistry(), time, logs);
+        await using var context = new ControllerContext(new InformerFactory(client, logs, _time), name => InMemoryApi.Client(name, server),
+            new MetricRegistry(), _time, logs);
         using var stop = new CancellationTokenSource();
         var running = context.RunAsync([new ControllerEntry("test", c => new GarbageCollector(c))], stop.Token);
         try
@@ -186,96 +183,5 @@ public sealed class GroupWorkerTests
         public void Dispose()
         {
         }
-    }
-
-    private sealed record Thing(string Group, string Name, OwnerReference[] Owners, bool IsOrphaning = false)
-    {
-        public OwnerReference[] OwnersWhenRead { get; init; } = Owners;
-
-        public string Json => $$"""
-            {"metadata":{"namespace":"default","name":"{{Name}}","uid":"{{Name}}","resourceVersion":"1",
-              {{Deletion}}"ownerReferences":{{References}} } }
-            """.ReplaceLineEndings("");
-
-        private string Deletion => IsOrphaning ? """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"],""" : "";
-
-        private JsonArray References => new([.. Owners.Select(o => (JsonNode?)Machinery.Api.ApiJson.ToDocument(o))]);
-    }
-
-    /// <summary>Adds the aggregated groups <c>a.io</c> and <c>b.io</c>, whose objects ignore writes.</summary>
-    private sealed class Groups(InMemoryApi api, params Thing[] things) : DelegatingHandler(api)
-    {
-        private const string Versions = """
-            "versions":[{"version":"v1","resources":[
-              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["get","list","watch","delete"]}]}]
-            """;
-
-        private readonly ConcurrentQueue<Thing> _things = new(things);
-        private readonly Channel<string> _eventsOfA = Channel.CreateUnbounded<string>();
-        private int _hanging;
-
-        public int Hanging => _hanging;
-
-        public TaskCompletionSource Hangs { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public TaskCompletionSource Recovers { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public ConcurrentQueue<string> Writes { get; } = new();
-
-        private TaskCompletionSource StoreWatched { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task WrittenAsync(string write) => UntilAsync(() => Writes.Contains(write));
-
-        /// <summary>Adds an object to <c>a.io</c>, and waits until the garbage collector has deleted one that is reported later.</summary>
-        public Task ReportAsync(Thing thing)
-        {
-            Thing[] added = [thing, new Thing("a", "marker", [Owner("a", "nobody")])];
-            foreach (var one in added) _things.Enqueue(one);
-            _eventsOfA.Writer.TryWrite(string.Concat(added.Select(t => $$"""{"type":"ADDED","object":{{t.Json}} }""" + "\n")));
-            return WrittenAsync("DELETE marker");
-        }
-
-        public static async Task UntilAsync(Func<bool> condition)
-        {
-            using var late = new CancellationTokenSource(Patience);
-            while (!condition()) await Task.Delay(1, late.Token);
-        }
-
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var (path, name) = (request.RequestUri!.AbsolutePath, request.RequestUri.Segments[^1]);
-            var isWatch = request.RequestUri.Query.Contains("watch", StringComparison.Ordinal);
-            if (path == "/apis")
-                return List($$"""{"metadata":{"name":"a.io"},{{Versions}} },{"metadata":{"name":"b.io"},{{Versions}} }""");
-            if (name == "apiservices") return List("""{"spec":{"group":"a.io","service":{}}},{"spec":{"group":"b.io","service":{}}}""");
-            if (name == "configmaps" && isWatch) StoreWatched.TrySetResult();
-            if (!path.Contains("/things", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
-            if (isWatch && path.StartsWith("/apis/a.io/", StringComparison.Ordinal))
-                return Answer(await _eventsOfA.Reader.ReadAsync(cancellationToken));
-            await (isWatch ? Task.Delay(Timeout.Infinite, cancellationToken) : StoreWatched.Task.WaitAsync(cancellationToken));
-            var served = _things.Where(t => path.StartsWith($"/apis/{t.Group}.io/", StringComparison.Ordinal)).ToList();
-            if (name == "things") return List(string.Join(',', served.Select(t => t.Json)));
-            if (request.Method != HttpMethod.Get)
-            {
-                Writes.Enqueue($"{request.Method} {name}");
-                return Answer(await request.Content!.ReadAsStringAsync(cancellationToken));
-            }
-
-            if (name == "hanging")
-            {
-                Interlocked.Increment(ref _hanging);
-                Hangs.TrySetResult();
-                await Recovers.Task; // not even the client's timeout ends it
-            }
-
-            return served.FirstOrDefault(t => t.Name == name) is { } found
-                ? Answer((found with { Owners = found.OwnersWhenRead }).Json)
-                : Answer("""{"kind":"Status","reason":"NotFound","details":{"name":"thing"}}""", HttpStatusCode.NotFound);
-        }
-
-        private static HttpResponseMessage List(string items) => Answer($$"""{"items":[{{items}}]}""");
-
-        private static HttpResponseMessage Answer(string json, HttpStatusCode code = HttpStatusCode.OK) =>
-            new(code) { Content = new StringContent(json) };
     }
 }

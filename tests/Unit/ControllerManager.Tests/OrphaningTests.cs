@@ -72,17 +72,6 @@ public sealed class OrphaningTests
         });
 
     [Fact]
-    public async Task A_list_that_keeps_failing_does_not_block_the_deletion()
-    {
-        _api.OnWrite = (_, o) =>
-        {
-            if (o["metadata"]!["deletionTimestamp"] is not null) o["metadata"]!["deletionTimestamp"] = "2000-01-01T00:00:00Z";
-        };
-        await OrphanAsync(request =>
-            request.RequestUri!.AbsolutePath == SecretsOfNamespace ? new HttpResponseMessage(HttpStatusCode.InternalServerError) : null);
-    }
-
-    [Fact]
     public async Task One_search_serves_all_waiting_owners_of_a_namespace()
     {
         var lists = 0;

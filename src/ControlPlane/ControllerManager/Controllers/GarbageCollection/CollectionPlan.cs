@@ -12,9 +12,6 @@ public enum OwnerState
     /// <summary>It does not exist.</summary>
     Absent,
 
-    /// <summary>It does not exist, and its dependents were to be orphaned.</summary>
-    Orphaned,
-
     /// <summary>It is being deleted in the foreground and waits for its dependents.</summary>
     WaitsForDependents,
 }
@@ -23,7 +20,7 @@ public enum CollectionStep
 {
     Nothing,
 
-    /// <summary>At least one owner exists or has orphaned the object, so only references are removed.</summary>
+    /// <summary>At least one owner exists, so only references are removed.</summary>
     DropReferences,
 
     Delete,
@@ -38,7 +35,7 @@ public sealed record CollectionPlan(CollectionStep Step, IReadOnlyList<OwnerRefe
         if (item.Owners.Count == 0) return nothing;
         OwnerReference[] solid = [.. item.Owners.Where((_, i) => owners[i] == OwnerState.Solid)];
         if (solid.Length == item.Owners.Count) return nothing;
-        if (solid.Length > 0 || owners.Contains(OwnerState.Orphaned)) return new CollectionPlan(CollectionStep.DropReferences, solid, "");
+        if (solid.Length > 0) return new CollectionPlan(CollectionStep.DropReferences, solid, "");
         // The owner waits until all of its descendants are gone, so each dependent must wait for its own dependents.
         if (owners.Contains(OwnerState.WaitsForDependents) && hasDependents)
             return new CollectionPlan(CollectionStep.Delete, [], "Foreground");

@@ -2,33 +2,61 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
+// An owner keeps its finalizer until every resource was searched and every dependent has lost its reference. All that a new leader needs
+// to continue is stored in the owner.
 public sealed partial class GarbageCollector
 {
+    /// <summary>How long an owner waits for a group that cannot be listed and is not known to have dependents of it.</summary>
+    private static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromMinutes(10);
+
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
-        var owner = node.Object!;
-        // A dependent that has not been reported would keep its reference and be deleted later. Only the owner's own group is considered,
-        // so that an aggregated API server cannot block deletions in other groups.
-        if (_monitors.IsPaused(owner.Resource.Group))
+        var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
+        var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], d => d.Uid).ToList();
+        await RecordGroupsAsync(owner, dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []), client, cancellationToken);
+        if (found is null)
         {
-            OrphaningQueueOf(owner.Uid).AddAfter(Orphaning + owner.Uid, Unseen);
+            _search.Request(node, TimeSpan.Zero);
             return;
         }
 
-        var stored = await _stored.OfAsync(owner, cancellationToken);
-        var dependents = DependentsOf(owner).UnionBy(stored, d => d.Uid).ToList();
         foreach (var known in dependents) await OrphanAsync(known, node, client, cancellationToken);
-        if (DependentsOf(owner).ExceptBy(dependents.Select(d => d.Uid), d => d.Uid).Any())
+        if (await LatestAsync(owner, client, cancellationToken) is not { } latest
+            || !latest.Finalizers.Contains(OwnershipGraph.OrphanFinalizer)) return;
+        if (await MustWaitAsync(node, found, client, cancellationToken)
+            || DependentsOf(owner).ExceptBy(dependents.Select(d => d.Uid), d => d.Uid).Any())
         {
-            OrphaningQueueOf(owner.Uid).Add(Orphaning + owner.Uid);
+            _search.Forget(node.Uid);
+            _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(WaitingTimeOf(owner).TotalSeconds, 1, 60)));
             return;
         }
-        if (await LatestAsync(owner, client, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
-        {
-            _orphaned.Add(fresh);
-            await client.RemoveFinalizerAsync(fresh, OwnershipGraph.OrphanFinalizer, cancellationToken);
-        }
+
+        await client.RemoveFinalizerAsync(latest, OwnershipGraph.OrphanFinalizer, cancellationToken);
+        _search.Forget(node.Uid);
     }
+
+    private async Task<bool> MustWaitAsync(GraphNode node, SearchResult found, MetadataClient client, CancellationToken cancellationToken)
+    {
+        if (found.Unreported.Count > 0) return true;
+        if (found.Unlisted.Count == 0) return false;
+        return WaitingTimeOf(node.Object!) < LongestWaitForGroup || (node.IsAggregated && found.Unlisted.Contains(node.Group))
+            || await client.HasAnyAnnotationAsync(node.Object!, [.. found.Unlisted.Select(AnnotationOf)], cancellationToken);
+    }
+
+    /// <summary>A new leader waits again, because aggregated servers may be starting too.</summary>
+    private TimeSpan WaitingTimeOf(PartialObject owner) =>
+        _time.GetUtcNow() - (owner.Metadata.DeletionTimestamp?.Value is { } deleted && deleted > _started ? deleted : _started);
+
+    /// <summary>Tells later leaders which other aggregated groups have dependents, in case their servers cannot be asked then.</summary>
+    private async Task RecordGroupsAsync(PartialObject owner, IEnumerable<string> groups, MetadataClient client,
+        CancellationToken cancellationToken)
+    {
+        var keys = groups.Distinct().Where(g => g != owner.Resource.Group && _groups.Contains(g)).Select(AnnotationOf).ToList();
+        if (keys.Count > 0 && await LatestAsync(owner, client, cancellationToken) is { } latest)
+            await client.TryAnnotateAsync(latest, keys, cancellationToken);
+    }
+
+    private static string AnnotationOf(string group) => $"{group}/has-dependents";
 
     /// <summary>Skips objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the
     /// deletion.</summary>

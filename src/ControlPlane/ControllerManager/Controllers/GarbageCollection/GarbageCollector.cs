@@ -30,11 +30,11 @@ public sealed partial class GarbageCollector : KeyedController
     private static readonly TimeSpan CircleSearchDelay = TimeSpan.FromSeconds(1);
     private readonly OwnershipGraph _graph = new();
     private readonly AbsentOwners _absent = new();
-    private readonly OrphanedOwners _orphaned;
-    private readonly StoredDependents _stored;
+    private readonly DependentSearch _search;
     private readonly ResourceMonitors _monitors;
     private readonly Gauge _objects;
     private readonly TimeProvider _time;
+    private readonly DateTimeOffset _started;
 
     /// <summary>Objects that need many requests have a separate queue with four workers, at most one per namespace, so that they do
     /// not delay all others: users can refer to any number of owners that do not exist.</summary>
@@ -46,8 +46,7 @@ public sealed partial class GarbageCollector : KeyedController
     public GarbageCollector(ControllerContext context)
         : base(context, "garbage-collector-controller", workers: 8)
     {
-        _time = context.Time;
-        _orphaned = new OrphanedOwners(context.Time);
+        (_time, _started) = (context.Time, context.Time.GetUtcNow());
         _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: 1);
         _circles = new WorkQueue<string>(context.Time);
         _groups = new GroupWorkers(ReconcileAsync, NamespaceOf, context.Time, Log);
@@ -56,7 +55,7 @@ public sealed partial class GarbageCollector : KeyedController
         _monitors = new ResourceMonitors(lists, Seen, Gone, Lost, DiscoveredAsync, context.Time, Log);
         // An orphaning deletion takes a request per resource, and must not wait behind the monitors.
         var searches = context.ClientFor("garbage-collector-orphaning", rateFactor: 10);
-        _stored = new StoredDependents(searches, _monitors, _graph, context.Time, Log);
+        _search = new DependentSearch(searches, _monitors, _graph, EnqueueOrphaning, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
 
@@ -64,6 +63,7 @@ public sealed partial class GarbageCollector : KeyedController
         .Add("monitors", MonitorAsync)
         .Add("slow workers", stop => ReconcileLoop.RunAsync(_slow, 4, ReconcileAsync, Log, stop))
         .Add("several groups", _groups.RunAsync)
+        .Add("searches", _search.RunAsync)
         .Add("circles", stop => ReconcileLoop.RunAsync(_circles, 1, (_, _) => BreakCirclesAsync(), Log, stop))
         .RunAsync(cancellationToken);
 
@@ -168,11 +168,7 @@ public sealed partial class GarbageCollector : KeyedController
         if (await LatestAsync(node.Object!, client, cancellationToken) is not { IsBeingDeleted: false } latest) return;
         ReportOwnerInAnotherNamespace(latest);
         var owners = new List<OwnerState>();
-        foreach (var owner in latest.Owners)
-        {
-            var state = await StateOfAsync(owner, latest.Namespace, client, cancellationToken);
-            owners.Add(state == OwnerState.Absent && _orphaned.Contains(owner, latest.Namespace) ? OwnerState.Orphaned : state);
-        }
+        foreach (var owner in latest.Owners) owners.Add(await StateOfAsync(owner, latest.Namespace, client, cancellationToken));
         var plan = CollectionPlan.For(latest, owners, _graph.HasDependents(node.Uid));
         if (plan.Step == CollectionStep.DropReferences)
         {
@@ -234,7 +230,6 @@ public sealed partial class GarbageCollector : KeyedController
     private void Seen(PartialObject now)
     {
         _absent.Forget(now, _graph.Find(now.Uid)?.Object);
-        _orphaned.Forget(now);
         var queueOfGroup = _groups.QueueOf(now.Resource.Group);
         Enqueue(_graph.Upsert(now, isAggregated: queueOfGroup is not null));
         // The keys of objects that are gone stay in the queue until the worker reaches them.
@@ -254,11 +249,13 @@ public sealed partial class GarbageCollector : KeyedController
 
     private WorkQueue<string> OrphaningQueueOf(string uid) => _groups.QueueOf(_graph.Find(uid)?.Group ?? "") ?? _slow;
 
+    private void EnqueueOrphaning(string uid) => OrphaningQueueOf(uid).Add(Orphaning + uid);
+
     private void Enqueue(GraphWork work)
     {
         _objects.Set(_graph.Count);
         foreach (var node in work.Check.Select(_graph.Find).OfType<GraphNode>()) QueueOf(node).Add(node.Uid);
-        foreach (var uid in work.Orphan) OrphaningQueueOf(uid).Add(Orphaning + uid);
+        foreach (var uid in work.Orphan) EnqueueOrphaning(uid);
         if (work.MayHaveCircles) _circles.AddAfter("circles", CircleSearchDelay);
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
@@ -62,6 +63,36 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
         var removed = target.Owners.Select(o => o.Uid).Except(owners.Select(o => o.Uid)).ToHashSet();
         if (patched?.Owners.FirstOrDefault(o => removed.Contains(o.Uid)) is { } kept)
             throw ApiErrors.InternalError($"admission keeps the reference of {target.Kind} {target.Name} to its owner {kept.Name}");
+    }
+
+    /// <summary>A refusal is ignored, because a policy may allow no change but that of finalizers.</summary>
+    public async Task TryAnnotateAsync(PartialObject target, IEnumerable<string> keys, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var annotations = new JsonObject(keys.Select(key => KeyValuePair.Create(key, (JsonNode?)"true")));
+            await PatchAsync(target, new JsonObject { ["annotations"] = annotations }, cancellationToken);
+        }
+        catch (StatusException e) when (e.Code is 400 or 403 or 413 or 422)
+        {
+            // Only the next leader needs the annotations.
+        }
+    }
+
+    /// <summary>A <see cref="PartialObject"/> has no annotations, so the object is requested again.</summary>
+    public async Task<bool> HasAnyAnnotationAsync(PartialObject target, HashSet<string> keys, CancellationToken cancellationToken)
+    {
+        const string Accept = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
+        beforeRequest(target.Resource.Group);
+        var path = target.Resource.Path(target.Namespace, target.Name) + "?skipConversion=true";
+        var response = (await client.Raw.SendAsync(HttpMethod.Get, path, default, null, Accept, cancellationToken)).EnsureSuccess();
+        // A JsonDocument can take many times the memory of its text. Labels have the same depth, which does no harm.
+        var reader = new Utf8JsonReader(response.Body, ApiJson.Reading);
+        while (reader.Read())
+        {
+            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 3 } && keys.Contains(reader.GetString()!)) return true;
+        }
+        return false;
     }
 
     private ResourceClient<PartialObject> Objects(ResourceType resource)

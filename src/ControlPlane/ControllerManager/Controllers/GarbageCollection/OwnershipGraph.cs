@@ -73,6 +73,11 @@ public sealed class OwnershipGraph
         lock (_gate) return _dependents.ContainsKey(uid);
     }
 
+    public bool IsDependent(string uid, string owner)
+    {
+        lock (_gate) return _dependents.GetValueOrDefault(owner)?.Contains(uid) == true;
+    }
+
     /// <summary>Whether this owner is being deleted in the foreground and no dependent blocks it.</summary>
     public bool CanRelease(string uid)
     {
@@ -96,9 +101,9 @@ public sealed class OwnershipGraph
         }
     }
 
-    public List<PartialObject> WaitingForOrphaning()
+    public List<GraphNode> WaitingForOrphaning()
     {
-        lock (_gate) return [.. _nodes.Values.Where(n => n.WaitsForOrphaning).Select(n => n.Object!)];
+        lock (_gate) return [.. _nodes.Values.Where(n => n.WaitsForOrphaning)];
     }
 
     /// <summary>The uids of the virtual nodes of some kinds.</summary>

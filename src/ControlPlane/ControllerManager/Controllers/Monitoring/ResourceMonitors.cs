@@ -35,6 +35,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private readonly ConcurrentDictionary<GroupResource, ResourceMonitor> _monitors = [];
     private readonly Channel<bool> _changes =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private TaskCompletionSource _nextDiscovery = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _discovered;
 
     /// <summary>What the server serves, as of the last discovery.</summary>
@@ -44,11 +45,16 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// conversion webhook must not stop garbage collection in the whole cluster.</summary>
     public Task Synced => _synced.Task;
 
-    /// <summary>The monitored resources whose objects are in the store.</summary>
-    public IEnumerable<ResourceType> Stored => _monitors.Values.Select(m => m.Resource).Where(r => _aggregated.LimitsOf(r.Group) is null);
+    /// <summary>Completes when discovery was read after the definitions that have changed so far.</summary>
+    public Task Discovered { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Whether some objects of this group are not reported because it has exceeded its limits.</summary>
-    public bool IsPaused(string group) => _monitors.Any(m => m.Key.Group == group && m.Value.IsPaused);
+    public IEnumerable<ResourceType> Monitored => _monitors.Values.Select(m => m.Resource);
+
+    /// <summary>The groups with a version whose resources were never discovered. The metrics APIs have no objects to monitor.</summary>
+    public IEnumerable<string> UndescribedGroups => Resources.Failed.Except(Resources.All.Select(r => r.ApiVersion))
+        .Select(version => version.Split('/')[0]).Where(group => !$".{group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal));
+
+    public bool IsAggregated(string group) => _aggregated.LimitsOf(group) is not null;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -56,7 +62,9 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         {
             while (!cancellationToken.IsCancellationRequested)
             {
+                var discovery = Interlocked.Exchange(ref _nextDiscovery, new(TaskCreationOptions.RunContinuationsAsynchronously));
                 var complete = await RefreshAsync(cancellationToken);
+                discovery.SetResult();
                 await WaitAsync(complete ? Refresh : Retry, cancellationToken);
             }
         }
@@ -171,6 +179,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
 
     private void Changed<T>(Action<T> report, T value)
     {
+        Discovered = _nextDiscovery.Task;
         report(value);
         _changes.Writer.TryWrite(true);
     }

@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.WorkQueues;
+
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+
+/// <summary>What the lists showed for one owner at some time after its deletion.</summary>
+/// <param name="Stored">The dependents in the store.</param>
+/// <param name="Unreported">Aggregated groups with dependents that are not in the graph yet. Only monitors keep such objects, because
+/// their memory is limited.</param>
+/// <param name="Unlisted">The groups that could not be searched.</param>
+internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> Unreported, HashSet<string> Unlisted);
+
+/// <summary>Lists an owner's dependents before they are orphaned, because the graph may be out of date. Waiting for the watches to catch
+/// up would be too slow: an idle watch reports its progress once a minute. A search takes one request per resource, so the waiting owners
+/// of a namespace share it. Safe for concurrent use.</summary>
+/// <param name="finished">There is a result for the owner with this uid.</param>
+internal sealed class DependentSearch(KubeClient client, ResourceMonitors monitors, OwnershipGraph graph, Action<string> finished,
+    TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan TimeoutOfAggregatedGroup = TimeSpan.FromSeconds(15);
+    private static readonly ListOptions FirstPage = new() { Limit = 500, SkipConversion = true };
+    private readonly ConcurrentDictionary<string, SearchResult> _results = new(StringComparer.Ordinal);
+
+    /// <summary>All owners of an aggregated group count as one namespace, because its server can invent any number of them.</summary>
+    private readonly WorkQueue<Scope> _queue = new(time, groupOf: s => s.Group is null ? s.Namespace : $"/{s.Group}", sharedWorkers: 1);
+
+    public Task RunAsync(CancellationToken cancellationToken) => ReconcileLoop.RunAsync(_queue, 4, SearchAsync, log, cancellationToken);
+
+    public SearchResult? ResultFor(string uid) => _results.GetValueOrDefault(uid);
+
+    public void Forget(string uid) => _results.TryRemove(uid, out _);
+
+    public void Request(GraphNode owner, TimeSpan delay) => _queue.AddAfter(ScopeOf(owner), delay);
+
+    private static Scope ScopeOf(GraphNode owner) => new(owner.Object!.Namespace, owner.IsAggregated ? owner.Group : null);
+
+    private async Task SearchAsync(Scope scope, CancellationToken cancellationToken)
+    {
+        var waiting = graph.WaitingForOrphaning();
+        foreach (var uid in _results.Keys.Except(waiting.Select(o => o.Uid))) Forget(uid);
+        HashSet<string> unlisted = [];
+        var results = waiting.Where(o => ScopeOf(o) == scope && !_results.ContainsKey(o.Uid))
+            .ToDictionary(o => o.Uid, _ => new SearchResult([], [], unlisted));
+        if (results.Count == 0) return;
+        await monitors.Discovered.WaitAsync(cancellationToken);
+        unlisted.UnionWith(monitors.UndescribedGroups);
+        foreach (var group in monitors.Monitored.Where(r => r.Namespaced || scope.Namespace.Length == 0).GroupBy(r => r.Group))
+        {
+            if (!await TrySearchAsync(group, scope.Namespace, results, cancellationToken)) unlisted.Add(group.Key);
+        }
+        foreach (var (uid, result) in results)
+        {
+            _results[uid] = result;
+            finished(uid);
+        }
+    }
+
+    private async Task<bool> TrySearchAsync(IGrouping<string, ResourceType> group, string ns, Dictionary<string, SearchResult> results,
+        CancellationToken cancellationToken)
+    {
+        var isAggregated = monitors.IsAggregated(group.Key);
+        using var late = new CancellationTokenSource(isAggregated ? TimeoutOfAggregatedGroup : Timeout.InfiniteTimeSpan, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        var isComplete = true;
+        foreach (var resource in group.TakeWhile(_ => isComplete || !isAggregated))
+        {
+            try
+            {
+                await ListAsync(resource, isAggregated, ns, results, either.Token);
+            }
+            catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException
+                || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+            {
+                log.DependentsNotListed(resource.GroupResource.ToString(), e.Message);
+                isComplete &= !isAggregated && e is StatusException { Code: 403 or 404 or 405 };
+            }
+        }
+        return isComplete;
+    }
+
+    private async Task ListAsync(ResourceType resource, bool isAggregated, string ns, Dictionary<string, SearchResult> results,
+        CancellationToken cancellationToken)
+    {
+        string? next = null;
+        do
+        {
+            var (objects, budget) = (client.Metadata(resource), new MetadataBudget());
+            if (isAggregated) objects = MetadataBudget.Measured(objects, (_, bytes) => budget.Take(bytes));
+            var page = await objects.ListAsync(ns, FirstPage with { Continue = next }, cancellationToken);
+            foreach (var (item, owner) in page.Items.SelectMany(i => i.Owners.Select(o => (i, o.Uid))))
+            {
+                if (!results.TryGetValue(owner, out var result)) continue;
+                if (!isAggregated) result.Stored.Add(item);
+                else if (!graph.IsDependent(item.Uid, owner)) result.Unreported.Add(resource.Group);
+            }
+            next = page.Continue;
+        }
+        while (next is not null);
+    }
+
+    /// <param name="Group">The group of the owners, if it is aggregated.</param>
+    private sealed record Scope(string Namespace, string? Group);
+}

@@ -1,0 +1,93 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Controllers.Ownership;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed partial class GroupWorkerTests
+{
+    [Theory]
+    [InlineData(Outage.RequestsFail)]
+    [InlineData(Outage.RequestsHang)]
+    [InlineData(Outage.NotDiscovered)]
+    public async Task A_new_leader_keeps_waiting_only_for_an_owner_with_dependents_in_the_broken_group(Outage outage)
+    {
+        var dependent = new Thing("b", "dependent", [await CreateOrphaningAsync("owner")]);
+        using var first = new Groups(_api, dependent) { Outage = Outage.PatchesFail };
+        await RunAsync(first, () => Groups.UntilAsync(() => _logged.Any(line => line.Contains("outage", StringComparison.Ordinal))));
+
+        using var second = new Groups(_api, dependent) { Outage = outage };
+        await RunAsync(second, async () =>
+        {
+            await OrphanUnrelatedOwnersAsync();
+            Assert.True(Exists("owner"));
+        });
+
+        using var third = new Groups(_api, dependent);
+        await RunAsync(third, () => Groups.UntilAsync(() => !Exists("owner")));
+        Assert.Contains("PATCH dependent", third.Writes);
+    }
+
+    [Theory]
+    [InlineData(Outage.RequestsFail)]
+    [InlineData(Outage.NotDiscovered)]
+    public async Task An_owner_waits_for_a_group_that_no_leader_has_listed(Outage outage)
+    {
+        using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner")])) { Outage = outage };
+        var end = _time.GetUtcNow().AddMinutes(2);
+        await RunAsync(server, async () =>
+        {
+            await AdvanceUntilAsync(() => _time.GetUtcNow() > end);
+            server.Outage = Outage.None;
+            Assert.True(Exists("owner"));
+            await AdvanceUntilAsync(() => !Exists("owner"));
+        });
+        Assert.Contains("PATCH dependent", server.Writes);
+    }
+
+    [Fact]
+    public async Task An_owner_waits_for_an_aggregated_dependent_whose_watch_lags()
+    {
+        using var server = new Groups(_api, new Thing("a", "first", [Owner("a", "gone")]));
+        await RunAsync(server, async () =>
+        {
+            await server.WrittenAsync("DELETE first");
+            OwnerReference? owner = null;
+            await CreateOrphaningAsync("owner", reference => server.Add(new Thing("a", "dependent", [owner = reference])));
+            await OrphanUnrelatedOwnersAsync();
+            Assert.True(Exists("owner"));
+
+            await server.ReportAsync(new Thing("a", "dependent", [owner!]));
+            await AdvanceUntilAsync(() => !Exists("owner"));
+        });
+        Assert.Contains("PATCH dependent", server.Writes);
+    }
+
+    private bool Exists(string name) => _api.All("configmaps").Any(o => (string?)o["metadata"]!["name"] == name);
+
+    /// <summary>The second one is deleted after all earlier owners were checked.</summary>
+    private async Task OrphanUnrelatedOwnersAsync()
+    {
+        foreach (var name in (string[])["unrelated-1", "unrelated-2"])
+        {
+            await CreateOrphaningAsync(name);
+            await AdvanceUntilAsync(() => !Exists(name));
+        }
+    }
+
+    private async Task<OwnerReference> CreateOrphaningAsync(string name, Action<OwnerReference>? beforeDeletion = null)
+    {
+        await using var client = _api.Client("test");
+        var owner = ControllerReference.To(await client.Resource<ConfigMap>().CreateAsync(
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = name, Finalizers = ["orphan"] } }, default));
+        beforeDeletion?.Invoke(owner);
+        await client.Resource<ConfigMap>().DeleteAsync("default", name, null, default);
+        return owner;
+    }
+
+    private Task AdvanceUntilAsync(Func<bool> condition) => Groups.UntilAsync(() =>
+    {
+        _time.Advance(TimeSpan.FromMilliseconds(500));
+        return condition();
+    });
+}
