@@ -40,7 +40,7 @@ internal sealed class LocalProvisioner
         (_options, _client, _informers, _events, _time, _log) = (options, client, informers, events, time, log);
         _folders = new VolumeFolders(options.VolumesDir);
         // Deletions can take long, and webhooks can delay the writes of claims. So volumes, and each namespace, get at most two workers.
-        _queue = new WorkQueue<string>(time, groupOf: key => key.Split('/') is [var ns, _] ? ns : "", sharedWorkers: 2);
+        _queue = new WorkQueue<string>(time, groupOf: key => key.Split('/') is [var ns, _] ? ns : "");
         var claims = informers.For<PersistentVolumeClaim, PersistentVolumeClaim>(KeptClaim.Of);
         var volumes = informers.For<PersistentVolume, PersistentVolume>(v => HasOurPath(v) ? v : new() { Metadata = v.Identity });
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);
@@ -56,7 +56,7 @@ internal sealed class LocalProvisioner
     {
         _log.Starting(_options.Provisioner, _options.NodeName, _options.VolumesDir);
         await _informers.WaitForSyncAsync(cancellationToken);
-        await ReconcileLoop.RunAsync(_queue, workers: 6, ReconcileAsync, _log, cancellationToken);
+        await ReconcileLoop.RunAsync(_queue, workers: 2, ReconcileAsync, _log, cancellationToken);
     }
 
     /// <summary>Each resource has its own watch, so a claim can arrive before its volume.</summary>

@@ -13,12 +13,9 @@ namespace MiniKube.Machinery.Controllers;
 /// <summary>A controller whose informers put the keys of objects on a queue, and whose workers reconcile one key at a time.
 /// A reconcile that throws is retried with growing delay.</summary>
 /// <param name="name">The source of the controller's events, and part of its client's user agent.</param>
-/// <param name="workers">How many keys of a namespace are reconciled at the same time.</param>
+/// <param name="workers">How many workers the namespaces share; see <see cref="ReconcileLoop.RunAsync"/>.</param>
 /// <param name="retries">The delays after a reconcile has failed; null for the default.</param>
-/// <param name="reservedWorkers">Further workers for other namespaces, one for each, because a webhook or an aggregated server can keep
-/// workers waiting. The default is as many as <paramref name="workers"/>, but none if that is 1.</param>
-public abstract class KeyedController(ControllerContext context, string name, int workers = 5, RetryBackoff? retries = null,
-    int? reservedWorkers = null) : IController
+public abstract class KeyedController(ControllerContext context, string name, int workers = 5, RetryBackoff? retries = null) : IController
 {
     /// <summary>Marks the key of a pod among keys of another kind. Its upper-case letter tells it from a namespace.</summary>
     protected const string PodPrefix = "Pod/";
@@ -39,7 +36,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     /// <summary>Namespaces take turns, so that one with many objects does not delay the others.</summary>
     protected WorkQueue<string> Queue => _queue ?? LazyInitializer.EnsureInitialized(
-        ref _queue, () => new WorkQueue<string>(context.Time, retries, groupOf: NamespaceOf, sharedWorkers: workers, Rate));
+        ref _queue, () => new WorkQueue<string>(context.Time, retries, groupOf: NamespaceOf, Rate));
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 
@@ -49,9 +46,8 @@ public abstract class KeyedController(ControllerContext context, string name, in
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll(_synced.Select(wait => wait(cancellationToken)));
-        var all = workers + (reservedWorkers ?? (workers == 1 ? 0 : workers));
         await new LoopGroup(context.Time)
-            .Add("workers", stop => ReconcileLoop.RunAsync(Queue, all, ReconcileUnlessNamespaceTerminatesAsync, Log, stop))
+            .Add("workers", stop => ReconcileLoop.RunAsync(Queue, workers, ReconcileUnlessNamespaceTerminatesAsync, Log, stop))
             .AddTask("background work", RunInBackgroundAsync)
             .RunAsync(cancellationToken);
     }

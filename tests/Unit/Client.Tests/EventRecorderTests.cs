@@ -96,26 +96,26 @@ public sealed class EventRecorderTests
     }
 
     [Fact]
-    public async Task A_namespace_whose_writes_hang_takes_neither_all_writers_nor_the_whole_buffer()
+    public async Task Namespaces_whose_writes_hang_take_neither_all_writers_nor_the_whole_buffer()
     {
         await using var api = await FakeApi.StartAsync();
         var answer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         api.Handler = async (http, body) =>
         {
-            if (http.Request.Path.StartsWithSegments("/api/v1/namespaces/slow", StringComparison.Ordinal)) await answer.Task;
+            if (http.Request.Path.Value!.Contains("/slow-", StringComparison.Ordinal)) await answer.Task;
             await FakeApi.JsonAsync(http, body);
         };
         await using var client = api.Client();
-        var recorder = new EventRecorder(client, "c", null, new FakeTimeProvider(), NullLogger.Instance);
-        var slow = new Pod { Metadata = new ObjectMeta { Name = "web", Namespace = "slow", Uid = "u2" } };
-        for (var i = 0; i < 5000; i++) recorder.Event(slow, "Normal", "Tick", "slow");
+        var recorder = new EventRecorder(client, "c", null, TimeProvider.System, NullLogger.Instance);
+        for (var i = 0; i < 12_000; i++)
+            recorder.Event(new Pod { Metadata = new() { Name = "web", Namespace = $"slow-{i / 1000}" } }, "Normal", "Tick", "slow");
         for (var i = 0; i < 2; i++) recorder.Event(Subject, "Normal", "Tick", $"{i}");
         using var stop = new CancellationTokenSource();
 
         var run = recorder.RunAsync(stop.Token);
 
-        await Eventually.TrueAsync(() => api.Requests.Count >= 3, "the other events");
-        Assert.Single(api.Requests, r => r.Path.Contains("/slow/", StringComparison.Ordinal));
+        await Eventually.TrueAsync(() => api.Requests.Count >= 12 + 2, "the other events");
+        Assert.Equal(12, api.Requests.Count(r => r.Path.Contains("/slow-", StringComparison.Ordinal)));
         answer.SetResult();
         await stop.CancelAsync();
         await run;

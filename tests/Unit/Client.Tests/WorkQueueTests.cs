@@ -65,7 +65,7 @@ public sealed class WorkQueueTests
     [Fact]
     public async Task Beyond_the_shared_workers_a_group_has_one()
     {
-        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1], sharedWorkers: 2);
+        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1]) { Workers = 2 };
         foreach (var key in "a1 a2 a3".Split(' ')) queue.Add(key);
         Assert.Equal(("a1", "a2"), (await queue.GetAsync(None), await queue.GetAsync(None)));
         var next = queue.GetAsync(None).AsTask();
@@ -75,6 +75,36 @@ public sealed class WorkQueueTests
         queue.Done("a1");
         queue.Done("b1");
         Assert.Equal("a3", await next);
+    }
+
+    [Theory]
+    [InlineData(ReconcileLoop.OnePerGroup, 5, 256)]
+    [InlineData(1, 1, 1)]
+    [InlineData(2, 7, 256)]
+    public async Task Workers_are_added_in_steps_while_work_hangs(int workers, int atOnce, int most)
+    {
+        var time = new FakeTimeProvider();
+        var queue = new WorkQueue<int>(time, groupOf: key => $"{key}") { Workers = workers };
+        for (var i = 0; i < 300; i++) queue.Add(i);
+        Assert.Equal(atOnce, await TakeAllAsync());
+
+        for (var step = 0; step < 100; step++)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            await TakeAllAsync();
+        }
+
+        Assert.Equal(most, await TakeAllAsync());
+
+        async Task<int> TakeAllAsync()
+        {
+            using var stop = new CancellationTokenSource();
+            Task next = Task.CompletedTask;
+            while (next.IsCompleted) next = queue.GetAsync(stop.Token).AsTask();
+            await stop.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => next);
+            return 300 - queue.Count;
+        }
     }
 
     [Fact]

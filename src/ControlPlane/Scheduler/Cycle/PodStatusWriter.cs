@@ -23,10 +23,7 @@ public interface IPodStatusWriter
 public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogger log) : IPodStatusWriter
 {
     private const string Condition = "PodScheduled";
-
-    /// <summary>Four more writers are reserved for other namespaces, one each, because a webhook can block them.</summary>
-    private const int Writers = 2;
-    private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time, groupOf: key => key.Namespace, sharedWorkers: Writers);
+    private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time, groupOf: key => key.Namespace);
     private readonly ConcurrentDictionary<string, Wanted> _wanted = new(StringComparer.Ordinal);
 
     public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)
@@ -43,7 +40,7 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
 
     /// <summary>Runs while this scheduler leads.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        ReconcileLoop.RunAsync(_queue, Writers + 4, (key, stop) => WriteAsync(key.Uid, stop), log, cancellationToken);
+        ReconcileLoop.RunAsync(_queue, workers: 2, (key, stop) => WriteAsync(key.Uid, stop), log, cancellationToken);
 
     private async Task WriteAsync(string uid, CancellationToken cancellationToken)
     {

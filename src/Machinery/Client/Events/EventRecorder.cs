@@ -12,12 +12,8 @@ namespace MiniKube.Machinery.Client.Events;
 /// counted in one Event, and many similar ones are combined. <see cref="RunAsync"/> does the writing.</summary>
 public sealed class EventRecorder : IEventRecorder
 {
-    /// <summary>A namespace with fewer than <see cref="ReservedPerNamespace"/> buffered events can add more, up to twice this.</summary>
+    /// <summary>While the buffer is full, only namespaces that have less than an equal share of it can add events.</summary>
     private const int BufferSize = 1000;
-    private const int ReservedPerNamespace = 100;
-
-    /// <summary>A namespace gets one writer at a time, so its events keep their order and its webhooks cannot block the others.</summary>
-    private const int Writers = 5;
     private const int Tries = 4;
     private readonly Lock _gate = new();
     private readonly Lock _correlatorGate = new();
@@ -35,7 +31,7 @@ public sealed class EventRecorder : IEventRecorder
     {
         (_client, _time, _log) = (client.Resource<CoreEvent>(), time, log);
         _correlator = new EventCorrelator(component, host, time);
-        _namespaces = new WorkQueue<string>(time);
+        _namespaces = new WorkQueue<string>(time, groupOf: ns => ns);
     }
 
     public void Event(IKubeObject about, string type, string reason, string message)
@@ -45,7 +41,7 @@ public sealed class EventRecorder : IEventRecorder
         lock (_gate)
         {
             var events = _buffer.GetValueOrDefault(ns);
-            if (_count >= (events?.Count >= ReservedPerNamespace ? BufferSize : 2 * BufferSize)) return;
+            if (_count >= BufferSize && events?.Count * _buffer.Count >= BufferSize) return;
             if (events is null) _buffer[ns] = events = new Queue<RecordedEvent>();
             events.Enqueue(recorded);
             _count++;
@@ -56,7 +52,7 @@ public sealed class EventRecorder : IEventRecorder
     /// <summary>Writes recorded events until cancelled, and after that the remaining ones for at most a second.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await ReconcileLoop.RunAsync(_namespaces, Writers, SendNextAsync, _log, cancellationToken);
+        await ReconcileLoop.RunAsync(_namespaces, ReconcileLoop.OnePerGroup, SendNextAsync, _log, cancellationToken);
         using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1), _time);
         string[] left;
         lock (_gate) left = [.. _buffer.Keys];

@@ -7,53 +7,55 @@ namespace MiniKube.Machinery.Client.WorkQueues;
 /// <summary>Runs workers that take keys from a queue and reconcile them.</summary>
 public static class ReconcileLoop
 {
+    /// <summary>No shared workers: each group of keys has only its own.</summary>
+    public const int OnePerGroup = 0;
+
     /// <summary>
     /// Runs until cancelled. If a reconcile throws, the error is logged and the key is retried with growing delay. Success resets the
     /// delay. Keys that are still delayed at the end are dropped.
     /// </summary>
+    /// <param name="workers">How many workers all groups of keys share. If they are busy, a group that has none gets one of its own, so
+    /// that groups whose work hangs do not block the others. The exception is 1, which never runs two keys at the same time.</param>
     public static async Task RunAsync<TKey>(WorkQueue<TKey> queue, int workers, Func<TKey, CancellationToken, Task> reconcile, ILogger log,
         CancellationToken cancellationToken)
         where TKey : notnull
     {
-        await Task.WhenAll(Enumerable.Range(0, workers)
-            .Select(_ => Task.Run(() => WorkAsync(queue, reconcile, log, cancellationToken), CancellationToken.None)));
-        queue.DropDelays();
+        queue.Workers = workers;
+        var running = new List<Task>();
+        try
+        {
+            while (true)
+            {
+                var key = await queue.GetAsync(cancellationToken);
+                running.RemoveAll(task => task.IsCompletedSuccessfully);
+                running.Add(Task.Run(() => WorkAsync(queue, key, reconcile, log, cancellationToken), CancellationToken.None));
+            }
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            await Task.WhenAll(running);
+            queue.DropDelays();
+        }
     }
 
-    private static async Task WorkAsync<TKey>(WorkQueue<TKey> queue, Func<TKey, CancellationToken, Task> reconcile, ILogger log,
+    private static async Task WorkAsync<TKey>(WorkQueue<TKey> queue, TKey key, Func<TKey, CancellationToken, Task> reconcile, ILogger log,
         CancellationToken cancellationToken)
         where TKey : notnull
     {
-        while (!cancellationToken.IsCancellationRequested)
+        try
         {
-            TKey key;
-            try
-            {
-                key = await queue.GetAsync(cancellationToken);
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                return;
-            }
-
-            try
-            {
-                await reconcile(key, cancellationToken);
-                queue.Forget(key);
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception e)
-            {
-                Report(log, e, key);
-                queue.AddRateLimited(key);
-            }
-            finally
-            {
-                queue.Done(key);
-            }
+            await reconcile(key, cancellationToken);
+            queue.Forget(key);
+        }
+        catch (Exception e)
+        {
+            if (e is OperationCanceledException && cancellationToken.IsCancellationRequested) return;
+            Report(log, e, key);
+            queue.AddRateLimited(key);
+        }
+        finally
+        {
+            queue.Done(key);
         }
     }
 

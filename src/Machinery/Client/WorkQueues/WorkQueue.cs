@@ -7,6 +7,12 @@ namespace MiniKube.Machinery.Client.WorkQueues;
 public sealed class WorkQueue<TKey>
     where TKey : notnull
 {
+    private const int MostWorkers = 256;
+
+    /// <summary>Workers are added in steps, so that they become many only if their work hangs, and not in every burst of keys.</summary>
+    private const int WorkersPerStep = 5;
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
+
     private readonly Lock _gate = new();
     private readonly HashSet<TKey> _waiting = [];
     private readonly Dictionary<TKey, int> _failures = [];
@@ -23,6 +29,12 @@ public sealed class WorkQueue<TKey>
     // The keys that workers have, with their groups.
     private readonly Dictionary<TKey, string> _working = [];
 
+    // Those of them that have started since the last step.
+    private readonly HashSet<TKey> _recent = [];
+
+    // Set only while keys wait for the next step.
+    private readonly DelayedKeys<bool> _nextStep;
+
     // The keys whose delay was cancelled while a worker had them.
     private readonly HashSet<TKey> _cancelled = [];
 
@@ -34,22 +46,23 @@ public sealed class WorkQueue<TKey>
 
     /// <param name="groupOf">Groups of keys take turns, so that one with much work does not delay the others. It is called with the
     /// queue's lock held. Null for a single group.</param>
-    /// <param name="sharedWorkers">Further workers get only keys of groups that no worker has, so that a group whose work hangs cannot
-    /// occupy them all.</param>
     /// <param name="rate">How often the same key can run; null for no limit.</param>
-    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null, int sharedWorkers = int.MaxValue,
-        KeyRate? rate = null)
+    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null, KeyRate? rate = null)
     {
-        _mayStart = group => _working.Count < sharedWorkers || !_working.ContainsValue(group);
+        _mayStart = group => _working.Count < Workers || (Workers != 1 && !_working.ContainsValue(group));
         _groupOf = groupOf;
         _backoff = backoff ?? RetryBackoff.Default;
         _delayed = new DelayedKeys<TKey>(time, Add);
         _limiter = rate is null ? null : new KeyRateLimiter<TKey>(rate, time);
         _throttled = new DelayedKeys<TKey>(time, key => { lock (_gate) MakeReady(key); });
+        _nextStep = new DelayedKeys<bool>(time, _ => TakeStep());
     }
 
     /// <summary>The number of keys that are ready, without delayed ones.</summary>
     public int Count => _count;
+
+    /// <summary>See <see cref="ReconcileLoop.RunAsync"/>.</summary>
+    internal int Workers { get; set; } = MostWorkers;
 
     /// <summary>The part of <see cref="Count"/> that belongs to one group.</summary>
     public int CountOf(string group)
@@ -116,10 +129,15 @@ public sealed class WorkQueue<TKey>
         {
             lock (_gate)
             {
-                if (_order.Dequeue(_mayStart) is var (key, group))
+                if (_recent.Count >= Workers + WorkersPerStep)
+                {
+                    if (_count > 0) _nextStep.Add(true, Step);
+                }
+                else if (_working.Count < MostWorkers && _order.Dequeue(_mayStart) is var (key, group))
                 {
                     _waiting.Remove(key);
                     _working.Add(key, group);
+                    _recent.Add(key);
                     if (--_count > 0) _wake.Writer.TryWrite(true);
                     return key;
                 }
@@ -134,6 +152,7 @@ public sealed class WorkQueue<TKey>
         lock (_gate)
         {
             _working.Remove(key);
+            _recent.Remove(key);
             if (_cancelled.Remove(key)) DropDelay(key);
             if (_waiting.Contains(key)) Schedule(key);
             if (_count > 0) _wake.Writer.TryWrite(true);
@@ -155,6 +174,12 @@ public sealed class WorkQueue<TKey>
     {
         _delayed.Remove(key);
         _failures.Remove(key);
+    }
+
+    private void TakeStep()
+    {
+        lock (_gate) _recent.Clear();
+        _wake.Writer.TryWrite(true);
     }
 
     private void Schedule(TKey key)

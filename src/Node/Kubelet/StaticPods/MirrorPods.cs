@@ -15,21 +15,17 @@ public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodMana
 {
     private const string LabelsRefused = "mk.dev/labels-refused";
     private const int OrphansAtOnce = 10;
-
-    /// <summary>The same number is reserved for other namespaces, one each, because a webhook can block writers.</summary>
-    private const int Writers = 4;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
     private readonly ResourceClient<Pod> _client = client.Resource<Pod>();
-    private readonly WorkQueue<string> _queue =
-        new(time, new RetryBackoff(RetryPause, RetryPause), groupOf: key => key.Split('/')[0], sharedWorkers: Writers);
+    private readonly WorkQueue<string> _queue = new(time, new RetryBackoff(RetryPause, RetryPause), groupOf: key => key.Split('/')[0]);
 
     private volatile Dictionary<string, (Pod? Pod, Pod? Mirror, KubeNode Owner)> _pairs = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var writers = ReconcileLoop.RunAsync(_queue, 2 * Writers, ShowAsync, log, stop.Token);
+        var writers = ReconcileLoop.RunAsync(_queue, workers: 4, ShowAsync, log, stop.Token);
         try
         {
             await EnqueueChangesAsync(cancellationToken);

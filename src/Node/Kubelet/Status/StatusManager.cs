@@ -10,15 +10,11 @@ namespace MiniKube.Node.Kubelet.Status;
 /// and takes pods out of the API that are being deleted and have ended.</summary>
 public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger log, Action<Pod, PodStatus>? published = null) : IStatusSink
 {
-    /// <summary>The same number is reserved for other namespaces, one each, because a webhook can block writers.</summary>
-    private const int Writers = 4;
-
     /// <summary>Slows down the writes for a pod whose status a webhook keeps changing.</summary>
     private static readonly KeyRate Rate = new(Burst: 20, Interval: TimeSpan.FromSeconds(1));
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time,
-        new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)),
-        groupOf: key => key.Namespace, sharedWorkers: Writers, Rate);
+        new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), groupOf: key => key.Namespace, Rate);
 
     /// <param name="Known">The pod as the API server last showed it to us.</param>
     private sealed record Entry(Pod Known, PodStatus Wanted, bool Deletable, bool IsSent);
@@ -43,7 +39,7 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
 
     /// <summary>Writes until cancelled. Failures are retried with growing pauses.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        ReconcileLoop.RunAsync(_queue, 2 * Writers, (key, stop) => WriteAsync(key.Uid, stop), log, cancellationToken);
+        ReconcileLoop.RunAsync(_queue, workers: 4, (key, stop) => WriteAsync(key.Uid, stop), log, cancellationToken);
 
     private async Task WriteAsync(string uid, CancellationToken cancellationToken)
     {

@@ -29,7 +29,8 @@ public sealed class ServiceController : KeyedController
     private readonly SemaphoreSlim _cloudCalls;
 
     public ServiceController(ControllerContext context, ILoadBalancers balancers, CloudControllerManagerOptions options)
-        : base(context, "service-controller", options.ConcurrentServiceSyncs, reservedWorkers: 4)
+        : base(context, "service-controller",
+            options.ConcurrentServiceSyncs > 1 ? options.ConcurrentServiceSyncs : ReconcileLoop.OnePerGroup)
     {
         _cloudCalls = new SemaphoreSlim(options.ConcurrentServiceSyncs);
         (_balancers, _writer) = (balancers, new ServiceWriter(Client));

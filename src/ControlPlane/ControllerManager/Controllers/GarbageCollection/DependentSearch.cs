@@ -28,9 +28,10 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
     private readonly ConcurrentDictionary<string, SearchResult> _results = new(StringComparer.Ordinal);
 
     /// <summary>All owners of an aggregated group count as one namespace, because its server can invent any number of them.</summary>
-    private readonly WorkQueue<Scope> _queue = new(time, groupOf: s => s.Group is null ? s.Namespace : $"/{s.Group}", sharedWorkers: 1);
+    private readonly WorkQueue<Scope> _queue = new(time, groupOf: s => s.Group is null ? s.Namespace : $"/{s.Group}");
 
-    public Task RunAsync(CancellationToken cancellationToken) => ReconcileLoop.RunAsync(_queue, 4, SearchAsync, log, cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        ReconcileLoop.RunAsync(_queue, ReconcileLoop.OnePerGroup, SearchAsync, log, cancellationToken);
 
     public SearchResult? ResultFor(string uid) => _results.GetValueOrDefault(uid);
 

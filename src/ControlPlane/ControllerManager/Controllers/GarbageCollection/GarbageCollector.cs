@@ -36,7 +36,7 @@ public sealed partial class GarbageCollector : KeyedController
     private readonly TimeProvider _time;
     private readonly DateTimeOffset _started;
 
-    /// <summary>Objects that need many requests have a separate queue with four workers, at most one per namespace, so that they do
+    /// <summary>Objects that need many requests have a separate queue with one worker per namespace, so that they do
     /// not delay all others: users can refer to any number of owners that do not exist.</summary>
     private readonly WorkQueue<string> _slow;
     private readonly WorkQueue<string> _circles;
@@ -47,7 +47,7 @@ public sealed partial class GarbageCollector : KeyedController
         : base(context, "garbage-collector-controller", workers: 8)
     {
         (_time, _started) = (context.Time, context.Time.GetUtcNow());
-        _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: 1);
+        _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf);
         _circles = new WorkQueue<string>(context.Time);
         _groups = new GroupWorkers(ReconcileAsync, NamespaceOf, context.Time, Log);
         // A rate limit of their own, so that the lists of many failing resources do not delay deletions.
@@ -61,7 +61,7 @@ public sealed partial class GarbageCollector : KeyedController
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => new LoopGroup(_time)
         .Add("monitors", MonitorAsync)
-        .Add("slow workers", stop => ReconcileLoop.RunAsync(_slow, 4, ReconcileAsync, Log, stop))
+        .Add("slow workers", stop => ReconcileLoop.RunAsync(_slow, ReconcileLoop.OnePerGroup, ReconcileAsync, Log, stop))
         .Add("several groups", _groups.RunAsync)
         .Add("searches", _search.RunAsync)
         .Add("circles", stop => ReconcileLoop.RunAsync(_circles, 1, (_, _) => BreakCirclesAsync(), Log, stop))

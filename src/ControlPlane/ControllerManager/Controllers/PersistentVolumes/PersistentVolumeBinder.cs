@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Pods;
 
@@ -28,7 +29,7 @@ public sealed class PersistentVolumeBinder : KeyedController
     private readonly ClaimPlan _plan;
 
     public PersistentVolumeBinder(ControllerContext context)
-        : base(context, "persistentvolume-controller", workers: 1, reservedWorkers: 4)
+        : base(context, "persistentvolume-controller", workers: ReconcileLoop.OnePerGroup)
     {
         var (claims, volumes, classes) = (Watch<PersistentVolumeClaim>(), Watch<PersistentVolume>(), Watch<StorageClass>());
         (_claims, _volumes, _pods) = (claims.Lister, volumes.Lister, Watch<Pod>().IndexByClaim().Lister);
