@@ -100,7 +100,8 @@ public sealed class AdmittedRequest : IDisposable
     public async Task WaitForOtherServerAsync(Task work, TimeProvider time)
     {
         await work.WaitAsync(SeatsWhileWaiting, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Dispose();
+        if (!work.IsCompleted)
+            Dispose();
         await work;
     }
 

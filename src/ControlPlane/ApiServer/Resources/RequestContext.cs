@@ -25,7 +25,7 @@ public sealed class RequestContext
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
         (Services, Cancellation, Audit, Hold, IsApply) = (from.Services, from.Cancellation, from.Audit, from.Hold, from.IsApply);
-        _warnings = from._warnings;
+        (WaitForWebhook, _warnings) = (from.WaitForWebhook, from._warnings);
     }
 
     public required UserInfo User { get; init; }
@@ -76,6 +76,9 @@ public sealed class RequestContext
     /// <summary>Counts the weight of an object towards the user's limit for request bodies, or throws 429. Call it before waiting for a
     /// webhook, because an earlier webhook may have enlarged the object. Null if there is no limit.</summary>
     public Action<long>? Hold { get; set; }
+
+    /// <summary>Waits for the call to an admission webhook, and may free the request's seats. Null if it keeps them.</summary>
+    public Func<Task, Task>? WaitForWebhook { get; set; }
 
     /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
     public Namespace? AdmittedNamespace { get; set; }

@@ -225,6 +225,16 @@ public sealed partial class WebhookTests : IAsyncLifetime
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(write))).Code);
     }
 
+    [Fact]
+    public async Task The_request_decides_how_it_waits_for_a_webhook()
+    {
+        Register("validating", "a");
+        var (write, calls) = (Write(), 0);
+        write.Context.WaitForWebhook = _ => Task.FromResult(++calls);
+        await ValidateAsync(write);
+        Assert.Equal(1, calls);
+    }
+
     /// <param name="more">Further members of the webhook; they replace earlier ones.</param>
     private void Register(string phase, string path, string more = "", string? client = null,
         string rule = """{"apiGroups":[""],"apiVersions":["v1"],"operations":["CREATE"],"resources":["configmaps"]}""")

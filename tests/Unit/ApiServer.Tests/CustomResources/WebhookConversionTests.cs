@@ -116,7 +116,8 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
 
     [Theory]
     [InlineData("system:kube-controller-manager", "watch", true)]
-    [InlineData("system:kube-controller-manager", "patch", false)]
+    [InlineData("system:kube-controller-manager", "patch", true)]
+    [InlineData("alice", "patch", false)]
     [InlineData("system:kube-controller-manager", "create", true)]
     [InlineData("alice", "create", false)]
     [InlineData("alice", "list", false)]
@@ -124,10 +125,13 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
         Assert.Equal(expected, ResourceRequests.MayWaitWithoutSeats(Context(_v2, user, verb)));
 
     [Theory]
-    [InlineData("create", "in default")]
-    [InlineData("watch", "custom")]
-    public void The_writes_of_the_controller_manager_have_a_share_for_each_namespace(string verb, string expected) =>
-        Assert.Equal(expected, ResourceRequests.ShareOf(Context(_v2, "system:kube-controller-manager", verb)));
+    [InlineData("system:kube-controller-manager", "create", "in default")]
+    [InlineData("system:kube-controller-manager", "watch", "custom")]
+    [InlineData("system:cloud-controller-manager", "patch", "in default")]
+    [InlineData("system:kube-scheduler", "patch", "in default")]
+    [InlineData("system:kube-proxy", "patch", "custom")]
+    public void The_writes_of_the_control_plane_have_a_share_for_each_namespace(string user, string verb, string expected) =>
+        Assert.Equal(expected, ResourceRequests.ShareOf(Context(_v2, user, verb)));
 
     [Fact]
     public async Task Fields_are_selected_after_the_conversion()

@@ -113,6 +113,30 @@ public sealed class FlowConfigurationTests
         await Task.WhenAll(waiting);
     }
 
+    [Theory]
+    [InlineData("system:node:a", "system:nodes", true, 0)]
+    [InlineData("system:cloud-controller-manager", "system:authenticated", true, 0)]
+    [InlineData("system:kube-scheduler", "system:authenticated", false, 1)]
+    [InlineData("ann", "system:authenticated", true, 1)]
+    public async Task A_component_frees_its_seats_if_a_webhook_hangs(string name, string group, bool hangs, int kept)
+    {
+        var (time, answer, user) = (new FakeTimeProvider(), new TaskCompletionSource(), Requests.User(name, group));
+        var seats = new SeatDispatcher(time);
+        var gate = new FlowGate(Configuration(seats), seats, time);
+        var request = new FlowRequest(user, "patch", "", "pods/status", "slow", "");
+        using AdmittedRequest admitted = await gate.EnterAsync(new DefaultHttpContext(), request, seats: 1);
+        PriorityLevel level = gate.Classify(new DefaultHttpContext(), request).Level!;
+        var context = Requests.Context(new InMemoryObjects(), "", "pods", user: user);
+        if (!hangs) answer.SetResult();
+
+        Task waiting = new WebhookWaits(time).For(context, admitted)?.Invoke(answer.Task) ?? answer.Task;
+        await Task.Run(() => time.Advance(TimeSpan.FromSeconds(1)));
+
+        Assert.Equal(kept, level.Used);
+        answer.TrySetResult();
+        await waiting;
+    }
+
     [Fact]
     public async Task Users_that_do_not_read_their_responses_free_their_seats_for_others()
     {

@@ -36,7 +36,9 @@ internal sealed class WebhookCaller(ILogger log)
             byte[] answer;
             try
             {
-                answer = await webhook.Client.PostAsync(review, webhook.Timeout, cancellationToken);
+                var posted = webhook.Client.PostAsync(review, webhook.Timeout, cancellationToken);
+                await (call.Request.Context.WaitForWebhook?.Invoke(posted) ?? posted);
+                answer = await posted;
             }
             catch (WebhookException e)
             {

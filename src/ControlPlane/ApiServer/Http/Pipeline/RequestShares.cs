@@ -72,10 +72,11 @@ public sealed class RequestShares
 
     public static bool IsComponent(UserInfo user) =>
         user.Name.StartsWith("system:kube-", StringComparison.Ordinal) || user.InGroup(NodeIdentity.Group)
-            || user.InGroup("system:serviceaccounts:kube-system");
+            || user.InGroup("system:serviceaccounts:kube-system") || IsControlPlane(user);
 
     /// <summary>Whether the user is the scheduler or a controller. Tokens that a node can obtain for its pods do not qualify.</summary>
-    public static bool IsControlPlane(UserInfo user) => user.Name is "system:kube-scheduler" or "system:kube-controller-manager"
+    public static bool IsControlPlane(UserInfo user) =>
+        user.Name is "system:kube-scheduler" or "system:kube-controller-manager" or "system:cloud-controller-manager"
         || (user.InGroup("system:serviceaccounts:kube-system") && !user.Extra.ContainsKey(UserInfo.NodeOfToken));
 
     /// <summary>The usage of one request. Not thread-safe.</summary>

@@ -25,6 +25,7 @@ public sealed class ResourceRequests(
 
     private readonly WriteTurns _writes = new(Environment.ProcessorCount, reach.Time);
     private readonly WriteBatcher _batcher = new();
+    private readonly WebhookWaits _webhooks = new(reach.Time);
 
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
@@ -80,6 +81,7 @@ public sealed class ResourceRequests(
 
     private async Task WriteAsync(ApiRequest request, WriteQuery? query)
     {
+        request.Context.WaitForWebhook = _webhooks.For(request.Context, request.Admitted);
         if (request is { Context.Verb: "create" or "update" or "patch", Admitted.IsSmall: true })
             await _batcher.JoinAsync(request.Context);
         await DispatchAsync(request, query);
@@ -92,14 +94,13 @@ public sealed class ResourceRequests(
     }
 
     internal static string? ShareOf(RequestContext c) =>
-        RequestVerbs.IsWrite(c.Verb) && c.User.Name == ControllerManager ? $"in {c.Namespace}"
+        RequestVerbs.IsWrite(c.Verb) && RequestShares.IsControlPlane(c.User) ? $"in {c.Namespace}"
         : c.Resource.Strategy is CustomResourceStrategy ? "custom" : null;
 
-    /// <summary>A webhook that hangs would occupy all seats of a component that reads all resources, and of the controller manager, which
+    /// <summary>A webhook that hangs would occupy all seats of a component that uses all resources, and of the controller manager, which
     /// creates hundreds of pods at a time. Conversions for readers, and bodies, have memory limits of their own.</summary>
-    internal static bool MayWaitWithoutSeats(RequestContext c) => RequestVerbs.IsWrite(c.Verb)
-        ? c is { Verb: "create", User.Name: ControllerManager }
-        : c.Resource.StoredAs?.Converter is not null && RequestShares.IsComponent(c.User);
+    internal static bool MayWaitWithoutSeats(RequestContext c) => c is { Verb: "create", User.Name: ControllerManager }
+        || (c.Resource.StoredAs?.Converter is not null && RequestShares.IsComponent(c.User));
 
     /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>
     private static Projection? FindProjection(HttpRequest request, RequestInfo info, string verb, ResourceDescriptor resource)
