@@ -7,7 +7,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 public sealed partial class GarbageCollector
 {
     /// <summary>How long an owner waits for a group that cannot be listed and is not known to have dependents of it.</summary>
-    private static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromMinutes(1);
 
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
@@ -27,7 +27,7 @@ public sealed partial class GarbageCollector
             || DependentsOf(owner).ExceptBy(dependents.Select(d => d.Uid), d => d.Uid).Any())
         {
             _search.Forget(node.Uid);
-            _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(WaitingTimeOf(owner).TotalSeconds, 1, 60)));
+            _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(WaitingTimeOf(owner).TotalSeconds / 4, 1, 60)));
             return;
         }
 
