@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.CloudControllerManager.Providers.Local;
 using MiniKube.Controllers.Tests.World;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 
@@ -120,6 +121,35 @@ public sealed class LoadBalancerFlowTests
         await world.PatchAsync<Service>("default", "web", """{"metadata":{"finalizers":null},"spec":{"type":"ClusterIP"}}""");
         await world.EventAsync("DeletedLoadBalancer");
         Assert.Equal("", world.AddressOf("web"));
+    }
+
+    [Fact]
+    public async Task AServiceCannotKeepItsLoadBalancerByKeepingTheCondition()
+    {
+        var cloud = new TestCloud();
+        await using var world = new CloudWorld(cloud);
+        await world.AddServiceAsync("web");
+        await world.EventAsync("EnsuredLoadBalancer");
+        cloud.Refusal = "over quota";
+        await world.PatchAsync<Service>("default", "web", """{"metadata":{"annotations":{"example.com/size":"large"}}}""");
+        await world.Api.UntilAsync(() => HasCondition(world.Find("services", "web")!), "a condition");
+        var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.Api.OnWrite += (type, o) =>
+        {
+            if (type.Kind != "Service") return;
+            // The API server clears the addresses when the type changes.
+            o["status"]!["loadBalancer"] = new JsonObject();
+            if (HasCondition(o)) return;
+            refused.TrySetResult();
+            throw ApiErrors.BadRequest("refused");
+        };
+
+        await world.PatchAsync<Service>("default", "web", """{"spec":{"type":"ClusterIP"}}""");
+
+        await refused.Task.WaitAsync(TimeSpan.FromMinutes(5));
+        Assert.Empty(cloud.Balancers);
+
+        static bool HasCondition(JsonObject service) => service["status"]?["conditions"] is JsonArray { Count: > 0 };
     }
 
     [Theory]

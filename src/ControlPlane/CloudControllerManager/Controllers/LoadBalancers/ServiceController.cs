@@ -94,12 +94,16 @@ public sealed class ServiceController : KeyedController
         Events.Event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
         // Nodes send the traffic for these addresses to the Service's pods, and another finalizer can keep the Service forever. So they
         // leave the status before another Service can get them.
-        await _writer.WriteAddressesAsync(service, [], _failures.ContainsKey(service.Key), cancellationToken);
+        if (HasAddress(service)) await ClearStatusAsync();
         await ReleaseAsync(LoadBalancerPlan.For(service, []), cancellationToken);
         _ensured.TryRemove(service.Key, out _);
+        // The Service may no longer count toward a quota, so a webhook that refuses to remove the condition must not delay the release.
+        if (!HasAddress(service)) await ClearStatusAsync();
         await _writer.RemoveFinalizerAsync(service, cancellationToken);
         Events.Event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
         EnqueueWaiting();
+
+        Task ClearStatusAsync() => _writer.WriteAddressesAsync(service, [], _failures.ContainsKey(service.Key), cancellationToken);
     }
 
     /// <summary>Deletes the load balancer of a Service that disappeared although it had the finalizer.</summary>
@@ -148,9 +152,9 @@ public sealed class ServiceController : KeyedController
         if (now is null || LoadBalancerPlan.IsChanged(before, now)) Queue.Add(before.Key);
         // An address is not given to another Service while the cache still shows it in a status.
         if (HasAddress(before) && !HasAddress(now)) EnqueueWaiting();
-
-        static bool HasAddress(Service? service) => service?.Status?.LoadBalancer?.Ingress is { Count: > 0 };
     }
+
+    private static bool HasAddress(Service? service) => service?.Status?.LoadBalancer?.Ingress is { Count: > 0 };
 
     private void NodeChanged(CloudNode? before, CloudNode? now)
     {
