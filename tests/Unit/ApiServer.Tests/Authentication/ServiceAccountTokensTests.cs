@@ -239,6 +239,18 @@ public class ServiceAccountTokensTests
         Assert.Equal($"2026-01-01T{hour}:00:00Z", (string)answer.Body!.Document["status"]!["expirationTimestamp"]!);
     }
 
+    [Fact]
+    public async Task A_token_for_another_audience_does_not_outlast_the_maximum()
+    {
+        _objects.With("", "secrets", """{"metadata":{"name":"p","namespace":"default","uid":"secret-1"}}""");
+        var body = $$"""
+            {"spec":{"audiences":["{{Issuer}}","vault"],"expirationSeconds":7200,
+            "boundObjectRef":{"kind":"Secret","apiVersion":"v1","name":"p"} } }
+            """;
+        var answer = await Request(body, "system:kube-controller-manager", TimeSpan.FromHours(1));
+        Assert.Equal("2026-01-01T01:00:00Z", (string)answer.Body!.Document["status"]!["expirationTimestamp"]!);
+    }
+
     private static TokenKey NewRsa()
     {
         using var rsa = RSA.Create(2048);

@@ -37,7 +37,9 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         var bind = asked.Spec?.BoundObjectRef is { } reference ? await BindAsync(context, reference, cancellationToken) : null;
         var audiences = asked.Spec?.Audiences is { Count: > 0 } given ? given : issuer.DefaultAudiences;
         // As in Kubernetes, the token that the controller manager writes into a Secret lasts as long as the Secret.
-        var isUnlimited = context.User.Name == "system:kube-controller-manager" && asked.Spec?.BoundObjectRef?.Kind == "Secret";
+        // It never asks for other audiences, but a webhook can add them to its request.
+        var isUnlimited = context.User.Name == "system:kube-controller-manager" && asked.Spec?.BoundObjectRef?.Kind == "Secret"
+            && audiences.All(issuer.DefaultAudiences.Contains);
         var issued = issuer.Issue(context.Namespace, new BoundRef(account.Name, account.Uid), audiences, TimeSpan.FromSeconds(seconds),
             bind, isUnlimited);
         var granted = (long)issued.Lifetime.TotalSeconds;
