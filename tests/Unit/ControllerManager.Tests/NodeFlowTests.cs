@@ -32,6 +32,20 @@ public sealed class NodeFlowTests
         await world.Api.UntilAsync(() => world.Api.All("nodes")[0]["spec"]?["taints"] is JsonArray { Count: > 0 }, "a taint");
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(9)]
+    public async Task A_repeated_condition_does_not_keep_a_silent_node_ready(int repetitions)
+    {
+        await using var world = new ControllerWorld(new ControllerManagerOptions { NodeMonitorGracePeriod = TimeSpan.FromSeconds(1) });
+        var ready = new NodeCondition { Type = "Ready", Status = "True" };
+        await world.CreateAsync(NodeWith("True") with { Status = new() { Conditions = [.. Enumerable.Repeat(ready, repetitions)] } });
+
+        await world.Api.UntilAsync(() => !world.All<Node>()[0].IsReady, "the node marked");
+
+        Assert.Single(world.All<Node>()[0].Status!.Conditions!, c => c.Type == "Ready");
+    }
+
     [Fact]
     public async Task SilentNodeIsMarkedTaintedAndEmptied()
     {

@@ -154,6 +154,26 @@ public sealed class StolenNodeTests
     }
 
     [Theory]
+    [InlineData("nodes", """ "conditions":[{"type":"Ready","status":"True"},{"type":"Ready","status":"True"}] """)]
+    [InlineData("pods", """ "conditions":[{"type":"Ready","status":"False"},{"type":"Ready","status":"True"}] """)]
+    [InlineData("pods", """ "containerStatuses":[{"name":"a"},{"name":"a"}] """)]
+    [InlineData("pods", """ "containerStatuses":[{"name":"a"}],"initContainerStatuses":[{"name":"a"}] """)]
+    [InlineData("persistentvolumeclaims", """ "conditions":[{"type":"Resizing","status":"True"},{"type":"Resizing","status":"True"}] """)]
+    public async Task Repeated_keys_in_a_status_can_be_kept_but_not_added(string resource, string repeated)
+    {
+        static string With(string status) => $$"""{"metadata":{"name":"n1"},"spec":{"nodeName":"n1"},"status":{ {{status}} } }""";
+        await UpdateAsync("n1", resource, With(repeated), With(""), "more than once");
+        await UpdateAsync("n1", resource, With(repeated), With(repeated), null);
+    }
+
+    [Fact]
+    public Task A_node_cannot_register_with_a_repeated_condition()
+    {
+        const string Repeated = """{"metadata":{"name":"n1"},"status":{"conditions":[{"type":"Ready"},{"type":"Ready"}]}}""";
+        return CheckAsync(_restriction, Write(_objects, "nodes", Repeated, ns: "", name: "n1", user: Kubelet("n1")), "more than once");
+    }
+
+    [Theory]
     [InlineData("list", "", "services")]
     [InlineData("create", "", "nodes")]
     [InlineData("create", "certificates.k8s.io", "certificatesigningrequests")]

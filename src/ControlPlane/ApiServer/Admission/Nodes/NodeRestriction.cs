@@ -57,6 +57,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
         }
         // A finalizer would keep a deleted pod, and with it the node's access to its Secrets.
         if (AddsFinalizer(a)) throw a.Forbidden($"node \"{node}\" cannot add finalizers");
+        RepeatedKeys.Check(a, node);
     }
 
     // Applies can add any number of field managers, until an object is too large for its owner to write. They could also give a Node's

@@ -14,7 +14,7 @@ public static class NodeConditionPlan
     /// <summary>The conditions of a node that no longer reports, or null if they are already up to date.</summary>
     public static IReadOnlyList<NodeCondition>? WhenSilent(Node node, DateTimeOffset now)
     {
-        var conditions = (node.Status?.Conditions ?? []).ToList();
+        var conditions = (node.Status?.Conditions ?? []).DistinctBy(c => c.Type).ToList();
         var changed = false;
         foreach (var type in Watched)
         {

@@ -11,7 +11,8 @@ internal sealed class NodeWriter(KubeClient client)
 {
     private readonly ResourceClient<Node> _nodes = client.Resource<Node>();
 
-    /// <summary>Fails if the node changed since it was read, so that newer conditions are not reverted.</summary>
+    /// <summary>Fails if the node changed since it was read, so that newer conditions are not reverted. Replaces the whole list,
+    /// because a strategic merge patch would keep repeated types.</summary>
     public Task<Node> WriteConditionsAsync(Node node, IReadOnlyList<NodeCondition> conditions, CancellationToken cancellationToken)
     {
         var patch = new JsonObject
@@ -24,7 +25,7 @@ internal sealed class NodeWriter(KubeClient client)
                     new JsonArray([.. conditions.Select(ApiJson.ToDocument)])
                 },
         };
-        return _nodes.PatchAsync(null, node.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken);
+        return _nodes.PatchAsync(null, node.Name, PatchKind.Merge, patch, "status", cancellationToken);
     }
 
     /// <summary>Fails if the node changed since it was read, so that the taints of other writers are not lost.</summary>
