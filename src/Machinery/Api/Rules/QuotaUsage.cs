@@ -86,7 +86,7 @@ public static class QuotaUsage
     }
 
     // cpu and memory are short for requests of them.
-    private static (string Resource, bool IsLimit)? Compute(string constraint) => constraint switch
+    internal static (string Resource, bool IsLimit)? Compute(string constraint) => constraint switch
     {
         "cpu" or "memory" => (constraint, false),
         "requests.cpu" or "requests.memory" => (constraint["requests.".Length..], false),
@@ -109,6 +109,7 @@ public static class QuotaUsage
 
         // A container without a limit must not hide the limits of the others.
         foreach (var (resource, quantity) in PodResources.SumOfLimits(pod)) usage[$"limits.{resource}"] = quantity;
+        ResizeCharge.Apply(pod, usage);
     }
 
     private static void AddService(Service service, Dictionary<string, Quantity> usage)

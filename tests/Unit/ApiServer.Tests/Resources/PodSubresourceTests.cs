@@ -200,6 +200,36 @@ public sealed class PodSubresourceTests
         Assert.Equal([$"requests.cpu={charged}"], usage.Where(u => u.Key.Contains('.')).Select(u => $"{u.Key}={u.Value.Text}"));
     }
 
+    /// <summary>The node may have applied the high limit without reporting it yet.</summary>
+    [Theory]
+    [InlineData("n1", "{}", "1500Mi")]
+    [InlineData("n1", """{"observedGeneration": 3}""", "1500Mi")]
+    [InlineData("n1", """{"observedGeneration": 4, "conditions": [{"type": "PodResizePending", "reason": "Deferred"}]}""", "1500Mi")]
+    [InlineData("n1", """{"observedGeneration": 4}""", "16Mi")]
+    [InlineData("", "{}", "16Mi")]
+    public async Task A_lowered_limit_is_charged_until_the_node_has_granted_the_resize(string node, string status, string charged)
+    {
+        static string Spec(string limit) => $$"""
+            {"containers": [{"name": "a", "image": "x:1",
+                             "resources": {"requests": {"memory": "8Mi"}, "limits": {"memory": "{{limit}}"} } }]}
+            """;
+        RequestContext context = Strategies.Context(PodResource.Descriptor, "resize");
+        JsonObject pod =
+            await Strategies.CreateAsync(context, Requests.Json($$"""{"metadata": {"name": "p"}, "spec": {{Spec("32Mi")}} }"""));
+        (pod["spec"]!["nodeName"], pod["metadata"]!["resourceVersion"], pod["metadata"]!["generation"]) = (node, "1", 1);
+        foreach (string limit in new[] { "1500Mi", "20Mi", "16Mi", "16Mi" })
+        {
+            var resized = new ApiObject(MergePatch.Apply((JsonObject)pod.DeepClone(), JsonNode.Parse($$"""{"spec": {{Spec(limit)}} }""")));
+            Assert.Equal("", await Strategies.UpdateErrorsAsync(context, resized, new ApiObject(pod)));
+            pod = resized.Document;
+        }
+        pod["status"] = JsonNode.Parse(status);
+
+        var usage = QuotaUsage.Of(new("", "pods"), new ApiObject(pod).As<Pod>(), DateTimeOffset.UnixEpoch);
+
+        Assert.Equal(charged, usage["limits.memory"].Text);
+    }
+
     [Fact]
     public void An_update_that_omits_the_peak_keeps_it()
     {
