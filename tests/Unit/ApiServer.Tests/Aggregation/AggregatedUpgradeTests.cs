@@ -73,6 +73,7 @@ public sealed class AggregatedUpgradeTests : IDisposable
         Assert.True(RequestInfo.TryParse(Target, out RequestInfo info));
         await using LoopbackServer proxy = await LoopbackServer.StartAsync(async http =>
         {
+            Assert.True(requests.IsAggregatedUpgrade(http.Request));
             if (await Record.ExceptionAsync(() => requests.HandleAsync(http, info, Requests.User("a", "system:masters"), null!)) is { } e)
                 http.Response.StatusCode = (e as StatusException)?.Code ?? 500;
         });

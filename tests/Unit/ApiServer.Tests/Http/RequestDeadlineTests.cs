@@ -19,5 +19,7 @@ public sealed class RequestDeadlineTests
         (request.Method, request.Path, request.QueryString) = (method, $"/api/v1/namespaces/default/{path}", new QueryString(query));
 
         Assert.Equal(seconds, RequestDeadline.Of(request)?.TotalSeconds);
+        request.Headers.Upgrade = "x";
+        Assert.Equal(seconds, RequestDeadline.Of(request)?.TotalSeconds);
     }
 }

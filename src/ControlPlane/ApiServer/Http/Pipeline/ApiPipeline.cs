@@ -54,7 +54,8 @@ public sealed class ApiPipeline
         try
         {
             Observer.CountCertificate(http);
-            await (RequestDeadline.Of(http.Request) is { } timeout ? RouteAsync(http, trace, timeout) : RouteAsync(http, trace));
+            TimeSpan? deadline = Resources.IsAggregatedUpgrade(http.Request) ? null : RequestDeadline.Of(http.Request);
+            await (deadline is { } timeout ? RouteAsync(http, trace, timeout) : RouteAsync(http, trace));
         }
         catch (Exception e) when (e is not StatusException
             && (http.RequestAborted.IsCancellationRequested || e is ConnectionResetException or ConnectionAbortedException))

@@ -56,7 +56,6 @@ internal static class RequestDeadline
     }
 
     /// <summary>As in Kubernetes, watches, streams and proxied requests ignore the parameter.</summary>
-    private static bool IsLongRunning(HttpRequest request) => request.Headers.Upgrade.Count > 0
-        || (RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info)
-            && RequestVerbs.IsLongRunning(RequestVerbs.Find(request, info) ?? "", info.Subresource));
+    private static bool IsLongRunning(HttpRequest request) => RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info)
+        && RequestVerbs.IsLongRunning(RequestVerbs.Find(request, info) ?? "", info.Subresource);
 }

@@ -72,6 +72,10 @@ public sealed class ResourceRequests(
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
     }
 
+    /// <summary>An aggregated server can upgrade any request. Until it does, <see cref="AggregatedRequests"/> limits the time.</summary>
+    internal bool IsAggregatedUpgrade(HttpRequest request) => request.Headers.Upgrade.Count > 0
+        && RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info) && aggregated.Find(info) is not null;
+
     /// <exception cref="StatusException">503: the server has just started, and does not know yet who serves the resource.</exception>
     private void RequireKnown(RequestInfo info)
     {
