@@ -33,6 +33,7 @@ public static class RequestBody
                 long length = read.Buffer.Length;
                 byte[]? whole = read.IsCompleted && length <= ApiLimits.BodyBytes ? read.Buffer.ToArray() : null;
                 request.BodyReader.AdvanceTo(whole is null ? read.Buffer.Start : read.Buffer.End, read.Buffer.End);
+                cancellationToken.ThrowIfCancellationRequested();
                 if (read.IsCanceled)
                     throw ApiErrors.RequestTimeout("the body of the request did not arrive in time");
                 if (length > ApiLimits.BodyBytes)
@@ -57,9 +58,11 @@ public static class RequestBody
     private static async ValueTask<ReadResult> NextAsync(PipeReader body, TimeSpan left, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        ValueTask<ReadResult> next = body.ReadAsync(cancellationToken);
+        // A read that is cancelled by its token stays in progress for Kestrel, which then fails to drain the body and logs an error.
+        ValueTask<ReadResult> next = body.ReadAsync(CancellationToken.None);
         if (next.IsCompleted)
             return await next;
+        await using CancellationTokenRegistration stop = cancellationToken.Register(static reader => GiveUp((PipeReader)reader!), body);
         await using ITimer deadline = time.CreateTimer(
             static reader => GiveUp((PipeReader)reader!), body, left > TimeSpan.Zero ? left : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
         return await next;

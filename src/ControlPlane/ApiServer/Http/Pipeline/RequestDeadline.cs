@@ -37,6 +37,7 @@ internal static class RequestDeadline
         CancellationToken disconnected = http.RequestAborted;
         using var deadline = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(disconnected, deadline.Token);
+        http.Features.Set(new Connection(disconnected));
         http.RequestAborted = either.Token;
         try
         {
@@ -55,7 +56,12 @@ internal static class RequestDeadline
         }
     }
 
+    /// <summary>Is cancelled when the client disconnects, but not at the deadline.</summary>
+    public static CancellationToken Disconnected(HttpContext http) => http.Features.Get<Connection>()?.Aborted ?? http.RequestAborted;
+
     /// <summary>As in Kubernetes, watches, streams and proxied requests ignore the parameter.</summary>
     private static bool IsLongRunning(HttpRequest request) => RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info)
         && RequestVerbs.IsLongRunning(RequestVerbs.Find(request, info) ?? "", info.Subresource);
+
+    private sealed record Connection(CancellationToken Aborted);
 }

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
@@ -45,7 +46,8 @@ public sealed class BodySender(TimeProvider time)
     /// <exception cref="ConnectionAbortedException">The client does not read.</exception>
     public static async ValueTask FlushAsync(HttpContext http)
     {
-        ValueTask<FlushResult> flush = http.Response.BodyWriter.FlushAsync(http.RequestAborted);
+        // The deadline must not cancel this: buffered bytes cannot be discarded, so an error could no longer be sent instead.
+        ValueTask<FlushResult> flush = http.Response.BodyWriter.FlushAsync(RequestDeadline.Disconnected(http));
         if (flush.IsCompleted || http.Features.Get<BodySender>() is not { } sender)
             await flush;
         else
