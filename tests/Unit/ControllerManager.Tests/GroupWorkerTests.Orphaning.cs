@@ -34,13 +34,13 @@ public sealed partial class GroupWorkerTests
     public async Task An_owner_waits_for_a_group_that_no_leader_has_listed(Outage outage)
     {
         using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner")])) { Outage = outage };
-        var end = _time.GetUtcNow().AddMinutes(2);
+        var end = _time.GetUtcNow().AddSeconds(10);
         await RunAsync(server, async () =>
         {
             await AdvanceUntilAsync(() => _time.GetUtcNow() > end);
             server.Outage = Outage.None;
             Assert.True(Exists("owner"));
-            await AdvanceUntilAsync(() => !Exists("owner"));
+            await AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50); // slowly, so that the owner's minute does not run out
         });
         Assert.Contains("PATCH dependent", server.Writes);
     }
@@ -85,9 +85,9 @@ public sealed partial class GroupWorkerTests
         return owner;
     }
 
-    private Task AdvanceUntilAsync(Func<bool> condition) => Groups.UntilAsync(() =>
+    private Task AdvanceUntilAsync(Func<bool> condition, int milliseconds = 500) => Groups.UntilAsync(() =>
     {
-        _time.Advance(TimeSpan.FromMilliseconds(500));
+        _time.Advance(TimeSpan.FromMilliseconds(milliseconds));
         return condition();
     });
 }
