@@ -72,6 +72,63 @@ public sealed class ResourceMonitorsTests
         await running;
     }
 
+    [Fact]
+    public async Task The_objects_of_an_aggregated_resource_still_count_after_its_kind_has_changed()
+    {
+        var (server, time) = (new LargeObjects(new InMemoryApi()), new FakeTimeProvider());
+        await using var client = InMemoryApi.Client("test", server);
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var seen = 0;
+        var monitors = new ResourceMonitors(client, _ => Interlocked.Increment(ref seen), (_, _) => { }, (_, _) => { },
+            (_, _) => Task.CompletedTask, time, NullLogger.Instance);
+        var running = monitors.RunAsync(stop.Token);
+        await monitors.Synced;
+
+        server.HasChanged = true;
+
+        for (; !server.IsSecondListed; await Task.Delay(10, stop.Token)) time.Advance(TimeSpan.FromSeconds(10));
+        while (Volatile.Read(ref seen) <= LargeObjects.Count) await Task.Delay(10, stop.Token);
+        await stop.CancelAsync();
+        await running; // also waits for the list that is being reported
+        Assert.InRange(seen, LargeObjects.Count + 1, (2 * LargeObjects.Count) - 1);
+    }
+
+    /// <summary>An aggregated resource whose objects take more than half of the group's limit. After the change, it has another kind and
+    /// cannot be listed, and there is a second resource of the same size.</summary>
+    private sealed class LargeObjects(InMemoryApi api) : DelegatingHandler(api)
+    {
+        public const int Count = 20;
+
+        public bool HasChanged { get; set; }
+
+        public bool IsSecondListed { get; private set; }
+
+        private string Groups => $$"""
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
+              {{(HasChanged ? Resource("first", "Other") + "," + Resource("second", "Second") : Resource("first", "First"))}}]}]}]}
+            """;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var name = request.RequestUri!.Segments[^1];
+            if (name is not ("apis" or "apiservices" or "first" or "second")) return await base.SendAsync(request, cancellationToken);
+            if (request.RequestUri.Query.Contains("watch", StringComparison.Ordinal) || (name == "first" && HasChanged))
+                await Task.Delay(Timeout.Infinite, cancellationToken);
+            if (name == "apis") return Answer(Groups);
+            if (name == "apiservices") return Answer("""{"items":[{"spec":{"group":"example.com","service":{}}}]}""");
+            if (name == "second") IsSecondListed = true;
+            var finalizer = new string('x', 1_000_000);
+            var items = Enumerable.Range(0, Count)
+                .Select(i => $$"""{"metadata":{"uid":"{{name}}{{i}}","finalizers":["{{finalizer}}"]} }""");
+            return Answer($$"""{"items":[{{string.Join(',', items)}}]}""");
+        }
+
+        private static string Resource(string name, string kind) =>
+            $$"""{"resource":"{{name}}","responseKind":{"kind":"{{kind}}"},"verbs":["list","watch","delete"]}""";
+
+        private static HttpResponseMessage Answer(string json) => new() { Content = new StringContent(json) };
+    }
+
     /// <summary>Serves the core group, and a custom resource named <c>events</c> with one object.</summary>
     private sealed class CustomEvents(InMemoryApi api) : DelegatingHandler(api)
     {

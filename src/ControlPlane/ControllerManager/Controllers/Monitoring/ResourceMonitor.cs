@@ -33,17 +33,17 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     private volatile bool _isPaused;
 
     /// <param name="limits">Null if the objects are in the store.</param>
-    /// <param name="known">The uids of the objects that existed when another monitor of the resource stopped.</param>
+    /// <param name="known">The result of <see cref="StopAsync"/> of the previous monitor of the resource.</param>
     /// <param name="seen">An object exists, in this state. It can throw <see cref="TooMuchMetadataException"/>.</param>
     /// <param name="gone">The object with this uid was deleted.</param>
     /// <param name="unserved">The server does not serve the resource, or no longer.</param>
     /// <param name="resumed">A pause has ended. <see cref="IsPaused"/> is already false.</param>
-    public ResourceMonitor(KubeClient client, ResourceType resource, GroupLimits? limits, IEnumerable<string> known,
+    public ResourceMonitor(KubeClient client, ResourceType resource, GroupLimits? limits, IEnumerable<KeyValuePair<string, int>> known,
         Action<PartialObject> seen, Action<string> gone, TimeProvider time, ILogger log, CancellationToken cancellationToken,
         Action? unserved = null, Action? resumed = null)
     {
         (Resource, _limits, _seen, _gone, _unserved, _resumed, _log) = (resource, limits, seen, gone, unserved, resumed, log);
-        _known = known.ToDictionary(uid => uid, _ => 0, StringComparer.Ordinal);
+        _known = new Dictionary<string, int>(known, StringComparer.Ordinal);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _running = RunAsync(limits is null ? client.Metadata(resource) : MetadataBudget.Measured(client.Metadata(resource), Arrived), time);
     }
@@ -58,15 +58,17 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     /// <summary>Whether the limits were exceeded, and no complete list has been reported since.</summary>
     public bool IsPaused => _isPaused;
 
-    /// <summary>Stops, and returns the uids of the objects that existed last.</summary>
-    public async Task<IReadOnlyCollection<string>> StopAsync()
+    /// <summary>Stops, and returns the uids of the objects that existed last, with the bytes that each still holds.</summary>
+    /// <param name="nextLimits">The limits of the monitor that takes over. The objects stay in memory, so they must still count.</param>
+    public async Task<Dictionary<string, int>> StopAsync(GroupLimits? nextLimits = null)
     {
         await _stop.CancelAsync();
         await _running;
         _stop.Dispose();
         EndList();
+        if (nextLimits == _limits) return _known;
         _limits?.Held.Take(-_known.Values.Sum());
-        return _known.Keys;
+        return _known.Keys.ToDictionary(uid => uid, _ => 0, StringComparer.Ordinal);
     }
 
     void IReflectorSink<PartialObject>.Replace(IReadOnlyList<PartialObject> items, IReadOnlyCollection<string> unreadable)

@@ -146,7 +146,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         foreach (var (name, monitor) in _monitors.Where(m => !wanted.ContainsKey(m.Key)).ToList())
         {
             _monitors.TryRemove(name, out _);
-            foreach (var uid in await monitor.StopAsync()) lost(monitor.Resource.GroupResource, uid);
+            foreach (var (uid, _) in await monitor.StopAsync()) lost(monitor.Resource.GroupResource, uid);
         }
 
         foreach (var (name, resource) in wanted)
@@ -154,7 +154,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
             _monitors.TryGetValue(name, out var monitor);
             if (monitor is not null && IsServed(monitor.Resource)) continue;
             // If the resource is new, nothing is known. Otherwise what was monitored is no longer served.
-            var known = monitor is null ? [] : await monitor.StopAsync();
+            var known = monitor is null ? [] : await monitor.StopAsync(_aggregated.LimitsOf(resource.Group));
             _monitors[name] = Monitor(resource, known, cancellationToken);
         }
     }
@@ -166,7 +166,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         return group.Take(GroupLimits.Resources);
     }
 
-    private ResourceMonitor Monitor(ResourceType resource, IEnumerable<string> known, CancellationToken cancellationToken)
+    private ResourceMonitor Monitor(ResourceType resource, Dictionary<string, int> known, CancellationToken cancellationToken)
     {
         if (!Definitions.Contains(resource.GroupResource))
             return new ResourceMonitor(client, resource, _aggregated.LimitsOf(resource.Group), known, seen, Gone, time, log,
