@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using MiniKube.Machinery.Api.Schema;
@@ -42,7 +43,7 @@ public static class OpenApiProtobuf
 
     /// <summary>Older clients, such as kubectl before 1.27, use <c>dryRun</c> and <c>fieldValidation</c> only if the PATCH operation of the
     /// kind has that parameter. The paths of aggregated servers have not been validated.</summary>
-    private static void Paths(CodedOutputStream output, JsonObject paths)
+    private static void Paths(FieldList output, JsonObject paths)
     {
         foreach (var (path, item) in paths)
         {
@@ -55,7 +56,7 @@ public static class OpenApiProtobuf
         }
     }
 
-    private static void Operation(CodedOutputStream output, JsonObject operation)
+    private static void Operation(FieldList output, JsonObject operation)
     {
         foreach (var parameter in (operation["parameters"] as JsonArray ?? []).OfType<JsonObject>())
         {
@@ -66,14 +67,14 @@ public static class OpenApiProtobuf
         Extension(output, OperationExtension, OpenApiSchemas.KindsExtension, operation[OpenApiSchemas.KindsExtension]);
     }
 
-    private static void QueryParameter(CodedOutputStream output, string name) =>
+    private static void QueryParameter(FieldList output, string name) =>
         Nested(output, ParameterNonBody, nonBody => Nested(nonBody, NonBodyQuery, query =>
         {
             Text(query, QueryIn, "query");
             Text(query, QueryName, name);
         }));
 
-    private static void NamedSchemas(CodedOutputStream output, JsonObject schemas)
+    private static void NamedSchemas(FieldList output, JsonObject schemas)
     {
         foreach (var (name, schema) in schemas)
         {
@@ -85,7 +86,7 @@ public static class OpenApiProtobuf
         }
     }
 
-    private static void Schema(CodedOutputStream output, JsonObject schema)
+    private static void Schema(FieldList output, JsonObject schema)
     {
         foreach (var (key, value) in schema)
         {
@@ -109,7 +110,7 @@ public static class OpenApiProtobuf
         }
     }
 
-    private static void Extension(CodedOutputStream output, int field, string name, JsonNode? value) => Nested(output, field, extension =>
+    private static void Extension(FieldList output, int field, string name, JsonNode? value) => Nested(output, field, extension =>
     {
         Text(extension, First, name);
         Nested(extension, NamedValue, any => Text(any, AnyYaml, Yaml(value)));
@@ -118,22 +119,57 @@ public static class OpenApiProtobuf
     /// <summary>JSON is valid YAML, except for escaped surrogate pairs. Clients skip such an extension.</summary>
     private static string Yaml(JsonNode? value) => (value?.ToJsonString() ?? "null") + "\n";
 
-    private static void Text(CodedOutputStream output, int field, string text)
+    private static void Text(FieldList output, int field, string text) =>
+        output.Complete(output.Reserve(), field, Encoding.UTF8.GetByteCount(text), text);
+
+    private static void Nested(FieldList output, int field, Action<FieldList> write)
     {
-        output.WriteTag(field, WireFormat.WireType.LengthDelimited);
-        output.WriteString(text);
+        var (index, start) = (output.Reserve(), output.Size);
+        write(output);
+        output.Complete(index, field, output.Size - start, text: null);
     }
 
-    private static void Nested(CodedOutputStream output, int field, Action<CodedOutputStream> write)
+    private static byte[] Message(Action<FieldList> write)
     {
-        output.WriteTag(field, WireFormat.WireType.LengthDelimited);
-        output.WriteBytes(ByteString.CopyFrom(Message(write)));
+        var output = new FieldList();
+        write(output);
+        return output.Encode();
     }
 
-    private static byte[] Message(Action<CodedOutputStream> write)
+    /// <summary>The fields of a message and of all messages in it, in wire order. They are encoded when all lengths are known, so that
+    /// a text is not copied once for each level around it.</summary>
+    private sealed class FieldList
     {
-        using var buffer = new MemoryStream();
-        using (var output = new CodedOutputStream(buffer, leaveOpen: true)) write(output);
-        return buffer.ToArray();
+        private readonly List<(int Field, int Length, string? Text)> _fields = [];
+
+        /// <summary>The encoded size of the completed fields.</summary>
+        public int Size { get; private set; }
+
+        public int Reserve()
+        {
+            _fields.Add(default);
+            return _fields.Count - 1;
+        }
+
+        /// <param name="text">Null for a message, whose content is the fields that follow.</param>
+        public void Complete(int index, int field, int length, string? text)
+        {
+            _fields[index] = (field, length, text);
+            Size += CodedOutputStream.ComputeTagSize(field) + CodedOutputStream.ComputeLengthSize(length) + (text is null ? 0 : length);
+        }
+
+        public byte[] Encode()
+        {
+            var bytes = new byte[Size];
+            using var output = new CodedOutputStream(bytes);
+            foreach (var (field, length, text) in _fields)
+            {
+                output.WriteTag(field, WireFormat.WireType.LengthDelimited);
+                if (text is null) output.WriteLength(length);
+                else output.WriteString(text);
+            }
+
+            return bytes;
+        }
     }
 }

@@ -133,6 +133,23 @@ public sealed class PublishedApiTests
     }
 
     [Fact]
+    public void The_protobuf_form_does_not_copy_a_text_for_each_level_around_it()
+    {
+        const int Levels = 55;
+        var text = new string('\u00e9', 100_000);
+        var schema = new JsonObject { ["description"] = text };
+        for (var i = 0; i < Levels; i++) schema = new JsonObject { ["items"] = schema };
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var encoded = OpenApiProtobuf.Definitions(new() { ["deep"] = schema });
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10L * encoded.Length);
+        var message = Fields(ByteString.CopyFrom(encoded), 1, 2).Single();
+        for (var i = 0; i < Levels; i++) message = Fields(message, 23, 1).Single();
+        Assert.Equal(text, Fields(message, 4).Single().ToStringUtf8());
+    }
+
+    [Fact]
     public void Malformed_paths_do_not_break_the_protobuf_form() => Assert.NotEmpty(OpenApiProtobuf.Encode(JsonNode.Parse("""
         {"swagger":"2.0","info":{"title":"t","version":"v"},"definitions":{},"paths":{"/a":null,"/b":[],"/c":{"patch":1},
          "/d":{"patch":{"parameters":{}}},"/e":{"patch":{"parameters":[null,1,{"in":[]},{"in":"query","name":1}]}}}}
