@@ -56,6 +56,7 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
         Qps = limited ? flags.KubeApiQps : 0,
         Burst = flags.KubeApiBurst,
         MaxResponseBytes = 16 * 1024 * 1024, // aggregated API servers can send any amount
+        MaxResponseValues = ApiLimits.ObjectValues,
         WriteRight = elector is null ? null : () => elector.WriteRight,
         LoggerFactory = logs,
     };

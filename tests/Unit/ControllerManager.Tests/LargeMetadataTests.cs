@@ -30,6 +30,13 @@ public sealed class LargeMetadataTests
     public void A_list_that_no_stored_object_can_have_is_refused(string member, string item) =>
         Assert.Throws<JsonException>(() => PartialObject.Read(Things, Json(member, item, ApiLimits.ObjectBytes + 100)));
 
+    [Fact]
+    public void An_owner_with_very_many_values_is_not_decoded()
+    {
+        var owner = $$"""{"name":"a","unknown":[{{string.Join(',', Enumerable.Repeat("{}", 2000))}}]}""";
+        Assert.Empty(PartialObject.Read(Things, Json("ownerReferences", owner, bytes: owner.Length + 1)).Owners);
+    }
+
     private static byte[] Json(string member, string item, int bytes) => Encoding.UTF8.GetBytes(
         $$$"""{"metadata":{"{{{member}}}":[{{{string.Join(',', Enumerable.Repeat(item, bytes / (item.Length + 1)))}}}],"uid":"u"}}""");
 }

@@ -116,9 +116,13 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
         if (isItems && reader.TokenType != JsonTokenType.Null) throw new JsonException("items must be an array");
         var start = (int)reader.TokenStartIndex;
         if (!reader.TrySkip()) return false;
-        if (isMetadata) _metadata = ApiJson.Deserialize<ListMeta>(text[start..(int)reader.BytesConsumed]);
+        if (isMetadata) _metadata = ReadMetadata(text[start..(int)reader.BytesConsumed]);
         return true;
     }
+
+    private static ListMeta ReadMetadata(ReadOnlySpan<byte> json) => JsonValues.Exceed(json, JsonValues.Few)
+        ? throw new JsonException($"the metadata of the list has more than {JsonValues.Few} values")
+        : ApiJson.Deserialize<ListMeta>(json);
 
     private void Add(ReadOnlySpan<byte> json)
     {

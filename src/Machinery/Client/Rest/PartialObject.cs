@@ -123,7 +123,9 @@ public sealed record PartialObject : IKubeObject
             while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
             {
                 if (reader.TokenType == JsonTokenType.Null) continue;
-                var owner = ApiJson.Deserialize<OwnerReference>(ReadValue(ref reader, list));
+                var json = ReadValue(ref reader, list);
+                if (JsonValues.Exceed(json, JsonValues.Few)) return [];
+                var owner = ApiJson.Deserialize<OwnerReference>(json);
                 if (owner.Name.Length == 0) return [];
                 owners.Add(owner with { UnknownFields = null });
             }

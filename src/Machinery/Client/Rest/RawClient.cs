@@ -49,6 +49,7 @@ public sealed class RawClient
             using var response = await _transport.SendAsync(request, limit.Token);
             await response.Content.LoadIntoBufferAsync(_options.MaxResponseBytes, limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
+            if (response.IsSuccessStatusCode) LimitValues(pathAndQuery, bytes);
             return new RawResponse(response.StatusCode, response.Headers, bytes)
             {
                 ContentType = response.Content.Headers.ContentType?.ToString(),
@@ -153,6 +154,16 @@ public sealed class RawClient
     {
         Interlocked.Increment(ref _unreadable);
         ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
+    }
+
+    /// <summary>Errors have their own limit, and the API server limits discovery.</summary>
+    private void LimitValues(string path, byte[] body)
+    {
+        if (path.StartsWith("/apis/", StringComparison.Ordinal) && JsonValues.Exceed(body, _options.MaxResponseValues))
+        {
+            throw new HttpRequestException(HttpRequestError.ConfigurationLimitExceeded,
+                $"the response has more than {_options.MaxResponseValues} values");
+        }
     }
 
     private CancellationTokenSource Limit(CancellationToken cancellationToken, out CancellationTokenSource timeout)

@@ -73,7 +73,8 @@ public sealed class PodAutoscalerController : KeyedController
         {
             scale = await _scales.GetAsync(round.Autoscaler.Namespace, round.Spec.ScaleTargetRef!, cancellationToken);
         }
-        catch (Exception e) when (e is StatusException or JsonException)
+        catch (Exception e) when (e is StatusException or JsonException
+            or HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded })
         {
             _selectors.TryRemove(key, out _);
             Warn(round, "FailedGetScale", e.Message);

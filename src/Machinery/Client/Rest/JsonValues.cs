@@ -1,0 +1,32 @@
+using System.Text.Json;
+using MiniKube.Machinery.Api;
+
+namespace MiniKube.Machinery.Client.Rest;
+
+/// <summary>Counts the objects, lists and scalars in a text. Decoding takes memory for each, however short it is.</summary>
+internal static class JsonValues
+{
+    /// <summary>The limit for a part of an object or list that normally has fewer than ten values.</summary>
+    public const int Few = 1000;
+
+    /// <summary>An invalid text is counted up to its first error, where decoding stops too.</summary>
+    public static bool Exceed(ReadOnlySpan<byte> json, int limit)
+    {
+        if (json.Length <= limit) return false;
+        var reader = new Utf8JsonReader(json, ApiJson.Reading);
+        var values = 0;
+        try
+        {
+            while (values <= limit && reader.Read())
+            {
+                if (reader.TokenType is not (JsonTokenType.PropertyName or JsonTokenType.EndObject or JsonTokenType.EndArray)) values++;
+            }
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+
+        return values > limit;
+    }
+}
