@@ -24,6 +24,10 @@ public sealed record AggregatedApi(string Uid, string Name, APIServiceSpec Spec,
     /// <summary>Requests for names that the server does not offer are not counted in metrics.</summary>
     public bool Offers(string resource, string subresource) => Resources.Any(r =>
         r.Plural == resource && (subresource.Length == 0 || r.Subresources.Any(s => s.Name == subresource)));
+
+    /// <summary>All names that <see cref="Offers"/> accepts.</summary>
+    internal IEnumerable<(string Resource, string Subresource)> OfferedNames() =>
+        Resources.SelectMany(r => r.Subresources.Select(s => (r.Plural, s.Name)).Prepend((r.Plural, "")));
 }
 
 /// <summary>The aggregated APIs at one moment.</summary>
@@ -41,15 +45,15 @@ public sealed class AggregatedApis
             _current = value;
             foreach (AggregatedApi api in before)
             {
-                IEnumerable<string> offered = Find(api.Group, api.Version)?.Resources.Select(r => r.Plural) ?? [];
-                foreach (string resource in api.Resources.Select(r => r.Plural).Except(offered))
-                    OnRemoved?.Invoke(api, resource);
+                IEnumerable<(string Resource, string Subresource)> offered = Find(api.Group, api.Version)?.OfferedNames() ?? [];
+                foreach (var (resource, subresource) in api.OfferedNames().Except(offered))
+                    OnRemoved?.Invoke(api, resource, subresource);
             }
         }
     }
 
-    /// <summary>Called with the name of each resource that an API no longer offers.</summary>
-    internal Action<AggregatedApi, string>? OnRemoved { get; set; }
+    /// <summary>Called for each resource and subresource that an API no longer offers. For a resource, the second name is empty.</summary>
+    internal Action<AggregatedApi, string, string>? OnRemoved { get; set; }
 
     public AggregatedApi? Find(string group, string version)
     {

@@ -57,4 +57,23 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal(returns ? 2 : 0, metrics.Render().Split('\n').Count(line => line.Contains("things", StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void The_series_of_an_aggregated_subresource_are_removed_with_it()
+    {
+        var (metrics, time) = (new MetricRegistry(includeProcess: false), new FakeTimeProvider());
+        var requests = metrics.Counter("requests_total", "Requests.", "group", "version", "resource", "subresource");
+        string[] names = ["", "kept", "removed"];
+        foreach (string name in names) requests.With("example.com", "v1", "things", name).Increment();
+        var things = BuiltInResources.Of<ConfigMap>() with { Plural = "things", Subresources = [new("kept"), new("removed")] };
+        var api = new AggregatedApi("", "v1.example.com", new() { Group = "example.com", Version = "v1" }, null!) { Resources = [things] };
+        var apis = new AggregatedApis { Current = [api] };
+        var retired = new RetiredSeries(_storage.Served, apis, metrics, time);
+
+        apis.Current = [api with { Resources = [things with { Subresources = [new("kept")] }] }];
+        time.Advance(RetiredSeries.Delay);
+        retired.RemoveDue();
+
+        Assert.Equal(["", "kept"], names.Where(name => requests.With("example.com", "v1", "things", name).Value > 0));
+    }
 }

@@ -22,7 +22,8 @@ internal sealed class RetiredSeries
     public RetiredSeries(ServedResources served, AggregatedApis aggregated, MetricRegistry metrics, TimeProvider time)
     {
         (_served, _aggregated, _metrics, _time) = (served, aggregated, metrics, time);
-        aggregated.OnRemoved = (api, name) => _retired.Enqueue(new(api.Group, api.Version, name, null, time.GetTimestamp()));
+        aggregated.OnRemoved = (api, name, subresource) =>
+            _retired.Enqueue(new(api.Group, api.Version, name, null, time.GetTimestamp(), subresource));
         served.OnRemoved = r => _retired.Enqueue(new(r.Group, r.Type.Version, r.Resource, r.QualifiedResource, time.GetTimestamp()));
     }
 
@@ -41,10 +42,15 @@ internal sealed class RetiredSeries
 
     private void Remove(Retired retired)
     {
-        var (group, version, name, qualified, _) = retired;
+        var (group, version, name, qualified, _, subresource) = retired;
         ResourceMap current = _served.Current;
-        if (current.Find(group, version, name) is not null || _aggregated.Find(group, version)?.Offers(name, "") == true)
+        if (current.Find(group, version, name) is not null || _aggregated.Find(group, version)?.Offers(name, subresource) == true)
             return;
+        if (subresource.Length > 0)
+        {
+            _metrics.RemoveSeries(("group", group), ("version", version), ("resource", name), ("subresource", subresource));
+            return;
+        }
         _metrics.RemoveSeries(("group", group), ("version", version), ("resource", name));
         // Streams are counted by name alone, and encryptions by name and group.
         if (!current.All.Any(r => r.Resource == name) && !_aggregated.Current.Any(api => api.Offers(name, "")))
@@ -55,5 +61,6 @@ internal sealed class RetiredSeries
 
     /// <summary>Only the names are kept, because a descriptor holds its whole schema.</summary>
     /// <param name="QualifiedName">Null if the resource was not in the store.</param>
-    private sealed record Retired(string Group, string Version, string Name, string? QualifiedName, long Timestamp);
+    private sealed record Retired(string Group, string Version, string Name, string? QualifiedName, long Timestamp,
+        string Subresource = "");
 }
