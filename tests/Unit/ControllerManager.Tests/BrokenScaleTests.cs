@@ -50,12 +50,14 @@ public sealed class BrokenScaleTests
         Assert.Contains("timed out", (string?)status["conditions"]![0]!["message"], StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_scale_that_fails_every_other_time_does_not_cause_a_loop()
+    [Theory]
+    [InlineData("{")]
+    [InlineData("""{"metadata":{"uid":"owner"},"spec":{"replicas":2}}""")]
+    public async Task A_scale_that_fails_or_differs_every_other_time_does_not_cause_a_loop(string second)
     {
         var requests = 0;
         await StatusAsync(Budget, c => new DisruptionController(c), new FakeTimeProvider(),
-            _ => Interlocked.Increment(ref requests) % 2 == 0 ? "{" : ValidScale, then: ReconcileOtherBudgetsAsync);
+            _ => Interlocked.Increment(ref requests) % 2 == 0 ? second : ValidScale, then: ReconcileOtherBudgetsAsync);
         Assert.InRange(requests, 1, 10);
 
         // A loop would run about once for each of them.

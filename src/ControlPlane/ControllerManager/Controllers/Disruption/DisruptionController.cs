@@ -142,13 +142,18 @@ public sealed partial class DisruptionController : KeyedController
         }
     }
 
-    /// <summary>A failure is not retried at once, or a scale that fails every other time would cause a loop. Any other status is
-    /// checked again, because the last reconcile may have compared its result with an older one.</summary>
+    /// <summary>Checks a new status again, because the last reconcile may have compared its result with an older one. A failure, or a new
+    /// scale from the server, is checked after a delay. Otherwise a scale that differs in each response would cause a loop.</summary>
     private void BudgetUpdated(PodDisruptionBudget old, PodDisruptionBudget now)
     {
         var sameSpec = old.Uid == now.Uid && old.Metadata?.Generation == now.Metadata?.Generation;
-        Queue.AddAfter(now.Key, sameSpec && DisruptionPlan.FailureOf(now) is not null ? RetryDelay : TimeSpan.Zero);
+        var mayLoop = DisruptionPlan.FailureOf(now) is not null
+            || (old.Status?.ExpectedPods != now.Status?.ExpectedPods && ReadsScale(now));
+        Queue.AddAfter(now.Key, sameSpec && mayLoop ? RetryDelay : TimeSpan.Zero);
     }
+
+    private bool ReadsScale(PodDisruptionBudget budget) => DisruptionPlan.NeedsScale(budget) && _pods.InNamespace(budget.Namespace).Any(p =>
+        p.ControllerRef is { } owner && CachedScale(p.Namespace, owner) is null && Selector.MayMatch(budget.Spec?.Selector, p.Labels));
 
     private void PodUpdated(Pod old, Pod now)
     {
