@@ -92,6 +92,16 @@ public sealed class AggregatedServerTests
     }
 
     [Fact]
+    public async Task Quotas_do_not_count_a_resource_as_one_of_another_group()
+    {
+        await using var client = InMemoryApi.Client("test", new Server(List(["""{"metadata":{"namespace":"default","uid":"u"}}"""]), ""));
+        using var stop = new CancellationTokenSource(Patience);
+        var counts = new ObjectCounts(client, _ => { }, () => { }, new FakeTimeProvider(), NullLogger.Instance);
+        Assert.Equal(0, await counts.CountAsync("things.other.example.com", "default", stop.Token));
+        await stop.CancelAsync();
+    }
+
+    [Fact]
     public async Task A_response_that_is_read_as_a_whole_is_limited()
     {
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
@@ -253,6 +263,7 @@ public sealed class AggregatedServerTests
         private const string Groups = """
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
               {"resource":"pools","responseKind":{"kind":"Pool"},"scope":"Cluster","verbs":["get"]},
+              {"resource":"things.other","responseKind":{"kind":"Other"},"scope":"Namespaced","verbs":["list","watch"]},
               {"resource":"things","responseKind":{"kind":"Thing"},"scope":"Namespaced",
                "verbs":["list","watch","delete","deletecollection"]}]}]}]}
             """;

@@ -64,7 +64,9 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
     {
         if (_resources.TryGetValue(name, out var known)) return known;
         var served = await _discovery.ReadAsync(cancellationToken);
-        var resource = served.Preferred.FirstOrDefault(r => r.GroupResource.ToString() == name && r.Can("list", "watch"));
+        // With a dot in its plural, an aggregated resource could have the same name as a resource of another group.
+        var resource = served.Preferred.FirstOrDefault(r =>
+            r.GroupResource.ToString() == name && !r.Plural.Contains('.', StringComparison.Ordinal) && r.Can("list", "watch"));
         if (resource is null) return null;
         await _aggregated.ReadAsync(cancellationToken);
         return _resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed, resumed,
