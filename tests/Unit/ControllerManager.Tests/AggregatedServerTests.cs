@@ -185,6 +185,15 @@ public sealed class AggregatedServerTests
     }
 
     [Fact]
+    public async Task A_custom_metric_can_have_a_null_name()
+    {
+        const string Item = """{"describedObject":{"name":null},"value":"1","timestamp":"2000-01-01T00:00:00Z"}""";
+        await using var client = InMemoryApi.Client("test", new Server(List([Item]), ""));
+        var measures = await new MetricsReader(client).PodsAsync("default", new MetricIdentifier { Name = "m" }, "a=b", default);
+        Assert.Equal("", Assert.Single(measures).Key);
+    }
+
+    [Fact]
     public async Task An_item_without_a_name_is_not_requested()
     {
         await using var client = InMemoryApi.Client("test", new Server("{}", ""));

@@ -49,7 +49,7 @@ public sealed class MetricsReader(KubeClient client)
     {
         using var list = await CustomAsync($"namespaces/{ns}/pods/*/{Uri.EscapeDataString(metric.Name)}", metric, selector,
             cancellationToken);
-        return Items(list).Select(i => (Name: i.GetProperty("describedObject").GetProperty("name").GetString()!, Value: Read(i)))
+        return Items(list).Select(i => (Name: i.GetProperty("describedObject").GetProperty("name").GetString() ?? "", Value: Read(i)))
             .DistinctBy(i => i.Name).ToDictionary(i => i.Name, i => i.Value, StringComparer.Ordinal);
     }
 
@@ -117,7 +117,7 @@ public sealed class MetricsReader(KubeClient client)
         var window = item.TryGetProperty("windowSeconds", out var seconds) && seconds.TryGetInt32(out var s) && s > 0
             ? TimeSpan.FromSeconds(s)
             : DefaultWindow;
-        return new PodMeasure(Quantity.Parse(item.GetProperty("value").GetString()!).MilliValue,
+        return new PodMeasure(Quantity.Parse(item.GetProperty("value").GetString() ?? "").MilliValue,
             item.GetProperty("timestamp").GetDateTimeOffset(),
             window);
     }
