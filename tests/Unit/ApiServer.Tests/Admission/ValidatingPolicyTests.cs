@@ -130,7 +130,7 @@ public sealed partial class ValidatingPolicyTests
     {
         var condition = new MatchCondition { Name = "x", Expression = "true" + new string(' ', CelLimits.PolicyLength / 4) };
         Assert.Equal([true, true, true, false],
-            CompiledPolicy.Of([condition, condition, condition, condition], isStored: false).All.Select(e => e.Error is null));
+            CompiledPolicy.Of([condition, condition, condition, condition], new(isStored: false)).All.Select(e => e.Error is null));
     }
 
     [Fact]
@@ -138,8 +138,8 @@ public sealed partial class ValidatingPolicyTests
     {
         MatchCondition[] conditions = [.. Enumerable.Range(0, 300)
             .Select(i => new MatchCondition { Name = "x", Expression = $"''.matches('a{{500}}{i}'){new string(' ', 700)}" })];
-        Assert.Contains(CompiledPolicy.Of(conditions, isStored: false).All, e => e.Error?.Contains("invalid matches argument") == true);
-        Assert.All(CompiledPolicy.Of(conditions, isStored: true).All, e => Assert.Null(e.Error));
+        Assert.Contains(CompiledPolicy.Of(conditions, new(isStored: false)).All, e => e.Error?.Contains("invalid matches") == true);
+        Assert.All(CompiledPolicy.Of(conditions, new(isStored: true)).All, e => Assert.Null(e.Error));
     }
 
     [Fact]

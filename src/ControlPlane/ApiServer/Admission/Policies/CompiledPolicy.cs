@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Api.Cel;
-using MiniKube.Machinery.Api.Patterns;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
@@ -16,17 +15,19 @@ public sealed record CompiledValidation(Validation Rule, PolicyExpression Expres
 public sealed class CompiledPolicy
 {
     private readonly List<PolicyExpression> _all = [];
-    private readonly PatternSet _patterns;
-    private readonly bool _isStored;
-    private int _length;
+    private readonly ExpressionLimits _limits;
 
-    /// <param name="isStored">The policy was accepted when it was written, so the limits for all expressions together do not apply. If
-    /// they did, a lower limit would make it refuse every request, or none.</param>
+    /// <param name="isStored">See <see cref="ExpressionLimits"/>.</param>
     /// <param name="objectType">Set to check the expressions for one type of objects.</param>
     /// <param name="paramsType">What the parameters are, if that is known.</param>
     public CompiledPolicy(IPolicySpec spec, bool isStored, CelType? objectType = null, CelType? paramsType = null)
+        : this(spec, new ExpressionLimits(isStored), objectType, paramsType)
     {
-        (_isStored, _patterns) = (isStored, new PatternSet(isStored));
+    }
+
+    private CompiledPolicy(IPolicySpec spec, ExpressionLimits limits, CelType? objectType = null, CelType? paramsType = null)
+    {
+        _limits = limits;
         var creates = spec is MutatingAdmissionPolicySpec;
         var parameters = spec.ParamKind is null ? null : paramsType ?? CelType.Dyn;
         var variables = new Dictionary<string, CelType>(StringComparer.Ordinal);
@@ -56,8 +57,8 @@ public sealed class CompiledPolicy
     }
 
     /// <summary>The match conditions of a webhook.</summary>
-    public static CompiledPolicy Of(IReadOnlyList<MatchCondition> conditions, bool isStored) =>
-        new(new ValidatingAdmissionPolicySpec { MatchConditions = conditions }, isStored);
+    internal static CompiledPolicy Of(IReadOnlyList<MatchCondition> conditions, ExpressionLimits limits) =>
+        new(new ValidatingAdmissionPolicySpec { MatchConditions = conditions }, limits);
 
     public IReadOnlyList<(string Name, PolicyExpression Expression)> MatchConditions { get; }
 
@@ -79,8 +80,7 @@ public sealed class CompiledPolicy
 
     private PolicyExpression Compile(CelEnvironment environment, string field, string text, params CelType[] results)
     {
-        _length += text.Length;
-        var compilation = !_isStored && _length > CelLimits.PolicyLength ? null : environment.Compile(text, _patterns);
+        var compilation = _limits.TryAdd(text) ? environment.Compile(text, _limits.Patterns) : null;
         var error = compilation is null ? $"all expressions together must have at most {CelLimits.PolicyLength} characters"
             : compilation.IsSuccess ? null : $"compilation failed: {compilation.Message}";
         if (compilation?.Program is { } program && results.Length > 0 && !results.Any(program.ResultType.Matches))

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
 /// <summary>A webhook of a configuration, ready to be matched and called.</summary>
-internal sealed class AdmissionWebhook(string configuration, IAdmissionWebhook settings, WebhookClients clients)
+internal sealed class AdmissionWebhook(string configuration, IAdmissionWebhook settings, WebhookClients clients, ExpressionLimits limits)
 {
     private const int DefaultTimeoutSeconds = 10;
 
@@ -36,7 +36,7 @@ internal sealed class AdmissionWebhook(string configuration, IAdmissionWebhook s
 
     /// <summary>Null if there are none.</summary>
     public CompiledPolicy? Conditions { get; } =
-        settings.MatchConditions is { Count: > 0 } conditions ? CompiledPolicy.Of(conditions, isStored: true) : null;
+        settings.MatchConditions is { Count: > 0 } conditions ? CompiledPolicy.Of(conditions, limits) : null;
 
     public WebhookClient Client { get; } = clients.For(settings.ClientConfig ?? new AdmissionClientConfig());
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -26,13 +27,16 @@ internal sealed class WebhookConfigurations(
     public async ValueTask<IReadOnlyList<AdmissionWebhook>> FindAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
         var all = await objects.SnapshotAsync(_resource.Value, cancellationToken);
-        if (all.Items.Count == 0 || a.Resource.Group == Group) return [];
+        if (a.Resource.Group == Group) return [];
         if (_known is { } known && known.LastChange == all.LastChange) return known.Webhooks;
         AdmissionWebhook[] webhooks = [.. all.Items.Range().SelectMany(o => _prepared.GetValue(o, Prepare))];
         _known = new Known(all.LastChange, webhooks);
         return webhooks;
     }
 
-    private AdmissionWebhook[] Prepare(StoredObject configuration) =>
-        [.. (read(configuration) ?? []).Select(w => new AdmissionWebhook(configuration.Name, w, clients))];
+    private AdmissionWebhook[] Prepare(StoredObject configuration)
+    {
+        var limits = new ExpressionLimits(isStored: true); // a pattern that several webhooks have is kept once
+        return [.. (read(configuration) ?? []).Select(w => new AdmissionWebhook(configuration.Name, w, clients, limits))];
+    }
 }

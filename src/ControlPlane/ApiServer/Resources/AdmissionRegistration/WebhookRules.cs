@@ -16,15 +16,15 @@ internal static class WebhookRules
 
     public static void Check(IReadOnlyList<IAdmissionWebhook>? webhooks, FieldErrors errors)
     {
-        var at = FieldPath.Of("webhooks");
+        var (at, limits) = (FieldPath.Of("webhooks"), new ExpressionLimits(isStored: false));
         for (var i = 0; i < webhooks?.Count; i++)
         {
-            Check(webhooks[i], at.Index(i), errors);
+            Check(webhooks[i], at.Index(i), limits, errors);
             if (webhooks.Take(i).Any(w => w.Name == webhooks[i].Name)) errors.Duplicate(at.Index(i).Child("name"), webhooks[i].Name);
         }
     }
 
-    private static void Check(IAdmissionWebhook webhook, FieldPath at, FieldErrors errors)
+    private static void Check(IAdmissionWebhook webhook, FieldPath at, ExpressionLimits limits, FieldErrors errors)
     {
         CheckName(webhook.Name, at.Child("name"), errors);
         for (var i = 0; i < webhook.Rules?.Count; i++) MatchRules.Check(webhook.Rules[i], at.Child("rules").Index(i), errors);
@@ -37,7 +37,7 @@ internal static class WebhookRules
         SelectorRules.Check(webhook.ObjectSelector, at.Child("objectSelector"), errors);
         WebhookClientRules.Check(webhook.ClientConfig, at.Child("clientConfig"), errors);
         WebhookClientRules.CheckReviewVersions(webhook.AdmissionReviewVersions, at.Child("admissionReviewVersions"), errors);
-        CheckConditions(webhook.MatchConditions ?? [], at.Child("matchConditions"), errors);
+        CheckConditions(webhook.MatchConditions ?? [], at.Child("matchConditions"), limits, errors);
     }
 
     private static void CheckName(string name, FieldPath at, FieldErrors errors)
@@ -48,9 +48,9 @@ internal static class WebhookRules
             errors.Invalid(at, name, "should be a domain with at least three segments separated by dots");
     }
 
-    private static void CheckConditions(IReadOnlyList<MatchCondition> conditions, FieldPath at, FieldErrors errors)
+    private static void CheckConditions(IReadOnlyList<MatchCondition> conditions, FieldPath at, ExpressionLimits limits, FieldErrors errors)
     {
-        var compiled = conditions.Count > MatchRules.MostConditions ? [] : CompiledPolicy.Of(conditions, isStored: false).All;
+        var compiled = conditions.Count > MatchRules.MostConditions ? [] : CompiledPolicy.Of(conditions, limits).All;
         foreach (var (i, expression) in compiled.Index())
         {
             if (string.IsNullOrWhiteSpace(expression.Text)) errors.Required(at.Index(i).Child("expression"));
