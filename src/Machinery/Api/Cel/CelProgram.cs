@@ -19,6 +19,10 @@ public readonly record struct CelOutcome(CelValue Value, long Cost, long Spent)
 /// <summary>A compiled expression. Thread-safe.</summary>
 public sealed class CelProgram
 {
+    /// <summary>The budget of the innermost evaluation on this thread.</summary>
+    [ThreadStatic]
+    private static CelBudget? _running;
+
     private readonly Node _root;
     private readonly int _slots;
     private readonly PatternSet _patterns;
@@ -26,6 +30,9 @@ public sealed class CelProgram
 
     internal CelProgram(string text, CelType resultType, Node root, int slots, CelRange estimatedCost, PatternSet patterns) =>
         (Text, ResultType, _root, _slots, EstimatedCost, _patterns) = (text, resultType, root, slots, estimatedCost, patterns);
+
+    /// <summary>What the evaluation that calls this, for example through a lazy map, has spent so far.</summary>
+    public static long SpentByCaller => _running?.Spent ?? 0;
 
     public string Text { get; }
 
@@ -50,6 +57,8 @@ public sealed class CelProgram
         cancellationToken.ThrowIfCancellationRequested();
         var frame = Interlocked.Exchange(ref _idle, null) ?? new Frame(_slots, _patterns, IsKubernetes);
         frame.Begin(inputs, costLimit, spendLimit, cancellationToken);
+        var enclosing = _running;
+        _running = frame.Budget;
         try
         {
             var value = _root.Evaluate(frame);
@@ -69,6 +78,7 @@ public sealed class CelProgram
         }
         finally
         {
+            _running = enclosing;
             frame.End();
             _idle = frame;
         }

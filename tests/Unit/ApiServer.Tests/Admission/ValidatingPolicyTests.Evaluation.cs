@@ -2,6 +2,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Libraries;
 
 namespace MiniKube.ApiServer.Tests.Admission;
@@ -37,6 +38,29 @@ public sealed partial class ValidatingPolicyTests
         Assert.Equal(code, await RefusalAsync(Write(1)));
     }
 
+    [Theory]
+    [InlineData("lists.range(150000).all(i, true) && PREVIOUS")]
+    [InlineData("(PREVIOUS || true) && lists.range(150000).all(i, true)")]
+    public async Task Nested_variables_stop_at_the_budget(string expression)
+    {
+        Chain(40, expression);
+        var write = Write(1);
+        Assert.Equal(422, await RefusalAsync(write));
+        Assert.InRange(write.Context.PolicyCost, 0, CelLimits.CostOfObject + (2 * CelLimits.CostOfCall));
+    }
+
+    [Fact]
+    public async Task An_expression_is_charged_once_however_many_variables_it_uses()
+    {
+        var variables = Enumerable.Range(0, 40).Select(i => $$"""{"name":"v{{i}}","expression":"true"}""");
+        var all = string.Join(" && ", Enumerable.Range(0, 40).Select(i => $"variables.v{i}"));
+        Policy($$"""
+            "variables":[{{string.Join(',', variables)}}],"validations":[{"expression":"lists.range(150000).all(i, true) && {{all}}"}]
+            """);
+        Bind("""{"policyName":"p","validationActions":["Deny"]}""");
+        Assert.Null(await RefusalAsync(Write(1)));
+    }
+
     [Fact]
     public async Task A_service_account_in_a_check_has_only_the_groups_of_service_accounts()
     {
@@ -44,6 +68,18 @@ public sealed partial class ValidatingPolicyTests
         var access = new CelAccess { ServiceAccount = "system:serviceaccount:a:b" };
         await authorizer.DecideAsync(access);
         Assert.Equal("system:serviceaccounts system:serviceaccounts:a", authorizer.Decide(access).Reason);
+    }
+
+    /// <summary>Binds a policy that ignores errors, and in which each variable uses the previous one.</summary>
+    private void Chain(int length, string expression)
+    {
+        var variables = Enumerable.Range(0, length).Select(i =>
+            (Name: $"v{i}", Text: expression.Replace("PREVIOUS", i == 0 ? "true" : $"variables.v{i - 1}", StringComparison.Ordinal)));
+        Policy($$"""
+            "variables":[{{string.Join(',', variables.Select(v => $$"""{"name":"{{v.Name}}","expression":"{{v.Text}}"}"""))}}],
+            "failurePolicy":"Ignore","validations":[{"expression":"variables.v{{length - 1}}"}]
+            """);
+        Bind("""{"policyName":"p","validationActions":["Deny"]}""");
     }
 
     private sealed class GroupReporter : IAuthorizer

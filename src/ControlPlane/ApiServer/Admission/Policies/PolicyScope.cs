@@ -112,6 +112,7 @@ internal sealed class PolicyScope
             _context.Namespace, expression.Program, inputs, CelLimits.CostOfCall, _context.PolicyCost, _context.Cancellation);
         _context.PolicyCost += outcome.Spent + (outcome.Value.IsError ? outcome.Value.Error!.Length : 0);
         _budget.Charge(outcome);
+        if (_budget.Left <= 0) return CelValue.Fail(OutOfBudget);
         return outcome.Value.IsError
             ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {LongText.Shorten(outcome.Value.Error!, ErrorEndLength)}")
             : outcome.Value;
@@ -149,14 +150,19 @@ internal sealed class PolicyScope
         {
             if (_depth == VariableDepth || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
                 return CelValue.Fail("variables refer to each other too deeply");
+            // The enclosing evaluation is charged only when it ends, so reserve what it has spent.
+            var (budget, reserved) = (scope._budget, CelProgram.SpentByCaller);
+            budget.Left -= reserved;
             _depth++;
             try
             {
-                return scope.Evaluate(expression);
+                var value = scope.Evaluate(expression);
+                return budget.Left > 0 ? value : throw new CelLimitException(); // an error value would let the enclosing evaluation go on
             }
             finally
             {
                 _depth--;
+                if (budget.Left > 0) budget.Left += reserved;
             }
         }
     }
