@@ -61,6 +61,15 @@ public sealed partial class ValidatingPolicyTests
         Assert.Null(await RefusalAsync(Write(1)));
     }
 
+    [Theory]
+    [InlineData(4000, null)]
+    [InlineData(5000, 422)]
+    public async Task The_arguments_of_a_check_are_limited(int length, int? code)
+    {
+        Chain(1, $"authorizer.requestResource.name('{new string('a', length)}').check('delete').allowed()");
+        Assert.Equal(code, await RefusalAsync(Write(1)));
+    }
+
     [Fact]
     public async Task A_service_account_in_a_check_has_only_the_groups_of_service_accounts()
     {

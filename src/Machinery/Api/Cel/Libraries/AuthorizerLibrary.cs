@@ -12,6 +12,9 @@ public static class AuthorizerLibrary
 {
     private const long CheckCost = 350_000;
 
+    /// <summary>The characters of all arguments of a check. The authorizer keeps them until the request ends.</summary>
+    private const int CheckLength = 4096;
+
     private static readonly CelType Path = CelType.Opaque("kubernetes.authorization.PathCheck");
     private static readonly CelType Group = CelType.Opaque("kubernetes.authorization.GroupCheck");
     private static readonly CelType Decision = CelType.Opaque("kubernetes.authorization.Decision");
@@ -75,7 +78,9 @@ public static class AuthorizerLibrary
     private static CelValue Decide(CelCall call)
     {
         var check = (CheckObject)call[0].AsObject;
-        return new CelObject<CelDecision>(Decision, check.Authorizer.Decide(check.Access with { Verb = call[1].AsString }));
+        var access = check.Access with { Verb = call[1].AsString };
+        if (access.Length > CheckLength) throw new CelLimitException(); // a failure policy could ignore an error value
+        return new CelObject<CelDecision>(Decision, check.Authorizer.Decide(access));
     }
 
     private static CelDecision DecisionOf(CelCall call) => ((CelObject<CelDecision>)call[0].AsObject).Value;
@@ -127,4 +132,7 @@ public sealed record CelAccess
     public string FieldSelector { get; init; } = "";
 
     public string LabelSelector { get; init; } = "";
+
+    internal int Length => Verb.Length + Path.Length + ServiceAccount.Length + Group.Length + Resource.Length + Subresource.Length
+        + Namespace.Length + Name.Length + FieldSelector.Length + LabelSelector.Length;
 }
