@@ -28,7 +28,8 @@ public sealed class PolicyParamAccess(IObjectReader objects, IAuthorizer authori
         if (a.Resource.Group != Group) return;
         switch (a.Resource.Resource)
         {
-            case Validating or Mutating when KindOf(a.Object) is { } kind && Key(kind) != Key(KindOf(a.OldObject)):
+            case Validating or Mutating
+                when SpecOf(a.Object) is { ParamKind: { } kind } spec && !JsonEquality.Same(spec, SpecOf(a.OldObject)):
                 if (!await MayAsync(a, "get", kind, Any, Any, cancellationToken))
                     throw a.Forbidden($"user \"{a.User.Name}\" must have \"get\" permission on all objects of the referenced paramKind");
                 break;
@@ -47,7 +48,7 @@ public sealed class PolicyParamAccess(IObjectReader objects, IAuthorizer authori
         if (BindingOf(a.OldObject) is { } old && old.PolicyName == binding.PolicyName && JsonEquality.Same(old.ParamRef, reference)) return;
         var policy = await objects.GetFreshAsync(objects.Resource(Group, policies), "", binding.PolicyName ?? "", cancellationToken);
         var verb = string.IsNullOrEmpty(reference.Name) ? "list" : "get";
-        if (!await MayAsync(a, verb, KindOf(policy), reference.Namespace ?? "", reference.Name ?? "", cancellationToken))
+        if (!await MayAsync(a, verb, SpecOf(policy)?.ParamKind, reference.Namespace ?? "", reference.Name ?? "", cancellationToken))
             throw a.Forbidden($"user \"{a.User.Name}\" does not have \"{verb}\" permission on the objects referenced by paramRef");
     }
 
@@ -70,11 +71,9 @@ public sealed class PolicyParamAccess(IObjectReader objects, IAuthorizer authori
         return (await authorizer.AuthorizeAsync(question, cancellationToken)).IsAllowed;
     }
 
-    private static (string?, string?) Key(ParamKind? kind) => (kind?.ApiVersion, kind?.Kind);
-
-    private static ParamKind? KindOf(ApiObject? policy) => policy?.Kind == nameof(MutatingAdmissionPolicy)
-        ? policy.As<MutatingAdmissionPolicy>().Spec?.ParamKind
-        : policy?.As<ValidatingAdmissionPolicy>().Spec?.ParamKind;
+    private static IPolicySpec? SpecOf(ApiObject? policy) => policy?.Kind == nameof(MutatingAdmissionPolicy)
+        ? policy.As<MutatingAdmissionPolicy>().Spec
+        : policy?.As<ValidatingAdmissionPolicy>().Spec;
 
     private static IPolicyBindingSpec? BindingOf(ApiObject? binding) => binding?.Kind == nameof(MutatingAdmissionPolicyBinding)
         ? binding.As<MutatingAdmissionPolicyBinding>().Spec

@@ -13,6 +13,9 @@ public sealed class PolicyParamAccessTests
     private const string Rbac = "rbac.authorization.k8s.io";
     private const string OfConfigMaps = """{"paramKind":{"apiVersion":"v1","kind":"ConfigMap"}}""";
     private const string OfSecrets = """{"paramKind":{"apiVersion":"v1","kind":"Secret"}}""";
+    private const string ChangedRules =
+        """{"paramKind":{"apiVersion":"v1","kind":"Secret"},"validations":[{"expression":"false"}],"mutations":[{"patchType":"x"}]}""";
+
     private const string OneConfigMap = """{"policyName":"configmaps","paramRef":{"namespace":"a","name":"b"}}""";
     private const string OneSecret = """{"policyName":"secrets","paramRef":{"namespace":"a","name":"b"}}""";
 
@@ -27,6 +30,7 @@ public sealed class PolicyParamAccessTests
     [InlineData("policies", null, OfSecrets, false)]
     [InlineData("policies", OfConfigMaps, OfSecrets, false)]
     [InlineData("policies", OfSecrets, OfSecrets, true)]
+    [InlineData("policies", OfSecrets, ChangedRules, false)]
     [InlineData("policybindings", null, OneConfigMap, true)]
     [InlineData("policybindings", OneConfigMap, OneSecret, false)]
     [InlineData("policybindings", OneSecret, OneSecret, true)]
