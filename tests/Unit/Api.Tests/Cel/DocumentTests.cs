@@ -94,6 +94,22 @@ public sealed class DocumentTests
     }
 
     [Theory]
+    [InlineData(@"x\u0000String y", "z", 1)]
+    [InlineData("z", @"x\u0000String y", 2)]
+    [InlineData("x", @"y\u0000String z", 2)]
+    public void Elements_are_merged_only_if_each_of_their_keys_is_equal(string a, string b, long count)
+    {
+        var schema = OpenApiSchemaReader.ReadKind(JsonElement.Parse("""
+            {"type":"object","properties":{"map":{"type":"array","x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["a","b"],
+             "items":{"type":"object","properties":{"a":{"type":"string"},"b":{"type":"string"}}}}}}
+            """), new ApiKindAttribute("example.com", "v1", "Example"), "");
+        CelValue With(string first, string second) =>
+            CelDocument.Of(JsonNode.Parse($$"""{"map":[{"a":"{{first}}","b":"{{second}}"}]}"""), schema);
+        var program = Environment.Compile("size(dyn(self).map + dyn(oldSelf).map)").Program!;
+        Assert.Equal(count, program.Evaluate([With(@"x\u0000String y", "z"), With(a, b)]).Value.AsInt);
+    }
+
+    [Theory]
     [InlineData("dyn(self.spec.free).all(k, true)")]
     [InlineData("'%s'.format([self.spec.free]) != ''")]
     [InlineData("[1].transformMapEntry(k, v, dyn(self.spec.free)).size() == 0")]

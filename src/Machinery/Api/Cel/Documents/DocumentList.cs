@@ -76,6 +76,6 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
         for (var i = 0; i < keys.Count; i++) budget?.Work(keys[i].Length);
         if (keys.Count == 1) return element.AsMap.TryGetField(keys[0], out var only) ? only : CelValue.Null;
         var map = element.AsMap;
-        return string.Join('\0', keys.Select(k => map.TryGetField(k, out var key) ? $"{key.Kind} {key}" : ""));
+        return CelValue.ListOf([.. keys.Select(k => map.TryGetField(k, out var key) ? key : CelValue.Null)]);
     }
 }
