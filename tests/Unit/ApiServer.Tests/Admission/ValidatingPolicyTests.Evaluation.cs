@@ -71,6 +71,13 @@ public sealed partial class ValidatingPolicyTests
     }
 
     [Fact]
+    public async Task Comparing_checks_counts_their_arguments()
+    {
+        Chain(1, $"[authorizer.path('{new string('a', 10_000)}')].all(c, lists.range(3000).all(i, c == c))");
+        Assert.Equal(422, await RefusalAsync(Write(1)));
+    }
+
+    [Fact]
     public async Task A_service_account_in_a_check_has_only_the_groups_of_service_accounts()
     {
         var authorizer = new PolicyAuthorizer(new GroupReporter(), Requests.User("alice"), default);

@@ -85,16 +85,19 @@ public static class AuthorizerLibrary
 
     private static CelDecision DecisionOf(CelCall call) => ((CelObject<CelDecision>)call[0].AsObject).Value;
 
-    private sealed class CheckObject(CelType type, ICelAuthorizer authorizer, CelAccess access) : CelObject
+    private sealed class CheckObject : CelObject
     {
-        public override CelType Type => type;
+        public CheckObject(CelType type, ICelAuthorizer authorizer, CelAccess access) =>
+            (Type, Authorizer, Access, StepsToRead) = (type, authorizer, access, access.Length);
 
-        public ICelAuthorizer Authorizer => authorizer;
+        public override CelType Type { get; }
 
-        public CelAccess Access => access;
+        public ICelAuthorizer Authorizer { get; }
+
+        public CelAccess Access { get; }
 
         public override bool IsEqualTo(CelObject other, CelBudget? budget) =>
-            other is CheckObject check && type.Name == check.Type.Name && access == check.Access;
+            other is CheckObject check && Type.Name == check.Type.Name && Access == check.Access;
     }
 }
 
