@@ -47,7 +47,7 @@ public static class CelLimits
     internal const int IssuesLength = 16 * 1024;
 
     /// <summary>The maximum length of a type's name, and of a type as shown in a message.</summary>
-    internal const int TypeLength = 500;
+    public const int TypeLength = 500;
 
     /// <summary>The types that a type consists of: <c>map(string, int)</c> has three.</summary>
     internal const int TypeParts = 1000;

@@ -155,6 +155,12 @@ public sealed class MutatingPolicyTests
         Assert.Contains(why, error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(400, true)]
+    [InlineData(500, false)]
+    public void The_name_of_a_created_object_is_limited(int length, bool compiles) =>
+        Assert.Equal(compiles, PatchTypes.Environment.Compile($"Object.{new string('a', length)}{{}}").IsSuccess);
+
     private static string Apply(string expression) =>
         $$$"""{"patchType":"ApplyConfiguration","applyConfiguration":{"expression":"{{{expression}}}"}}""";
 

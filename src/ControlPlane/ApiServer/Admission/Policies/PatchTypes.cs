@@ -26,6 +26,7 @@ internal static class PatchTypes
     {
         Root => Object,
         "JSONPatch" => Operation,
+        { Length: > CelLimits.TypeLength } => null, // the name is copied for each field that is written
         _ when name.StartsWith($"{Root}.", StringComparison.Ordinal) => CelType.Object(name, _ => CelType.Dyn),
         _ => null,
     };
