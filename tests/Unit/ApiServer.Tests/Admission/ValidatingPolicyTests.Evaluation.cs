@@ -77,6 +77,15 @@ public sealed partial class ValidatingPolicyTests
         Assert.Equal(422, await RefusalAsync(Write(1)));
     }
 
+    [Theory]
+    [InlineData(50, null)]
+    [InlineData(51, 422)]
+    public async Task The_limit_for_a_chain_of_variables_is_not_ignored(int length, int? code)
+    {
+        Chain(length, "PREVIOUS");
+        Assert.Equal(code, await RefusalAsync(Write(1)));
+    }
+
     [Fact]
     public async Task A_service_account_in_a_check_has_only_the_groups_of_service_accounts()
     {

@@ -15,19 +15,21 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// webhook.</summary>
 internal sealed class PolicyBudget
 {
-    private bool _exceededLimitOfCall;
+    private bool _exceededOtherLimit;
 
     public long Left { get; set; } = CelLimits.CostOfObject;
 
     /// <summary>A limit was reached that Kubernetes might not have reached: it counts less work, and has a budget for each parameter and
     /// mutation. A user can cause that with a large object, so the failure policy must not ignore it.</summary>
-    public bool ExceededOwnLimit => _exceededLimitOfCall || Left <= 0;
+    public bool ExceededOwnLimit => _exceededOtherLimit || Left <= 0;
 
     public void Charge(in CelOutcome outcome)
     {
         Left -= Math.Min(outcome.Spent, CelLimits.CostOfCall); // a call that costs more was not made
-        _exceededLimitOfCall |= outcome.ExceededOwnLimit;
+        _exceededOtherLimit |= outcome.ExceededOwnLimit;
     }
+
+    public void MarkOwnLimitExceeded() => _exceededOtherLimit = true;
 }
 
 /// <summary>Evaluates the expressions of one policy for one request and one set of parameters, and keeps account of what they
@@ -149,7 +151,11 @@ internal sealed class PolicyScope
         private CelValue Evaluate(PolicyExpression expression)
         {
             if (_depth == VariableDepth || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            {
+                scope._budget.MarkOwnLimitExceeded();
                 return CelValue.Fail("variables refer to each other too deeply");
+            }
+
             // The enclosing evaluation is charged only when it ends, so reserve what it has spent.
             var (budget, reserved) = (scope._budget, CelProgram.SpentByCaller);
             budget.Left -= reserved;
