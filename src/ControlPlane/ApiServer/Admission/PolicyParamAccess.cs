@@ -44,8 +44,7 @@ public sealed class PolicyParamAccess(IObjectReader objects, IAuthorizer authori
 
     private async ValueTask CheckBindingAsync(AdmissionAttributes a, string policies, CancellationToken cancellationToken)
     {
-        if (BindingOf(a.Object) is not { ParamRef: { } reference } binding) return;
-        if (BindingOf(a.OldObject) is { } old && old.PolicyName == binding.PolicyName && JsonEquality.Same(old.ParamRef, reference)) return;
+        if (BindingOf(a.Object) is not { ParamRef: { } reference } binding || JsonEquality.Same(binding, BindingOf(a.OldObject))) return;
         var policy = await objects.GetFreshAsync(objects.Resource(Group, policies), "", binding.PolicyName ?? "", cancellationToken);
         var verb = string.IsNullOrEmpty(reference.Name) ? "list" : "get";
         if (!await MayAsync(a, verb, SpecOf(policy)?.ParamKind, reference.Namespace ?? "", reference.Name ?? "", cancellationToken))

@@ -17,6 +17,9 @@ public sealed class PolicyParamAccessTests
         """{"paramKind":{"apiVersion":"v1","kind":"Secret"},"validations":[{"expression":"false"}],"mutations":[{"patchType":"x"}]}""";
 
     private const string OneConfigMap = """{"policyName":"configmaps","paramRef":{"namespace":"a","name":"b"}}""";
+    private const string OneSecretForSome =
+        """{"policyName":"secrets","paramRef":{"namespace":"a","name":"b"},"matchResources":{"matchPolicy":"Exact"}}""";
+
     private const string OneSecret = """{"policyName":"secrets","paramRef":{"namespace":"a","name":"b"}}""";
 
     private readonly InMemoryObjects _objects = new InMemoryObjects()
@@ -34,6 +37,7 @@ public sealed class PolicyParamAccessTests
     [InlineData("policybindings", null, OneConfigMap, true)]
     [InlineData("policybindings", OneConfigMap, OneSecret, false)]
     [InlineData("policybindings", OneSecret, OneSecret, true)]
+    [InlineData("policybindings", OneSecretForSome, OneSecret, false)]
     [InlineData("policybindings", null, """{"policyName":"configmaps","paramRef":{"selector":{}}}""", false)]
     [InlineData("policybindings", null, """{"policyName":"missing","paramRef":{"name":"b"}}""", false)]
     public async Task The_author_must_be_allowed_to_read_new_parameters(string suffix, string? before, string now, bool allowed)
