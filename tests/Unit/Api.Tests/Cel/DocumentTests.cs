@@ -49,6 +49,9 @@ public sealed class DocumentTests
     [InlineData("self.metadata.name == 'x' && self.spec.set == oldSelf.spec.set && self.spec.map == oldSelf.spec.map")]
     [InlineData("self.spec.set + ['c', 'a'] == ['a', 'b', 'c'] && (self.spec.map + oldSelf.spec.map).map(e, e.k) == ['a', 'b']")]
     [InlineData("self.spec.set != ['a', 'a']")]
+    [InlineData("""
+        '%s %s %s'.format([self.spec.set, self.spec.labels, [self.spec.every]]) == '["a", "b"] {"a.b/c":"1"} [duration("3600s")]'
+        """)]
     public void Rules_that_hold(string expression)
     {
         var compilation = Environment.Compile(expression);
@@ -97,16 +100,18 @@ public sealed class DocumentTests
     [InlineData(@"x\u0000String y", "z", 1)]
     [InlineData("z", @"x\u0000String y", 2)]
     [InlineData("x", @"y\u0000String z", 2)]
-    public void Elements_are_merged_only_if_each_of_their_keys_is_equal(string a, string b, long count)
+    [InlineData(@"x\u0000String y", "z", 2, "60m")]
+    public void Elements_are_merged_only_if_each_of_their_keys_is_equal(string a, string b, long count, string c = "1h")
     {
         var schema = OpenApiSchemaReader.ReadKind(JsonElement.Parse("""
-            {"type":"object","properties":{"map":{"type":"array","x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["a","b"],
-             "items":{"type":"object","properties":{"a":{"type":"string"},"b":{"type":"string"}}}}}}
+            {"type":"object","properties":{"map":{"type":"array","x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["a","b","c"],
+             "items":{"type":"object","properties":{"a":{"type":"string"},"b":{"type":"string"},
+             "c":{"type":"string","format":"duration"}}}}}}
             """), new ApiKindAttribute("example.com", "v1", "Example"), "");
-        CelValue With(string first, string second) =>
-            CelDocument.Of(JsonNode.Parse($$"""{"map":[{"a":"{{first}}","b":"{{second}}"}]}"""), schema);
+        CelValue With(string first, string second, string third) =>
+            CelDocument.Of(JsonNode.Parse($$"""{"map":[{"a":"{{first}}","b":"{{second}}","c":"{{third}}"}]}"""), schema);
         var program = Environment.Compile("size(dyn(self).map + dyn(oldSelf).map)").Program!;
-        Assert.Equal(count, program.Evaluate([With(@"x\u0000String y", "z"), With(a, b)]).Value.AsInt);
+        Assert.Equal(count, program.Evaluate([With(@"x\u0000String y", "z", "1h"), With(a, b, c)]).Value.AsInt);
     }
 
     [Theory]

@@ -35,7 +35,7 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
         budget?.Work(16 * Count);
         var mine = new Dictionary<CelValue, CelValue>(new BudgetedComparer(budget));
         foreach (var element in elements.ToArray()) mine[KeyOf(element, budget)] = element;
-        // Keys that differ in the document can be equal as values, such as 1h and 60m. Then only the order tells the elements apart.
+        // If a key is repeated, only the order tells the elements apart.
         if (keys.Count > 0 && mine.Count < Count) return base.IsEqualTo(other, budget);
         var matched = new HashSet<CelValue>(mine.Comparer); // the other list can repeat a value, for example a time in two notations
         foreach (var element in other.ToArray())
@@ -74,8 +74,10 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
     {
         if (keys.Count == 0 || element.Kind != CelKind.Map) return element;
         for (var i = 0; i < keys.Count; i++) budget?.Work(keys[i].Length);
-        if (keys.Count == 1) return element.AsMap.TryGetField(keys[0], out var only) ? only : CelValue.Null;
         var map = element.AsMap;
-        return CelValue.ListOf([.. keys.Select(k => map.TryGetField(k, out var key) ? key : CelValue.Null)]);
+        return keys.Count == 1 ? FieldOf(map, keys[0]) : CelValue.ListOf([.. keys.Select(k => FieldOf(map, k))]);
     }
+
+    private static CelValue FieldOf(CelMap map, string name) =>
+        map is DocumentMap document ? document.AsWritten(name) : map.TryGetField(name, out var key) ? key : CelValue.Null;
 }

@@ -49,6 +49,9 @@ internal sealed class DocumentMap(JsonObject members, SchemaNode? schema) : CelM
         return true;
     }
 
+    /// <summary>A member without the format of its schema, so that 1h and 60m differ.</summary>
+    public CelValue AsWritten(string name) => CelDocument.Of(members[name]);
+
     /// <summary>Members that expressions cannot see are compared too, so <c>self == oldSelf</c> protects them.</summary>
     internal override bool IsEqualTo(CelMap other, CelBudget? budget)
     {

@@ -140,7 +140,7 @@ internal static class StringLibrary
         return result.ToString();
     }
 
-    private static string Quote(string text)
+    internal static string Quote(string text)
     {
         const string characters = "\a\b\f\n\r\t\v\\\"";
         const string names = "abfnrtv\\\"";

@@ -71,7 +71,7 @@ internal static class TextFormat
             'X' => Hex(value)?.ToUpperInvariant(),
             _ => $"could not parse formatting clause: unrecognized formatting clause \"{clause}\"",
         };
-        if (clause == 's') return AppendText(result, value, budget);
+        if (clause == 's') return AppendText(result, value, budget, isLiteral: false);
         if (clause is not ('d' or 'f' or 'e' or 'b' or 'o' or 'x' or 'X')) return text;
         result.Append(text);
         return text is null ? $"error during formatting: {Demand(clause)}, was given {Conversions.TypeName(value)}" : null;
@@ -88,7 +88,8 @@ internal static class TextFormat
         _ => "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
     };
 
-    private static string? AppendText(StringBuilder result, in CelValue value, CelBudget budget)
+    /// <summary>Kubernetes uses an older version of this function, which prints the elements of lists and maps as literals.</summary>
+    private static string? AppendText(StringBuilder result, in CelValue value, CelBudget budget, bool isLiteral)
     {
         budget.Work(4); // brackets and a separator
         switch (value.Kind)
@@ -98,7 +99,7 @@ internal static class TextFormat
                 for (var i = 0; i < value.AsList.Count; i++)
                 {
                     if (i > 0) result.Append(", ");
-                    if (AppendText(result, value.AsList[i], budget) is { } error) return error;
+                    if (AppendText(result, value.AsList[i], budget, budget.IsKubernetes) is { } error) return error;
                 }
 
                 result.Append(']');
@@ -108,12 +109,22 @@ internal static class TextFormat
             case CelKind.Object or CelKind.Error:
                 return value.Error ?? $"error during formatting: {Demand('s')}, was given {Conversions.TypeName(value)}";
             default:
-                var text = value.Kind == CelKind.Double ? DoubleText.Plain(value.AsDouble) : value.ToString();
+                var text = isLiteral ? Literal(value) : value.Kind == CelKind.Double ? DoubleText.Plain(value.AsDouble) : value.ToString();
                 budget.Work(text.Length);
                 result.Append(text);
                 return null;
         }
     }
+
+    private static string Literal(in CelValue value) => value.Kind switch
+    {
+        CelKind.String => StringLibrary.Quote(value.AsString),
+        CelKind.Bytes => $"b{StringLibrary.Quote(value.ToString())}",
+        CelKind.Double => value.AsDouble.ToString($"F{DefaultPrecision}", CultureInfo.InvariantCulture),
+        CelKind.Duration => $"duration(\"{value}\")",
+        CelKind.Timestamp => $"timestamp(\"{value}\")",
+        _ => value.ToString(),
+    };
 
     /// <summary>Entries are sorted, so that the same map is always the same text.</summary>
     private static string? AppendMap(StringBuilder result, CelMap map, CelBudget budget)
@@ -123,12 +134,12 @@ internal static class TextFormat
         {
             map.TryGet(key, out var value);
             var text = new StringBuilder();
-            if (AppendText(text, value, budget) is { } error) return error;
-            entries.Add((key.ToString(), text.ToString()));
+            if (AppendText(text, value, budget, budget.IsKubernetes) is { } error) return error;
+            entries.Add((budget.IsKubernetes ? Literal(key) : key.ToString(), text.ToString()));
             budget.Work(32 + entries[^1].Key.Length + text.Length);
         }
 
-        var sorted = entries.OrderBy(e => e.Key, StringComparer.Ordinal).Select(e => $"{e.Key}: {e.Value}");
+        var sorted = entries.OrderBy(e => e.Key, StringComparer.Ordinal).Select(e => e.Key + (budget.IsKubernetes ? ":" : ": ") + e.Value);
         result.Append('{').AppendJoin(", ", sorted).Append('}');
         return null;
     }
