@@ -152,6 +152,20 @@ public sealed partial class WebhookTests : IAsyncLifetime
         Assert.Equal(calls, _hook.Requests.Count);
     }
 
+    [Theory]
+    [InlineData("system:nodes", true, 0)]
+    [InlineData("system:nodes", false, 1)]
+    [InlineData("tenants", true, 1)]
+    public async Task The_final_deletion_of_a_pod_by_a_component_is_hidden_too(string group, bool isBeingDeleted, int calls)
+    {
+        _objects.With("", "namespaces", $$$$"""{"metadata":{"name":"n","annotations":{"{{{{HiddenWrites.Annotation}}}}":"true"}}}""");
+        Register("validating", "a", rule: Everything);
+        var pod = isBeingDeleted ? """{"metadata":{"deletionTimestamp":"2026-01-01T00:00:00Z"}}""" : """{"metadata":{}}""";
+        await ValidateAsync(Requests.Write(_objects, "pods", null, old: pod, operation: AdmissionOperation.Delete, ns: "n", name: "p",
+            user: Requests.User("u", group)));
+        Assert.Equal(calls, _hook.Requests.Count);
+    }
+
     [Fact]
     public async Task No_webhook_is_called_for_webhook_configurations()
     {

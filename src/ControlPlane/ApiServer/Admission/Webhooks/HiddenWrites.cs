@@ -13,7 +13,14 @@ internal static class HiddenWrites
 
     /// <summary>Their other writes, such as the creation of a pod, pass on what users have asked for, and stay visible.</summary>
     public static bool Contains(AdmissionAttributes a, RequestNamespace space) =>
+        (RecordsState(a) || FinishesPodDeletion(a)) && RequestShares.IsComponent(a.User)
+        && space.Object?.As<Namespace>().Annotations.GetValueOrDefault(Annotation) == "true";
+
+    private static bool RecordsState(AdmissionAttributes a) =>
         (a.Resource, a.Subresource) is ({ IsCustom: false }, "status" or "binding" or "token")
-            or ({ IsCustom: false, Resource: "endpoints" or "endpointslices" or "events" or "bindings" }, _)
-        && RequestShares.IsComponent(a.User) && space.Object?.As<Namespace>().Annotations.GetValueOrDefault(Annotation) == "true";
+            or ({ IsCustom: false, Resource: "endpoints" or "endpointslices" or "events" or "bindings" }, _);
+
+    /// <summary>A kubelet sends statuses and these deletions from one queue, so delaying one delays the others.</summary>
+    private static bool FinishesPodDeletion(AdmissionAttributes a) =>
+        a is { Operation: AdmissionOperation.Delete, OldObject.Metadata.IsBeingDeleted: true } && a.Is("", "pods");
 }
