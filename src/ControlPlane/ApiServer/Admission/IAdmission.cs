@@ -76,6 +76,10 @@ public interface IAdmissionPlugin
 /// <summary>May change the incoming object before defaulting and validation. Throws <c>StatusException</c> to refuse.</summary>
 public interface IMutatingAdmission : IAdmissionPlugin
 {
+    /// <summary>Whether the plugin enforces an administrator's rule. It then runs once more after the second calls of webhooks and
+    /// policies, which can override the other plugins.</summary>
+    bool EnforcesRule => false;
+
     ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken);
 }
 

@@ -16,6 +16,8 @@ public sealed class LimitRanger(IObjectReader objects) : IMutatingAdmission, IVa
 
     public string Name => PluginName;
 
+    public bool EnforcesRule => true;
+
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
 
     public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)

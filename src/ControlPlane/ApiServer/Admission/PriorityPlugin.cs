@@ -16,6 +16,8 @@ public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
 
     public string Name => PluginName;
 
+    public bool EnforcesRule => true;
+
     public bool Handles(AdmissionOperation operation) =>
         operation is AdmissionOperation.Create or AdmissionOperation.Update or AdmissionOperation.Delete;
 

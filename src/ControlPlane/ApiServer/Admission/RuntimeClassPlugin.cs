@@ -12,6 +12,8 @@ public sealed class RuntimeClassPlugin : IMutatingAdmission, IValidatingAdmissio
 
     public string Name => PluginName;
 
+    public bool EnforcesRule => true;
+
     public bool Handles(AdmissionOperation operation) => operation == AdmissionOperation.Create;
 
     public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)

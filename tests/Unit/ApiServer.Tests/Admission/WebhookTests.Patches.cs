@@ -27,6 +27,20 @@ public sealed partial class WebhookTests
     }
 
     [Fact]
+    public async Task A_second_call_can_remove_a_default()
+    {
+        _answer = (_, _) => Patch("""[{"op":"remove","path":"/spec/tolerations"}]""");
+        Register("mutating", "a", ""","reinvocationPolicy":"IfNeeded" """, rule: Everything);
+        var write = Requests.Write(_objects, "pods", """{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p"},"spec":{}}""");
+        var gate = new AdmissionGate([new DefaultTolerationSeconds(), Mutating()], []);
+
+        await gate.MutateAsync(write.Context, AdmissionOperation.Create, write.Object, null, default);
+
+        Assert.Null(write.Object!.Document["spec"]!["tolerations"]);
+        Assert.Equal(2, _hook.Requests.Count);
+    }
+
+    [Fact]
     public async Task A_second_call_cannot_set_a_priority_that_the_pod_has_no_class_for()
     {
         _answer = (_, _) => Patch(_hook.Requests.Count == 1

@@ -14,14 +14,17 @@ public sealed class AdmissionGate(IReadOnlyList<IMutatingAdmission> mutating, IR
         CancellationToken cancellationToken)
     {
         AdmissionAttributes attributes = Attributes(c, operation, obj, old);
-        do
+        await RunAsync(mutating);
+        if (attributes.Reinvocation?.TryBegin() == true)
+            await RunAsync(mutating.Concat(mutating.Where(p => p.EnforcesRule)));
+        ObjectChange.Restore(attributes);
+
+        async ValueTask RunAsync(IEnumerable<IMutatingAdmission> plugins)
         {
-            foreach (IMutatingAdmission plugin in mutating)
+            foreach (IMutatingAdmission plugin in plugins)
                 if (plugin.Handles(operation))
                     await plugin.AdmitAsync(attributes, cancellationToken);
         }
-        while (attributes.Reinvocation?.TryBegin() == true);
-        ObjectChange.Restore(attributes);
     }
 
     public async ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
