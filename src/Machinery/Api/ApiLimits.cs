@@ -28,6 +28,9 @@ public static class ApiLimits
     /// <summary>The maximum stored size of a pod that a user writes. It leaves room for the status.</summary>
     public const int PodBytes = 1024 * 1024;
 
+    /// <summary>The size above which a kubelet leaves details out of the status of a pod.</summary>
+    public const int PodStatusBytes = 256 * 1024;
+
     /// <summary>The maximum stored size of any object that a node writes. It leaves room for the changes of others.</summary>
     public const int NodeWriteBytes = 1400 * 1024;
 

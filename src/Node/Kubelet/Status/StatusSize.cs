@@ -7,7 +7,7 @@ namespace MiniKube.Node.Kubelet.Status;
 /// refused it, the pod would keep its phase and its address in the API after it has ended.</summary>
 internal static class StatusSize
 {
-    private const int MaxBytes = 256 * 1024;
+    private const int MaxBytes = ApiLimits.PodStatusBytes;
 
     public static PodStatus Limit(PodStatus status) => ApiJson.Serialize(status).Length <= MaxBytes ? status : status with
     {

@@ -29,24 +29,29 @@ public sealed class NamespaceSizeLimitTests
     public void Objects_cannot_grow_beyond_the_limit(string user, string subresource, int oldKiB, int kiB, bool refused, bool data = false)
     {
         var usual = Strategies.Context(data ? StoredObjects.ConfigMaps : PodResource.Descriptor);
-        var limited = new RequestContext
-        {
-            User = usual.User with { Name = user },
-            Verb = "update",
-            Resource = usual.Resource,
-            Subresource = subresource,
-            Time = usual.Time,
-            Objects = usual.Objects,
-            Writer = usual.Writer,
-            Services = usual.Services,
-            AdmittedNamespace = Limited("64Ki").As<Namespace>(),
-        };
+        var limited = InLimitedNamespace(usual, user, subresource);
 
         WriterLimits.Check(usual, Sized(kiB), null);
         var error = (StatusException?)Record.Exception(() => WriterLimits.Check(limited, Sized(kiB), oldKiB > 0 ? Sized(oldKiB) : null));
 
         Assert.Equal(refused ? 413 : null, error?.Code);
         if (refused) Assert.Contains("mk.dev/max-object-size", error!.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(127, 255, false)]
+    [InlineData(129, 1, true)]
+    [InlineData(1, 384, true)]
+    public void A_mutated_write_has_room_for_the_status_that_a_kubelet_can_report(int otherKiB, int statusKiB, bool refused)
+    {
+        var context = InLimitedNamespace(Strategies.Context(PodResource.Descriptor), Controller, "status");
+        context.IsMutated = true;
+        var pod = Sized(otherKiB);
+        pod.Edit()["status"] = new JsonObject { ["message"] = new string('x', statusKiB * 1024) };
+
+        var error = (StatusException?)Record.Exception(() => WriterLimits.Check(context, pod, Sized(1)));
+
+        Assert.Equal(refused ? 413 : null, error?.Code);
     }
 
     [Theory]
@@ -57,6 +62,19 @@ public sealed class NamespaceSizeLimitTests
     [InlineData("", 1)]
     public void Invalid_limits_are_refused(string size, int errors) => Assert.Equal(
         errors, NamespaceResource.Descriptor.Strategy.Validate(Strategies.Context(NamespaceResource.Descriptor), Limited(size)).Count());
+
+    private static RequestContext InLimitedNamespace(RequestContext usual, string user, string subresource) => new()
+    {
+        User = usual.User with { Name = user },
+        Verb = "update",
+        Resource = usual.Resource,
+        Subresource = subresource,
+        Time = usual.Time,
+        Objects = usual.Objects,
+        Writer = usual.Writer,
+        Services = usual.Services,
+        AdmittedNamespace = Limited("64Ki").As<Namespace>(),
+    };
 
     private static ApiObject Limited(string size) => With("annotations", new JsonObject { ["mk.dev/max-object-size"] = size });
 

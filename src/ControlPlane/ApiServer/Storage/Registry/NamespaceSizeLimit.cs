@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -20,7 +21,7 @@ internal static class NamespaceSizeLimit
         Quantity.TryParse(text, out var size) && size.Value is >= 16 * 1024 and <= 2 * 1024 * 1024 ? (int)size.Value : null;
 
     /// <returns>Null if the namespace does not limit this write.</returns>
-    public static WriterLimits? For(RequestContext c, ApiObject? old)
+    public static WriterLimits? For(RequestContext c, ApiObject obj, ApiObject? old)
     {
         if (c.AdmittedNamespace?.Metadata?.Annotations?.GetValueOrDefault(Annotation) is not { } text || Parse(text) is not { } bytes)
             return null;
@@ -35,6 +36,9 @@ internal static class NamespaceSizeLimit
             bytes *= 2;
         if (c.Resource is { Group: "", Resource: "configmaps" or "secrets" })
             bytes += DataBytes;
+        // A pod chooses much of its status. If that were refused, the pod would keep its address after it has ended.
+        if (isExempt && c.Resource is { Group: "", Resource: "pods" } && obj.Document["status"] is JsonObject status)
+            bytes += Math.Min(ObjectCodec.ToBytes(status).Length, ApiLimits.PodStatusBytes);
         return new($"because of the annotation {Annotation} of its namespace, this object", bytes, ApiLimits.ObjectValues);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class WriterLimits(string subject, int bytes, int values, int it
     /// <exception cref="StatusException">413.</exception>
     public static void Check(RequestContext c, ApiObject obj, ApiObject? old)
     {
-        if (NamespaceSizeLimit.For(c, old) is { } ofNamespace && ofNamespace.MayBeExceededBy(obj.Extent))
+        if (NamespaceSizeLimit.For(c, obj, old) is { } ofNamespace && ofNamespace.MayBeExceededBy(obj.Extent))
             ofNamespace.CheckGrowth(obj.Document, old?.Document);
         foreach (var (appliesTo, limits) in All)
             if (appliesTo(c) && limits.MayBeExceededBy(obj.Extent))
