@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 
@@ -78,7 +79,8 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
             : [new("metadata", "ownerReferences")];
 
     private static IEnumerable<(string?, long?)> PendingResizes(ApiObject pod) =>
-        (pod.As<Pod>().Status?.Conditions ?? []).Where(c => c.Type == "PodResizePending").Select(c => (c.Reason, c.ObservedGeneration));
+        (pod.As<Pod>().Status?.Conditions ?? []).Where(c => c.Type == ResizeCharge.PendingCondition)
+            .Select(c => (c.Reason, c.ObservedGeneration));
 
     private static IEnumerable<string?> LoadBalancerAddresses(ApiObject service) =>
         (service.As<Service>().Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip);

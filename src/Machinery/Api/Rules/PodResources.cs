@@ -76,7 +76,8 @@ public static class PodResources
         // A pod at generation 1 has never been resized. Ignore its status, so that a node cannot inflate the pod's quota usage.
         if (pod.Metadata?.Generation == 1 || StatusOf(pod, container) is not { } status) return requests;
         var has = Combine(Reported(status.Resources?.Requests, requests), Reported(status.AllocatedResources, requests), Max);
-        var isInfeasible = status.AllocatedResources is not null && pod.Condition("PodResizePending") is { Reason: "Infeasible" } pending
+        var isInfeasible = status.AllocatedResources is not null
+            && pod.Condition(ResizeCharge.PendingCondition) is { Reason: "Infeasible" } pending
             && !(pending.ObservedGeneration < pod.Metadata?.Generation);
         return isInfeasible ? has : Combine(requests, has, Max);
     }

@@ -9,6 +9,9 @@ namespace MiniKube.Machinery.Api.Rules;
 /// pod used before a resize, until the node reports that it has granted the resize.</summary>
 public static class ResizeCharge
 {
+    /// <summary>The condition of a pod whose node has not granted its resize.</summary>
+    public const string PendingCondition = "PodResizePending";
+
     /// <summary>The generation of the last resize and the usage before it, such as <c>3,limits.memory=1Gi</c>. The prefix protects it
     /// from updates.</summary>
     private const string Annotation = ResizePeaks.AnnotationPrefix + "usage";
@@ -42,5 +45,5 @@ public static class ResizeCharge
 
     // While a resize is pending, the node can still apply the one before it. A copy of a pod has a generation below the recorded one.
     private static bool IsOutstanding(Pod pod, long generation) => generation <= pod.Metadata?.Generation
-        && ((pod.Status?.ObservedGeneration ?? 0) < generation || pod.Condition("PodResizePending") is not null);
+        && ((pod.Status?.ObservedGeneration ?? 0) < generation || pod.Condition(PendingCondition) is not null);
 }

@@ -13,7 +13,7 @@ public static class PodConditions
     public const string Scheduled = "PodScheduled";
 
     public const string AllRestarting = "AllContainersRestarting";
-    public const string ResizePending = "PodResizePending";
+    public const string ResizePending = ResizeCharge.PendingCondition;
     public const string ResizeInProgress = "PodResizeInProgress";
 
     /// <summary>Whether the kubelet writes the condition. Others belong to those who set them, and may have changed meanwhile.</summary>

@@ -1,6 +1,6 @@
-using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
