@@ -48,7 +48,8 @@ public static class CertsCommand
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             var period = ShortDuration.Parse(result.GetValue(validity)!);
             if (period <= TimeSpan.Zero) throw new CommandException("--validity must be more than 0");
-            var renewed = new ClusterPki(cluster.Paths, time) { Validity = period }.Renew(PkiPlan.Local(cluster.Spec));
+            var pki = new ClusterPki(cluster.Paths, time, new Progress(Console.Error, time)) { Validity = period };
+            var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
             await Console.Out.WriteLineAsync($"{renewed} certificates renewed");
         });
         return command;
