@@ -20,6 +20,7 @@ public sealed class ClusterReadinessTests
         var condition = new NodeCondition { Type = "Ready", Status = status, LastHeartbeatTime = heartbeat };
         var node = new Node { Spec = new NodeSpec { PodCIDR = "10.244.1.0/24" }, Status = new NodeStatus { Conditions = [condition] } };
         Assert.Equal(ready, ClusterReadiness.IsReady(node, new ProcessRecord { StartedAt = Started }));
+        Assert.Equal(status == "True", ClusterReadiness.IsReady(node, new ProcessRecord()));
         Assert.False(ClusterReadiness.IsReady(node, null));
         Assert.False(ClusterReadiness.IsReady(node with { Spec = null }, new ProcessRecord { StartedAt = Started }));
     }

@@ -144,7 +144,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     internal static bool IsReady(Node node, ProcessRecord? kubelet) =>
         kubelet is not null && node.PodCidrs.Count > 0
             && node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }
-                && c.LastHeartbeatTime?.Value >= kubelet.StartedAt - TimeResolution) == true;
+                && kubelet.StartedAt - c.LastHeartbeatTime?.Value <= TimeResolution) == true;
 
     /// <summary>Repeats the check until it returns a value.</summary>
     private async Task<T> UntilAsync<T>(Func<Task<T?>> ask, CancellationToken cancellationToken)
