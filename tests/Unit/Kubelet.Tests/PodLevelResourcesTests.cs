@@ -84,7 +84,6 @@ public sealed class PodLevelResourcesTests
 
         var limits = (await whileStopping.Task).Resources!.Limits!;
         Assert.Equal(("2", memory), (limits["cpu"].Text, limits["memory"].Text));
-        world.Worker.Wake();
         await world.SeeAsync(s => s.Resources!.Limits!["cpu"].Text == "1" && s.Conditions!.All(c => c.Type != "PodResizeInProgress"));
     }
 
