@@ -97,7 +97,7 @@ public sealed class GuardedRuntimesTests : IDisposable
 
     [Theory]
     [InlineData("true", "--overlay2=none --dcache=0 --log=log create --bundle . --user-log ./gvisor.log id 0 /dev/null")]
-    [InlineData("false", "1 /dev/null with gVisor, volumes and the working directory must not be inside a volume")]
+    [InlineData("false", "1 /dev/null with gVisor, volumes and the working directory must not be inside a volume, and no volume at the")]
     public async Task Runsc_gets_only_arranged_bundles_and_cannot_fill_its_log(string mk, string expected)
     {
         GuardedRuntimes.Write(1, _paths with { Binaries = _paths.Root });

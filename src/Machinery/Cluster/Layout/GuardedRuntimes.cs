@@ -82,7 +82,8 @@ public static class GuardedRuntimes
           option=$last
         done
         [ -z "$bundle" ] || "{{paths.Binary("mk")}}" {{Command}} {{Runsc}} "$bundle" ||
-          refuse "with gVisor, volumes and the working directory must not be inside a volume, and no volume at / or /dev, or in /proc or /sys"
+          refuse "with gVisor, volumes and the working directory must not be inside a volume, \
+        and no volume at the path of another one, at / or /dev, or in /proc or /sys"
         exec {{Runsc}} --overlay2=none --dcache=0 "$@"
 
         """;
