@@ -65,7 +65,8 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
     private async Task<bool> TrySearchAsync(IGrouping<string, ResourceType> group, string ns, Dictionary<string, SearchResult> results,
         CancellationToken cancellationToken)
     {
-        var isAggregated = monitors.IsAggregated(group.Key);
+        var budget = monitors.LimitsOf(group.Key)?.Searched;
+        var isAggregated = budget is not null;
         using var late = new CancellationTokenSource(isAggregated ? TimeoutOfAggregatedGroup : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         var isComplete = true;
@@ -73,7 +74,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
         {
             try
             {
-                await ListAsync(resource, isAggregated, ns, results, either.Token);
+                await ListAsync(resource, budget, ns, results, either.Token);
             }
             catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
@@ -85,24 +86,39 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
         return isComplete;
     }
 
-    private async Task ListAsync(ResourceType resource, bool isAggregated, string ns, Dictionary<string, SearchResult> results,
+    /// <param name="budget">Null if the objects are in the store.</param>
+    private async Task ListAsync(ResourceType resource, MetadataBudget? budget, string ns, Dictionary<string, SearchResult> results,
         CancellationToken cancellationToken)
     {
         string? next = null;
-        do
+        do next = await ListPageAsync(resource, budget, ns, next, results, cancellationToken);
+        while (next is not null);
+    }
+
+    private async Task<string?> ListPageAsync(ResourceType resource, MetadataBudget? budget, string ns, string? next,
+        Dictionary<string, SearchResult> results, CancellationToken cancellationToken)
+    {
+        var taken = 0L;
+        var objects = budget is null ? client.Metadata(resource) : MetadataBudget.Measured(client.Metadata(resource), (_, bytes) =>
         {
-            var (objects, budget) = (client.Metadata(resource), new MetadataBudget());
-            if (isAggregated) objects = MetadataBudget.Measured(objects, (_, bytes) => budget.Take(bytes));
+            budget.Take(bytes);
+            taken += bytes;
+        });
+        try
+        {
             var page = await objects.ListAsync(ns, FirstPage with { Continue = next }, cancellationToken);
             foreach (var (item, owner) in page.Items.SelectMany(i => i.Owners.Select(o => (i, o.Uid))))
             {
                 if (!results.TryGetValue(owner, out var result)) continue;
-                if (!isAggregated) result.Stored.Add(item);
+                if (budget is null) result.Stored.Add(item);
                 else if (!graph.IsDependent(item.Uid, owner)) result.Unreported.Add(resource.Group);
             }
-            next = page.Continue;
+            return page.Continue;
         }
-        while (next is not null);
+        finally
+        {
+            budget?.Take(-taken);
+        }
     }
 
     /// <param name="Group">The group of the owners, if it is aggregated.</param>

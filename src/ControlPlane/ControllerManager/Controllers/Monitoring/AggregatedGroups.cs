@@ -15,6 +15,9 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
+    /// <summary>For the pages that all searches for dependents are reading. It is separate, so that they cannot pause a monitor.</summary>
+    public MetadataBudget Searched { get; } = new();
+
     /// <summary>Handles one event at a time, and returns the thread to the pool after each. Monitors that wait for a controller's lock
     /// would otherwise occupy the threads of all controllers.</summary>
     public TaskScheduler Events { get; } =

@@ -54,7 +54,8 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     public IEnumerable<string> UndescribedGroups => Resources.Failed.Except(Resources.All.Select(r => r.ApiVersion))
         .Select(version => version.Split('/')[0]).Where(group => !$".{group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal));
 
-    public bool IsAggregated(string group) => _aggregated.LimitsOf(group) is not null;
+    /// <summary>Null if the group is not aggregated.</summary>
+    public GroupLimits? LimitsOf(string group) => _aggregated.LimitsOf(group);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {

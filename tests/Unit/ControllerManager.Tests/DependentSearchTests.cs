@@ -1,0 +1,78 @@
+using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed class DependentSearchTests
+{
+    private const string Group = "example.com";
+    private readonly FakeTimeProvider _time = new();
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(MetadataBudget.DefaultLimit, false)]
+    public async Task Searches_share_the_memory_limit_of_a_group(long takenByOthers, bool isListed)
+    {
+        MetadataBudget? budget = null;
+        var found = await SearchAsync(_ => HttpStatusCode.OK, limits => (budget = limits.Searched).Take(takenByOthers));
+        Assert.Equal(isListed, found.Unlisted.Count == 0);
+        budget!.Take(MetadataBudget.DefaultLimit - takenByOthers);
+    }
+
+    /// <param name="answer">Gets the name of each resource that the search lists.</param>
+    private async Task<SearchResult> SearchAsync(Func<string, HttpStatusCode> answer, Action<GroupLimits>? prepare = null)
+    {
+        await using var client = InMemoryApi.Client("test", new Server(answer));
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, _time,
+            NullLogger.Instance);
+        var monitoring = monitors.RunAsync(stop.Token);
+        await monitors.Synced.WaitAsync(stop.Token);
+        prepare?.Invoke(monitors.LimitsOf(Group)!);
+
+        var (graph, finished) = (new OwnershipGraph(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        graph.Upsert(PartialObject.Read(BuiltInResources.Of<ConfigMap>(), """
+            {"metadata":{"namespace":"default","name":"a","uid":"owner","deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"]}}
+            """u8));
+        var search = new DependentSearch(client, monitors, graph, _ => finished.TrySetResult(), _time, NullLogger.Instance);
+        var searching = search.RunAsync(stop.Token);
+        search.Request(graph.Find("owner")!, TimeSpan.Zero);
+        await finished.Task.WaitAsync(stop.Token);
+        await stop.CancelAsync();
+        await Task.WhenAll(monitoring, searching);
+        return search.ResultFor("owner")!;
+    }
+
+    /// <summary>Serves an aggregated group with two resources.</summary>
+    private sealed class Server(Func<string, HttpStatusCode> answer) : HttpMessageHandler
+    {
+        private const string Groups = """
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
+              {"resource":"first","scope":"Namespaced","responseKind":{"kind":"First"},"verbs":["list","watch","delete"]},
+              {"resource":"second","scope":"Namespaced","responseKind":{"kind":"Second"},"verbs":["list","watch","delete"]}]}]}]}
+            """;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var url = request.RequestUri!;
+            if (url.Query.Contains("watch", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
+            var code = url.Segments.Contains("namespaces/") ? answer(url.Segments[^1]) : HttpStatusCode.OK;
+            cancellationToken.ThrowIfCancellationRequested();
+            var body = url.Segments[^1] switch
+            {
+                "api" => "{}",
+                "apis" => Groups,
+                "apiservices" => """{"items":[{"spec":{"group":"example.com","service":{}}}]}""",
+                _ => code == HttpStatusCode.OK ? """{"items":[{"metadata":{"uid":"u"}}]}""" : "",
+            };
+            return new HttpResponseMessage(code) { Content = new StringContent(body) };
+        }
+    }
+}
