@@ -26,6 +26,31 @@ public sealed class DependentSearchTests
         budget!.Take(MetadataBudget.DefaultLimit - takenByOthers);
     }
 
+    [Theory]
+    [InlineData(HttpStatusCode.Forbidden, HttpStatusCode.OK, true)]
+    [InlineData(HttpStatusCode.OK, HttpStatusCode.NotFound, true)]
+    [InlineData(HttpStatusCode.MethodNotAllowed, HttpStatusCode.MethodNotAllowed, true)]
+    [InlineData(HttpStatusCode.Forbidden, HttpStatusCode.NotFound, false)]
+    [InlineData(HttpStatusCode.OK, HttpStatusCode.InternalServerError, false)]
+    public async Task A_resource_may_refuse_lists_if_its_server_is_up(HttpStatusCode first, HttpStatusCode second, bool isListed)
+    {
+        var found = await SearchAsync(name => name == "first" ? first : second);
+        Assert.Equal(isListed, found.Unlisted.Count == 0);
+    }
+
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(20, false)]
+    public async Task Each_resource_has_its_own_timeout(int seconds, bool isListed)
+    {
+        var found = await SearchAsync(_ =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(seconds));
+            return HttpStatusCode.OK;
+        });
+        Assert.Equal(isListed, found.Unlisted.Count == 0);
+    }
+
     /// <param name="answer">Gets the name of each resource that the search lists.</param>
     private async Task<SearchResult> SearchAsync(Func<string, HttpStatusCode> answer, Action<GroupLimits>? prepare = null)
     {

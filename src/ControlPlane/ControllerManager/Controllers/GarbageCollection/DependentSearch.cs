@@ -23,7 +23,10 @@ internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> 
 internal sealed class DependentSearch(KubeClient client, ResourceMonitors monitors, OwnershipGraph graph, Action<string> finished,
     TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan TimeoutOfAggregatedGroup = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TimeoutOfAggregatedResource = TimeSpan.FromSeconds(15);
+
+    /// <summary>A server with many slow resources delays all orphaning deletions by this time.</summary>
+    private static readonly TimeSpan TimeoutOfAggregatedGroup = TimeSpan.FromMinutes(1);
     private static readonly ListOptions FirstPage = new() { Limit = 500, SkipConversion = true };
     private readonly ConcurrentDictionary<string, SearchResult> _results = new(StringComparer.Ordinal);
 
@@ -69,29 +72,34 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
         var isAggregated = budget is not null;
         using var late = new CancellationTokenSource(isAggregated ? TimeoutOfAggregatedGroup : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
-        var isComplete = true;
+        var (isComplete, isAnyListed, isAnyRefused) = (true, false, false);
         foreach (var resource in group.TakeWhile(_ => isComplete || !isAggregated))
         {
             try
             {
                 await ListAsync(resource, budget, ns, results, either.Token);
+                isAnyListed = true;
             }
             catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
                 log.DependentsNotListed(resource.GroupResource.ToString(), e.Message);
-                isComplete &= !isAggregated && e is StatusException { Code: 403 or 404 or 405 };
+                isComplete &= e is StatusException { Code: 403 or 404 or 405 };
+                isAnyRefused |= isAggregated && e is StatusException { Code: 403 or 404 };
             }
         }
-        return isComplete;
+        // An aggregated server that is starting may refuse everything.
+        return isComplete && (isAnyListed || !isAnyRefused);
     }
 
     /// <param name="budget">Null if the objects are in the store.</param>
     private async Task ListAsync(ResourceType resource, MetadataBudget? budget, string ns, Dictionary<string, SearchResult> results,
         CancellationToken cancellationToken)
     {
+        using var late = new CancellationTokenSource(budget is null ? Timeout.InfiniteTimeSpan : TimeoutOfAggregatedResource, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         string? next = null;
-        do next = await ListPageAsync(resource, budget, ns, next, results, cancellationToken);
+        do next = await ListPageAsync(resource, budget, ns, next, results, either.Token);
         while (next is not null);
     }
 
