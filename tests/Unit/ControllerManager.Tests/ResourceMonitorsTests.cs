@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
@@ -32,6 +33,29 @@ public sealed class ResourceMonitorsTests
         await stop.CancelAsync();
         await running;
         Assert.True(discoveries > 1);
+    }
+
+    [Fact]
+    public async Task A_discovery_that_fails_does_not_count()
+    {
+        var (server, time) = (new FailingDiscovery(new InMemoryApi()), new FakeTimeProvider());
+        await using var client = InMemoryApi.Client("test", server);
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, time,
+            NullLogger.Instance);
+        var running = monitors.RunAsync(stop.Token);
+        await monitors.Synced;
+
+        server.Fails = true;
+        await client.Resource<APIService>().CreateAsync(new APIService { Metadata = new ObjectMeta { Name = "v1.example.com" } }, default);
+        while (monitors.Discovered.IsCompleted) await Task.Delay(1, stop.Token);
+        for (; server.Failures < 2; await Task.Delay(1, stop.Token)) time.Advance(TimeSpan.FromSeconds(1));
+        Assert.False(monitors.Discovered.IsCompleted);
+
+        server.Fails = false;
+        for (; !monitors.Discovered.IsCompleted; await Task.Delay(1, stop.Token)) time.Advance(TimeSpan.FromSeconds(1));
+        await stop.CancelAsync();
+        await running;
     }
 
     [Fact]
@@ -91,6 +115,20 @@ public sealed class ResourceMonitorsTests
         await stop.CancelAsync();
         await running; // also waits for the list that is being reported
         Assert.InRange(seen, LargeObjects.Count + 1, (2 * LargeObjects.Count) - 1);
+    }
+
+    private sealed class FailingDiscovery(InMemoryApi api) : DelegatingHandler(api)
+    {
+        public bool Fails { get; set; }
+
+        public int Failures { get; private set; }
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (!Fails || request.RequestUri!.AbsolutePath != "/apis") return base.SendAsync(request, cancellationToken);
+            Failures++;
+            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.InternalServerError));
+        }
     }
 
     /// <summary>An aggregated resource whose objects take more than half of the group's limit. After the change, it has another kind and

@@ -59,14 +59,20 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        List<TaskCompletionSource> pending = [];
         try
         {
             while (!cancellationToken.IsCancellationRequested)
             {
-                var discovery = Interlocked.Exchange(ref _nextDiscovery, new(TaskCreationOptions.RunContinuationsAsynchronously));
-                var complete = await RefreshAsync(cancellationToken);
-                discovery.SetResult();
-                await WaitAsync(complete ? Refresh : Retry, cancellationToken);
+                pending.Add(Interlocked.Exchange(ref _nextDiscovery, new(TaskCreationOptions.RunContinuationsAsynchronously)));
+                var isRead = await RefreshAsync(cancellationToken);
+                if (isRead)
+                {
+                    foreach (var discovery in pending) discovery.SetResult();
+                    pending.Clear();
+                }
+
+                await WaitAsync(isRead && Resources.Failed.Count == 0 ? Refresh : Retry, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -115,7 +121,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         await aggregated(_aggregated.Names, cancellationToken);
         await AdjustAsync(cancellationToken);
         if (!_synced.Task.IsCompleted) await SyncAsync(cancellationToken);
-        return Resources.Failed.Count == 0;
+        return true;
     }
 
     private async Task SyncAsync(CancellationToken cancellationToken)
