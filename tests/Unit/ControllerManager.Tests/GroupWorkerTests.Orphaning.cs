@@ -63,6 +63,22 @@ public sealed partial class GroupWorkerTests
         Assert.Contains("PATCH dependent", server.Writes);
     }
 
+    [Fact]
+    public async Task A_failed_search_is_repeated_even_if_orphaning_has_taken_longer_than_the_wait()
+    {
+        using var server = new Groups(_api, new Thing("a", "hanging", [await CreateOrphaningAsync("owner")]));
+        server.Outage = Outage.SearchesFail;
+        await RunAsync(server, async () =>
+        {
+            await Groups.UntilAsync(() => _logged.Any(line => line.Contains("outage", StringComparison.Ordinal)));
+            server.Outage = Outage.None;
+            _time.Advance(TimeSpan.FromMinutes(2));
+            server.Recovers.SetResult();
+            await AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50);
+        });
+        Assert.True(server.WasSearched);
+    }
+
     private bool Exists(string name) => _api.All("configmaps").Any(o => (string?)o["metadata"]!["name"] == name);
 
     /// <summary>The second one is deleted after all earlier owners were checked.</summary>

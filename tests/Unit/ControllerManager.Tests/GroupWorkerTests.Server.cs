@@ -13,6 +13,7 @@ public sealed partial class GroupWorkerTests
     {
         None,
         PatchesFail,
+        SearchesFail,
         RequestsFail,
         RequestsHang,
         NotDiscovered,
@@ -46,6 +47,8 @@ public sealed partial class GroupWorkerTests
 
         /// <summary>Applies to <c>b.io</c>.</summary>
         public Outage Outage { get; set; }
+
+        public bool WasSearched { get; private set; }
 
         public int Hanging => _hanging;
 
@@ -88,8 +91,11 @@ public sealed partial class GroupWorkerTests
             if (!path.Contains("/things", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
             var outage = path.StartsWith("/apis/b.io/", StringComparison.Ordinal) ? Outage : Outage.None;
             if (outage == Outage.RequestsHang) await Task.Delay(Timeout.Infinite, cancellationToken);
-            if (outage == Outage.RequestsFail || (outage == Outage.PatchesFail && request.Method == HttpMethod.Patch))
+            var isSearch = path == "/apis/b.io/v1/namespaces/default/things";
+            if (outage == Outage.RequestsFail || (outage == Outage.PatchesFail && request.Method == HttpMethod.Patch)
+                || (outage == Outage.SearchesFail && isSearch))
                 return Answer("""{"kind":"Status","message":"outage"}""", HttpStatusCode.InternalServerError);
+            if (isSearch) WasSearched = true;
             if (isWatch && path.StartsWith("/apis/a.io/", StringComparison.Ordinal))
                 return Answer(await _eventsOfA.Reader.ReadAsync(cancellationToken));
             await (isWatch ? Task.Delay(Timeout.Infinite, cancellationToken) : StoreWatched.Task.WaitAsync(cancellationToken));

@@ -14,7 +14,9 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// <param name="Unreported">Aggregated groups with dependents that are not in the graph yet. Only monitors keep such objects, because
 /// their memory is limited.</param>
 /// <param name="Unlisted">The groups that could not be searched.</param>
-internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> Unreported, HashSet<string> Unlisted);
+/// <param name="Started">No list is older than this.</param>
+internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> Unreported, HashSet<string> Unlisted,
+    DateTimeOffset Started);
 
 /// <summary>Lists an owner's dependents before they are orphaned, because the graph may be out of date. Waiting for the watches to catch
 /// up would be too slow: an idle watch reports its progress once a minute. A search takes one request per resource, so the waiting owners
@@ -50,7 +52,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
         foreach (var uid in _results.Keys.Except(waiting.Select(o => o.Uid))) Forget(uid);
         HashSet<string> unlisted = [];
         var results = waiting.Where(o => ScopeOf(o) == scope && !_results.ContainsKey(o.Uid))
-            .ToDictionary(o => o.Uid, _ => new SearchResult([], [], unlisted));
+            .ToDictionary(o => o.Uid, _ => new SearchResult([], [], unlisted, time.GetUtcNow()));
         if (results.Count == 0) return;
         await monitors.Discovered.WaitAsync(cancellationToken);
         unlisted.UnionWith(monitors.UndescribedGroups);

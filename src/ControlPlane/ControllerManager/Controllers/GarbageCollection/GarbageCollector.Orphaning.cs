@@ -27,7 +27,8 @@ public sealed partial class GarbageCollector
             || DependentsOf(owner).ExceptBy(dependents.Select(d => d.Uid), d => d.Uid).Any())
         {
             _search.Forget(node.Uid);
-            _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(WaitingTimeOf(owner).TotalSeconds / 4, 1, 60)));
+            var waited = _time.GetUtcNow() - StartOfWait(owner);
+            _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 4, 1, 60)));
             return;
         }
 
@@ -39,13 +40,13 @@ public sealed partial class GarbageCollector
     {
         if (found.Unreported.Count > 0) return true;
         if (found.Unlisted.Count == 0) return false;
-        return WaitingTimeOf(node.Object!) < LongestWaitForGroup || (node.IsAggregated && found.Unlisted.Contains(node.Group))
+        return found.Started - StartOfWait(node.Object!) < LongestWaitForGroup || (node.IsAggregated && found.Unlisted.Contains(node.Group))
             || await client.HasAnyAnnotationAsync(node.Object!, [.. found.Unlisted.Select(AnnotationOf)], cancellationToken);
     }
 
     /// <summary>A new leader waits again, because aggregated servers may be starting too.</summary>
-    private TimeSpan WaitingTimeOf(PartialObject owner) =>
-        _time.GetUtcNow() - (owner.Metadata.DeletionTimestamp?.Value is { } deleted && deleted > _started ? deleted : _started);
+    private DateTimeOffset StartOfWait(PartialObject owner) =>
+        owner.Metadata.DeletionTimestamp?.Value is { } deleted && deleted > _started ? deleted : _started;
 
     /// <summary>Tells later leaders which other aggregated groups have dependents, in case their servers cannot be asked then.</summary>
     private async Task RecordGroupsAsync(PartialObject owner, IEnumerable<string> groups, MetadataClient client,
