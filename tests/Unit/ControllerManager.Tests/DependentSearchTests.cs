@@ -51,6 +51,16 @@ public sealed class DependentSearchTests
         Assert.Equal(isListed, found.Unlisted.Count == 0);
     }
 
+    [Fact]
+    public void Failures_that_are_far_apart_are_not_one_outage()
+    {
+        var failures = new FailureStreak(_time);
+        failures.Fail();
+        _time.Advance(TimeSpan.FromMinutes(10));
+        failures.Fail();
+        Assert.Equal(TimeSpan.Zero, failures.Duration);
+    }
+
     /// <param name="answer">Gets the name of each resource that the search lists.</param>
     private async Task<SearchResult> SearchAsync(Func<string, HttpStatusCode> answer, Action<GroupLimits>? prepare = null)
     {

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Controllers.Ownership;
@@ -77,6 +78,25 @@ public sealed partial class GroupWorkerTests
             await AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50);
         });
         Assert.True(server.WasSearched);
+    }
+
+    [Theory]
+    [InlineData(Outage.RequestsFail)]
+    [InlineData(Outage.NotDiscovered)]
+    public async Task A_long_outage_delays_only_owners_with_dependents_in_the_group(Outage outage)
+    {
+        // Deletions are in the future of this clock, so no owner's own minute runs out.
+        _time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddYears(-1));
+        var dependent = new Thing("b", "dependent", [await CreateOrphaningAsync("owner")]);
+        using var first = new Groups(_api, dependent) { Outage = Outage.PatchesFail };
+        await RunAsync(first, () => Groups.UntilAsync(() => _logged.Any(line => line.Contains("outage", StringComparison.Ordinal))));
+
+        using var second = new Groups(_api, dependent) { Outage = outage };
+        await RunAsync(second, async () =>
+        {
+            await OrphanUnrelatedOwnersAsync();
+            Assert.True(Exists("owner"));
+        });
     }
 
     private bool Exists(string name) => _api.All("configmaps").Any(o => (string?)o["metadata"]!["name"] == name);

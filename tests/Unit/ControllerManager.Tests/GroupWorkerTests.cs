@@ -16,8 +16,8 @@ public sealed partial class GroupWorkerTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private readonly InMemoryApi _api = new();
-    private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
     private readonly ConcurrentQueue<string> _logged = new();
+    private FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
 
     [Fact]
     public async Task A_dependent_with_owners_in_two_groups_does_not_stop_the_healthy_one()

@@ -16,7 +16,11 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// <param name="Unlisted">The groups that could not be searched.</param>
 /// <param name="Started">No list is older than this.</param>
 internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> Unreported, HashSet<string> Unlisted,
-    DateTimeOffset Started);
+    DateTimeOffset Started)
+{
+    /// <summary>Whether an unlisted group has been failing for less than <see cref="DependentSearch.LongestWaitForGroup"/>.</summary>
+    public bool HasNewOutage { get; init; }
+}
 
 /// <summary>Lists an owner's dependents before they are orphaned, because the graph may be out of date. Waiting for the watches to catch
 /// up would be too slow: an idle watch reports its progress once a minute. A search takes one request per resource, so the waiting owners
@@ -25,6 +29,8 @@ internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> 
 internal sealed class DependentSearch(KubeClient client, ResourceMonitors monitors, OwnershipGraph graph, Action<string> finished,
     TimeProvider time, ILogger log)
 {
+    /// <summary>How long an owner waits for a group that cannot be listed and is not known to have dependents of it.</summary>
+    public static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeoutOfAggregatedResource = TimeSpan.FromSeconds(15);
 
     /// <summary>A server with many slow resources delays all orphaning deletions by this time.</summary>
@@ -55,28 +61,35 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
             .ToDictionary(o => o.Uid, _ => new SearchResult([], [], unlisted, time.GetUtcNow()));
         if (results.Count == 0) return;
         await monitors.Discovered.WaitAsync(cancellationToken);
-        unlisted.UnionWith(monitors.UndescribedGroups);
+        var outages = monitors.Undescribed.ToList();
         foreach (var group in monitors.Monitored.Where(r => r.Namespaced || scope.Namespace.Length == 0).GroupBy(r => r.Group))
         {
-            if (!await TrySearchAsync(group, scope.Namespace, results, cancellationToken)) unlisted.Add(group.Key);
+            foreach (var outage in await SearchGroupAsync(group, scope.Namespace, results, cancellationToken))
+                outages.Add((group.Key, outage));
         }
+        unlisted.UnionWith(outages.Select(o => o.Group));
         foreach (var (uid, result) in results)
         {
-            _results[uid] = result;
+            _results[uid] = result with { HasNewOutage = outages.Any(o => o.Outage < LongestWaitForGroup) };
             finished(uid);
         }
     }
 
-    private async Task<bool> TrySearchAsync(IGrouping<string, ResourceType> group, string ns, Dictionary<string, SearchResult> results,
-        CancellationToken cancellationToken)
+    /// <summary>Returns how long the resources that could not be listed have been failing.</summary>
+    private async Task<List<TimeSpan>> SearchGroupAsync(IGrouping<string, ResourceType> group, string ns,
+        Dictionary<string, SearchResult> results, CancellationToken cancellationToken)
     {
         var budget = monitors.LimitsOf(group.Key)?.Searched;
         var isAggregated = budget is not null;
         using var late = new CancellationTokenSource(isAggregated ? TimeoutOfAggregatedGroup : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
-        var (isComplete, isAnyListed, isAnyRefused) = (true, false, false);
-        foreach (var resource in group.TakeWhile(_ => isComplete || !isAggregated))
+        List<TimeSpan> failed = [], refused = [];
+        var isAnyListed = false;
+        foreach (var resource in group)
         {
+            var outage = isAggregated ? monitors.OutageOf(resource) : TimeSpan.Zero;
+            // Each failure can take until the timeout. But owners do not wait for an old outage, so healthy resources are still listed.
+            if (isAggregated && failed.Count > 0 && (outage >= LongestWaitForGroup || failed.Min() < LongestWaitForGroup)) continue;
             try
             {
                 await ListAsync(resource, budget, ns, results, either.Token);
@@ -86,12 +99,12 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
                 log.DependentsNotListed(resource.GroupResource.ToString(), e.Message);
-                isComplete &= e is StatusException { Code: 403 or 404 or 405 };
-                isAnyRefused |= isAggregated && e is StatusException { Code: 403 or 404 };
+                if (e is not StatusException { Code: 403 or 404 or 405 }) failed.Add(outage);
+                else if (isAggregated && e is not StatusException { Code: 405 }) refused.Add(outage);
             }
         }
         // An aggregated server that is starting may refuse everything.
-        return isComplete && (isAnyListed || !isAnyRefused);
+        return isAnyListed ? failed : [.. failed, .. refused];
     }
 
     /// <param name="budget">Null if the objects are in the store.</param>

@@ -6,9 +6,6 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 // to continue is stored in the owner.
 public sealed partial class GarbageCollector
 {
-    /// <summary>How long an owner waits for a group that cannot be listed and is not known to have dependents of it.</summary>
-    private static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromMinutes(1);
-
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
@@ -40,7 +37,8 @@ public sealed partial class GarbageCollector
     {
         if (found.Unreported.Count > 0) return true;
         if (found.Unlisted.Count == 0) return false;
-        return found.Started - StartOfWait(node.Object!) < LongestWaitForGroup || (node.IsAggregated && found.Unlisted.Contains(node.Group))
+        return (found.HasNewOutage && found.Started - StartOfWait(node.Object!) < DependentSearch.LongestWaitForGroup)
+            || (node.IsAggregated && found.Unlisted.Contains(node.Group))
             || await client.HasAnyAnnotationAsync(node.Object!, [.. found.Unlisted.Select(AnnotationOf)], cancellationToken);
     }
 

@@ -44,11 +44,14 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     {
         (Resource, _limits, _seen, _gone, _unserved, _resumed, _log) = (resource, limits, seen, gone, unserved, resumed, log);
         _known = new Dictionary<string, int>(known, StringComparer.Ordinal);
+        Failures = new FailureStreak(time);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _running = RunAsync(limits is null ? client.Metadata(resource) : MetadataBudget.Measured(client.Metadata(resource), Arrived), time);
     }
 
     public ResourceType Resource { get; }
+
+    public FailureStreak Failures { get; }
 
     /// <summary>
     /// Completes with the first list, or when this resource cannot be listed, so that one resource cannot hold up all others.
@@ -74,6 +77,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     void IReflectorSink<PartialObject>.Replace(IReadOnlyList<PartialObject> items, IReadOnlyCollection<string> unreadable)
     {
         EndList();
+        Failures.End();
         var present = items.Select(i => i.Uid).ToHashSet(StringComparer.Ordinal);
         foreach (var uid in _known.Keys.Where(k => !present.Contains(k)).ToList()) Remove(uid);
         foreach (var item in items) Add(item);
@@ -85,6 +89,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 
     void IReflectorSink<PartialObject>.Apply(WatchEvent<PartialObject> change)
     {
+        Failures.End();
         if (change.Type == WatchEventType.Deleted) Remove(change.Object.Uid);
         else Add(change.Object);
     }
@@ -92,6 +97,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     void IReflectorSink<PartialObject>.Failed(Exception error)
     {
         EndList();
+        Failures.Fail();
         if (error is TooMuchMetadataException)
         {
             _log.MonitorPaused(Resource.GroupResource.ToString(), Pause, error.Message);

@@ -36,6 +36,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private readonly Channel<bool> _changes =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private TaskCompletionSource _nextDiscovery = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Dictionary<string, FailureStreak> _staleVersions = [];
     private long? _discovered;
 
     /// <summary>What the server serves, as of the last discovery.</summary>
@@ -50,9 +51,15 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
 
     public IEnumerable<ResourceType> Monitored => _monitors.Values.Select(m => m.Resource);
 
-    /// <summary>The groups with a version whose resources were never discovered. The metrics APIs have no objects to monitor.</summary>
-    public IEnumerable<string> UndescribedGroups => Resources.Failed.Except(Resources.All.Select(r => r.ApiVersion))
-        .Select(version => version.Split('/')[0]).Where(group => !$".{group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal));
+    /// <summary>The versions whose resources were never discovered, with their groups and how long they have been stale. The metrics APIs
+    /// have no objects to monitor.</summary>
+    public IEnumerable<(string Group, TimeSpan Outage)> Undescribed => Resources.Failed.Except(Resources.All.Select(r => r.ApiVersion))
+        .Select(version => (Group: version.Split('/')[0], Outage: _staleVersions.GetValueOrDefault(version)?.Duration ?? TimeSpan.Zero))
+        .Where(version => !$".{version.Group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal));
+
+    /// <summary>How long the monitor of a resource has been failing.</summary>
+    public TimeSpan OutageOf(ResourceType resource) =>
+        _monitors.GetValueOrDefault(resource.GroupResource)?.Failures.Duration ?? TimeSpan.Zero;
 
     /// <summary>Null if the group is not aggregated.</summary>
     public GroupLimits? LimitsOf(string group) => _aggregated.LimitsOf(group);
@@ -108,6 +115,8 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         {
             var found = await _discovery.ReadAsync(cancellationToken);
             await _aggregated.ReadAsync(cancellationToken);
+            _staleVersions = found.Failed.Distinct().ToDictionary(v => v, v => _staleVersions.GetValueOrDefault(v) ?? new(time));
+            foreach (var failures in _staleVersions.Values) failures.Fail();
             // The resources of a group that could not be described still exist.
             var kept = Resources.All.Where(r => found.Failed.Contains(r.ApiVersion));
             Resources = found with { All = [.. found.All, .. kept] };
