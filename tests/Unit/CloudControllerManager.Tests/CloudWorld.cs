@@ -20,13 +20,13 @@ internal sealed class CloudWorld : IAsyncDisposable
     private readonly Task _running;
 
     /// <param name="webhook">What the requests of the controllers pass before they get to <paramref name="api"/>.</param>
-    public CloudWorld(ICloudProvider cloud, InMemoryApi? api = null, HttpMessageHandler? webhook = null)
+    public CloudWorld(ICloudProvider cloud, InMemoryApi? api = null, HttpMessageHandler? webhook = null, TimeProvider? time = null)
     {
         Api = api ?? new InMemoryApi();
         Client = Api.Client("test");
         var informers = new InformerFactory(Api.Client("informers"), NullLoggerFactory.Instance, TimeProvider.System);
         _context = new ControllerContext(informers, name => InMemoryApi.Client(name, webhook ?? Api), new MetricRegistry(),
-            TimeProvider.System, NullLoggerFactory.Instance);
+            time ?? TimeProvider.System, NullLoggerFactory.Instance);
         var options = new CloudControllerManagerOptions { ClusterCidr = "10.244.0.0/16" };
         _running = _context.RunAsync(ControllerTable.For(options, cloud), _stop.Token);
     }

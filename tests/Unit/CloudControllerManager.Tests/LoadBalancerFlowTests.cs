@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.CloudControllerManager.Providers.Local;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Errors;
@@ -150,6 +151,31 @@ public sealed class LoadBalancerFlowTests
         Assert.Empty(cloud.Balancers);
 
         static bool HasCondition(JsonObject service) => service["status"]?["conditions"] is JsonArray { Count: > 0 };
+    }
+
+    [Fact]
+    public async Task AWaitingServiceIsWokenEvenIfTheOtherKeepsItsFinalizer()
+    {
+        var (cloud, api) = (new TestCloud(), new InMemoryApi());
+        api.OnWrite += (type, o) =>
+        {
+            if (type.Kind != "Service" || CloudWorld.Text(o["metadata"]!["name"]) != "web") return;
+            // The loss of an address would wake the other Service too.
+            o["status"] = new JsonObject();
+            if (CloudWorld.Text(o["spec"]!["type"]) == "ClusterIP" && o["metadata"]!["finalizers"] is not JsonArray { Count: > 0 })
+                throw ApiErrors.BadRequest("refused");
+        };
+        await using var world = new CloudWorld(cloud, api, time: new FakeTimeProvider());
+        await world.AddServiceAsync("web");
+        await api.UntilAsync(() => cloud.Balancers.ContainsKey("web"), "a load balancer");
+        cloud.Refusal = "no address is free";
+        await world.AddServiceAsync("waiting");
+        await api.UntilAsync(() => world.Find("services", "waiting")!["status"]?["conditions"] is JsonArray { Count: > 0 }, "a condition");
+        cloud.Refusal = null;
+
+        await world.PatchAsync<Service>("default", "web", """{"spec":{"type":"ClusterIP"}}""");
+
+        await api.UntilAsync(() => world.AddressOf("waiting") == "waiting.example", "an address");
     }
 
     [Theory]

@@ -96,12 +96,14 @@ public sealed class ServiceController : KeyedController
         // leave the status before another Service can get them.
         if (HasAddress(service)) await ClearStatusAsync();
         await ReleaseAsync(LoadBalancerPlan.For(service, []), cancellationToken);
-        _ensured.TryRemove(service.Key, out _);
+        // The writes below can be refused. Their retries must not wake others, or two such Services would keep waking each other.
+        var wasKnown = _ensured.TryRemove(service.Key, out _);
+        if (wasKnown) EnqueueWaiting();
         // The Service may no longer count toward a quota, so a webhook that refuses to remove the condition must not delay the release.
         if (!HasAddress(service)) await ClearStatusAsync();
         await _writer.RemoveFinalizerAsync(service, cancellationToken);
         Events.Event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
-        EnqueueWaiting();
+        if (!wasKnown) EnqueueWaiting();
 
         Task ClearStatusAsync() => _writer.WriteAddressesAsync(service, [], _failures.ContainsKey(service.Key), cancellationToken);
     }
