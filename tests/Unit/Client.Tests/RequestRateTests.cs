@@ -26,6 +26,20 @@ public sealed class RequestRateTests
         await next;
     }
 
+    [Fact]
+    public async Task The_wait_does_not_count_toward_the_timeout()
+    {
+        var time = new FakeTimeProvider();
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
+            new KubeClientOptions { Handler = new Empty(), Qps = 0.025, Burst = 1, TimeProvider = time });
+        await client.Raw.SendAsync(HttpMethod.Get, "/api", default, null, null, default);
+
+        var next = client.Raw.SendAsync(HttpMethod.Get, "/api", default, null, null, default);
+        time.Advance(TimeSpan.FromSeconds(41));
+
+        Assert.True((await next).IsSuccess);
+    }
+
     private sealed class Empty : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>

@@ -17,6 +17,7 @@ public sealed record KubeClientOptions
 
     /// <summary>
     /// The longest time a request may take, including retries. For lists it applies to each part that arrives. Watches are not limited.
+    /// The first wait for <see cref="Qps"/> does not count.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -40,8 +40,10 @@ internal sealed class KubeTransport : IDisposable
     public Uri Address(string pathAndQuery) => new(Server, Server.AbsolutePath.TrimEnd('/') + pathAndQuery);
 
     /// <summary>The response, whatever its status. Its headers have arrived, its body has not.</summary>
+    /// <param name="timeout">Starts again after the first wait for the rate limit, as in client-go.</param>
     /// <exception cref="HttpRequestException">No server was reached.</exception>
-    public async Task<HttpResponseMessage> SendAsync(TransportRequest request, CancellationToken cancellationToken)
+    public async Task<HttpResponseMessage> SendAsync(TransportRequest request, CancellationTokenSource timeout,
+        CancellationToken cancellationToken)
     {
         if (request.PathAndQuery.Length > LongestUrl) return new HttpResponseMessage(HttpStatusCode.RequestUriTooLong);
         var right = IsRead(request.Method) ? null : _options.WriteRight?.Invoke();
@@ -49,7 +51,9 @@ internal sealed class KubeTransport : IDisposable
         {
             TimeSpan delay;
             string reason;
+            if (attempt == 1) timeout.CancelAfter(Timeout.InfiniteTimeSpan);
             if (!request.PathAndQuery.Contains("watch=true", StringComparison.Ordinal)) await _rate.WaitAsync(cancellationToken);
+            if (attempt == 1) timeout.CancelAfter(_options.Timeout);
             right?.Demand();
             try
             {

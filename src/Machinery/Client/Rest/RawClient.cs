@@ -46,7 +46,7 @@ public sealed class RawClient
                 Accept = accept,
                 Headers = headers,
             };
-            using var response = await _transport.SendAsync(request, limit.Token);
+            using var response = await _transport.SendAsync(request, timeout, limit.Token);
             await response.Content.LoadIntoBufferAsync(_options.MaxResponseBytes, limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
             if (response.IsSuccessStatusCode) LimitValues(pathAndQuery, bytes);
@@ -73,7 +73,8 @@ public sealed class RawClient
         using var limit = Limit(cancellationToken, out var timeout);
         try
         {
-            var response = await _transport.SendAsync(new TransportRequest(method, pathAndQuery) { Accept = accept }, limit.Token);
+            var request = new TransportRequest(method, pathAndQuery) { Accept = accept };
+            var response = await _transport.SendAsync(request, timeout, limit.Token);
             if (response.IsSuccessStatusCode) return new RawStream(response, await response.Content.ReadAsStreamAsync(limit.Token));
             using (response)
             {

@@ -9,7 +9,7 @@ public sealed class WorkQueue<TKey>
 {
     private const int MostWorkers = 256;
 
-    /// <summary>Workers are added in steps, so that they become many only if their work hangs, and not in every burst of keys.</summary>
+    /// <summary>Workers are added in steps, so that they become many only if their work is slow or waits for a rate limit.</summary>
     private const int WorkersPerStep = 5;
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
