@@ -99,6 +99,27 @@ public sealed partial class GroupWorkerTests
         });
     }
 
+    [Fact]
+    public async Task A_dependent_is_not_gone_because_its_server_does_not_know_the_path()
+    {
+        using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner")]))
+        {
+            UnknownOnce = "PATCH /apis/b.io/v1/namespaces/default/things/dependent",
+        };
+        await RunAsync(server, () => AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50));
+        Assert.InRange(server.Attempts, 2, int.MaxValue);
+        Assert.Contains("PATCH dependent", server.Writes);
+    }
+
+    [Fact]
+    public async Task A_search_is_repeated_if_a_stored_resource_is_not_found()
+    {
+        await CreateOrphaningAsync("owner");
+        using var server = new Groups(_api) { UnknownOnce = "GET /api/v1/namespaces/default/secrets" };
+        await RunAsync(server, () => AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50));
+        Assert.InRange(server.Attempts, 2, int.MaxValue);
+    }
+
     private bool Exists(string name) => _api.All("configmaps").Any(o => (string?)o["metadata"]!["name"] == name);
 
     /// <summary>The second one is deleted after all earlier owners were checked.</summary>

@@ -99,8 +99,10 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
                 log.DependentsNotListed(resource.GroupResource.ToString(), e.Message);
-                if (e is not StatusException { Code: 403 or 404 or 405 }) failed.Add(outage);
-                else if (isAggregated && e is not StatusException { Code: 405 }) refused.Add(outage);
+                // After a 404, a stored resource may be served in another version. If it is gone, the next search does not ask for it.
+                if (e is not StatusException { Code: (403 or 404 or 405) and var code } || (code == 404 && !isAggregated))
+                    failed.Add(outage);
+                else if (isAggregated && code != 405) refused.Add(outage);
             }
         }
         // An aggregated server that is starting may refuse everything.

@@ -24,7 +24,7 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
         {
             return await Objects(resource).GetUnconvertedAsync(ns, name, cancellationToken);
         }
-        catch (StatusException e) when (e.IsNotFound && e.Status.Details?.Name is { Length: > 0 })
+        catch (StatusException e) when (IsGone(e))
         {
             return null;
         }
@@ -95,6 +95,9 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
         return false;
     }
 
+    /// <summary>A 404 that names no object means that the server does not know the path.</summary>
+    private static bool IsGone(StatusException e) => e.IsNotFound && e.Status.Details?.Name is { Length: > 0 };
+
     private ResourceClient<PartialObject> Objects(ResourceType resource)
     {
         beforeRequest(resource.Group);
@@ -110,7 +113,7 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
             return await Objects(target.Resource).PatchAsync(target.Namespace, target.Name, PatchKind.Merge,
                 new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
         }
-        catch (StatusException e) when (e.IsNotFound)
+        catch (StatusException e) when (IsGone(e))
         {
             return null;
         }
