@@ -40,6 +40,9 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed route to pods {Destination}")]
     public static partial void RouteRemoved(this ILogger log, string destination);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not announce load balancer addresses: {Problem}")]
+    public static partial void AddressesNotAnnounced(this ILogger log, string problem);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Kernel setting refused: {Problem}")]
     public static partial void SettingRefused(this ILogger log, string problem);
 

@@ -30,6 +30,7 @@ public sealed class ProxyLoop
     private readonly Uri _server;
     private readonly IReadOnlyList<FamilyRules> _families;
     private readonly LoopbackAddresses _addresses;
+    private readonly AddressAnnouncer _announcer;
     private readonly FlowRemoval _flows;
     private readonly RefusedServices _refused;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
@@ -55,6 +56,7 @@ public sealed class ProxyLoop
         _routes = options.Families.ToDictionary(family => family, family => new RouteTable(commands, family, log));
         _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
         _addresses = new LoopbackAddresses(commands);
+        _announcer = new AddressAnnouncer(nodeName, log);
         _flows = new FlowRemoval(commands, time, log);
         _refused = new RefusedServices(options.NamespaceSizeLimit, events, log);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
@@ -114,7 +116,9 @@ public sealed class ProxyLoop
         try
         {
             _healthChecks.Apply(LocalEndpoints.Of(ports));
-            await _addresses.ApplyAsync(AnsweredAddresses.Of(ports, _loadBalancers), cancellationToken);
+            var answered = AnsweredAddresses.Of(ports, _loadBalancers);
+            await _addresses.ApplyAsync(answered, cancellationToken);
+            _announcer.Announce(ports, answered);
             var (changed, took) = ((await writing).Sum(), _time.GetElapsedTime(started));
             _problem = null;
             _healthChecks.SyncSucceeded();

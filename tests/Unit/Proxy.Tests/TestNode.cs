@@ -46,13 +46,16 @@ internal sealed partial class TestNode : ICommandRunner
     /// <summary>Opens a socket that sends whole IP packets.</summary>
     public Task<Socket> OpenRawSocketAsync(AddressFamily family) => OpenSocketAsync(family, SocketType.Raw, ProtocolType.Raw);
 
-    /// <summary>The socket is created on a thread of its own, which enters the namespace.</summary>
     public Task<Socket> OpenSocketAsync(AddressFamily family, SocketType type, ProtocolType protocol = default) =>
+        CallAsync(() => new Socket(family, type, protocol));
+
+    /// <summary>Calls the function on a thread of its own, which enters the namespace.</summary>
+    public Task<T> CallAsync<T>(Func<T> function) =>
         Task.Factory.StartNew(() =>
         {
             using var network = File.OpenHandle($"/run/netns/{Name}");
             Assert.Equal(0, EnterNamespace(network, 0));
-            return new Socket(family, type, protocol);
+            return function();
         }, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     [LibraryImport("libc", EntryPoint = "setns")]

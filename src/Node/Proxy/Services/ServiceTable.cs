@@ -147,6 +147,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     private EndpointInfo Read(Endpoint endpoint, string ip, int port) => new(ip, port, endpoint.NodeName == nodeName,
         endpoint.Conditions?.Ready ?? true, endpoint.Conditions?.Serving ?? true, endpoint.Conditions?.Terminating ?? false)
     {
+        NodeName = endpoint.NodeName,
         ForNode = endpoint.Hints?.ForNodes is { Count: > 0 } nodes ? nodes.Any(n => n.Name == nodeName) : null,
         ForZone = endpoint.Hints?.ForZones is { Count: > 0 } zones ? zones.Any(z => z.Name == zone) : null,
     };
