@@ -63,6 +63,9 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
                     .Select(name => new Member("status", name)),
             ],
             ("", "pods", "binding") or ("", "bindings", "") => [new(null, "target")],
+            // Without it, a claim can be deleted while a pod uses its volume, which no quota counts then.
+            ("", "persistentvolumeclaims", "") when sent.Metadata.Finalizers.Except(obj.Metadata.Finalizers)
+                .Contains(ProtectionFinalizers.Claim) => [new("metadata", "finalizers")],
             ("", "services", "") when Adds(o => o.As<Service>().Spec?.ExternalIPs ?? []) =>
                 [new("spec", "externalIPs"), new("spec", "externalTrafficPolicy")], // the policy is a default for these addresses
             ("", "endpoints", "") => OwnershipFields(obj, sent).Concat(Adds(EndpointAddresses) ? [new(null, "subsets")] : []),

@@ -32,6 +32,7 @@ public sealed class ProtectedFieldsTests : ILogger
     [InlineData("services/status", Proxied, "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1','ipMode':'VIP'}]}}")]
     [InlineData("services/status", Proxied, Balanced)]
     [InlineData("persistentvolumeclaims/status", Pending, "'status':{'phase':'Bound'}")]
+    [InlineData("persistentvolumeclaims", "'metadata':{'finalizers':['kubernetes.io/pvc-protection']}", "'metadata':{}")]
     [InlineData("resourcequotas/status", "'status':{'hard':{'pods':'1'}}", "'spec':{}")]
     [InlineData("resourcequotas/status", "'metadata':{'name':'a'}", "'metadata':{'name':'a','ownerReferences':[{'name':'gone'}]}")]
     [InlineData("endpoints", "'subsets':[{'addresses':[{'ip':'10.244.0.7'}]}]", "'subsets':[{'notReadyAddresses':[{'ip':'10.89.0.1'}]}]")]
