@@ -36,6 +36,8 @@ public sealed class RootCertificatePublisher : KeyedController
     public static RootCertificatePublisher? Create(ControllerContext context, string certificateFile) =>
         certificateFile.Length == 0 ? null : new RootCertificatePublisher(context, File.ReadAllText(certificateFile));
 
+    protected override string NamespaceOf(string key) => key;
+
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_namespaces.Get(key) is not { IsBeingDeleted: false } ns || ns.Status?.Phase == "Terminating") return;

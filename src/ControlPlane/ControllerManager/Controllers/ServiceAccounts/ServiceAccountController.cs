@@ -23,6 +23,8 @@ public sealed class ServiceAccountController : KeyedController
         accounts.AddHandler(deleted: a => Queue.Add(a.Namespace));
     }
 
+    protected override string NamespaceOf(string key) => key;
+
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_namespaces.Get(key) is not { IsBeingDeleted: false } ns || ns.Status?.Phase == "Terminating"
