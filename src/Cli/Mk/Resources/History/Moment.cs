@@ -15,8 +15,20 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 {
     public const string Forms = "an age (5m), a time (14:03:20 or 2026-01-31T14:03:20Z) or a resource version";
 
-    public static async Task<Moment> NowAsync(ApiSession session, CancellationToken cancellationToken) =>
-        await ReadAsync(session, null, cancellationToken) ?? throw new CommandException("the server has no current revision");
+    /// <summary>The present for a user who may not read the Leases: each list is read at whichever revision is the latest.</summary>
+    private static readonly Moment Latest = new(long.MaxValue);
+
+    public static async Task<Moment> NowAsync(ApiSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadAsync(session, null, cancellationToken) ?? throw new CommandException("the server has no current revision");
+        }
+        catch (StatusException e) when (e.IsForbidden)
+        {
+            return Latest;
+        }
+    }
 
     /// <param name="text">One of the <see cref="Forms"/>.</param>
     /// <exception cref="CommandException">The text is malformed, or in the future.</exception>
@@ -26,6 +38,9 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) && revision > 0)
             return revision <= now.Revision ? new(revision) : throw new CommandException($"the latest revision is {now.Revision}");
         var wanted = TimeOf(text, time.GetLocalNow());
+        if (now == Latest)
+            throw new CommandException("an age or a time requires permission to list leases in the namespace kube-system; "
+                + "use a resource version instead, such as the metadata.resourceVersion of an object or an event");
         var found = await SearchAsync(wanted, now, r => ReadAsync(session, r, cancellationToken));
         if (found.Time > wanted)
             await Console.Error.WriteLineAsync($"Warning: the history does not go back that far; it begins at {found}");
@@ -79,9 +94,9 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 
     /// <summary>The objects of a collection at this revision.</summary>
     public Task<JsonObject> ListAsync(ApiSession session, string path, CancellationToken cancellationToken,
-        string accept = "application/json") => session.GetAsync(At(path, Revision), cancellationToken, accept);
+        string accept = "application/json") => session.GetAsync(this == Latest ? path : At(path, Revision), cancellationToken, accept);
 
-    public override string ToString() => Time is { } time
+    public override string ToString() => this == Latest ? "now" : Time is { } time
         ? string.Create(CultureInfo.InvariantCulture, $"{time.ToLocalTime():HH:mm:ss} (revision {Revision})")
         : string.Create(CultureInfo.InvariantCulture, $"revision {Revision}");
 

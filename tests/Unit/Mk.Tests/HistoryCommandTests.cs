@@ -1,0 +1,57 @@
+using Microsoft.AspNetCore.Http;
+using MiniKube.Client.Tests;
+
+namespace MiniKube.Mk.Tests;
+
+/// <summary><c>mk diff</c> and <c>mk get --at</c>, for a user who may not read the Leases in kube-system.</summary>
+[Collection(ApiCommandTests.Collection)]
+public sealed class HistoryCommandTests : ApiCommandTests
+{
+    private const string Core = """
+        {"items": [{"metadata": {}, "versions": [{"version": "v1", "resources": [
+          {"resource": "configmaps", "singularResource": "configmap", "scope": "Namespaced", "responseKind": {"kind": "ConfigMap"},
+           "verbs": ["list", "watch"]},
+          {"resource": "nodes", "singularResource": "node", "scope": "Cluster", "responseKind": {"kind": "Node"},
+           "verbs": ["list", "watch"]}]}]}]}
+        """;
+
+    private const string Custom = """
+        {"items": [{"metadata": {"name": "example.com"}, "versions": [{"version": "v1", "resources": [
+          {"resource": "widgets", "singularResource": "widget", "scope": "Namespaced", "responseKind": {"kind": "Widget"},
+           "verbs": ["list", "watch"]}]}]}]}
+        """;
+
+    private readonly Dictionary<string, Func<HttpContext, Task>> _responses = new()
+    {
+        ["api"] = http => FakeApi.JsonAsync(http, Core),
+        ["apis"] = http => FakeApi.JsonAsync(http, Custom),
+        ["leases"] = http => FakeApi.StatusAsync(http, 403, "Forbidden", "leases are forbidden"),
+        ["configmaps"] = ChangedAsync,
+        ["nodes"] = ChangedAsync,
+    };
+
+    [Theory]
+    [InlineData("get configmaps -o name --at 5", 0, "configmap/web")]
+    [InlineData("diff configmaps --from 5", 1, "+    app: new")]
+    [InlineData("get configmaps --at 5m", 1, "requires permission to list leases")]
+    public Task Only_a_time_requires_the_leases(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
+
+    /// <summary>The ConfigMap and the Node have had another label at every earlier revision.</summary>
+    private static Task ChangedAsync(HttpContext http)
+    {
+        var app = http.Request.Query.ContainsKey("resourceVersion") ? "old" : "new";
+        return FakeApi.JsonAsync(http, $$"""{"items": [{"metadata": {"name": "web", "labels": {"app": "{{app}}"} } }]}""");
+    }
+
+    /// <returns>The output and the errors.</returns>
+    private async Task<string> AssertSaysAsync(string line, int exitCode, string text)
+    {
+        Api.Handler = (http, _) => _responses.TryGetValue(http.Request.Path.Value!.Split('/')[^1], out var respond)
+            ? respond(http)
+            : FakeApi.JsonAsync(http, """{"items": []}""");
+        var result = await RunAsync(line.Split(' '));
+        Assert.Contains(text, result.Output + result.Error, StringComparison.Ordinal);
+        Assert.Equal(exitCode, result.ExitCode);
+        return result.Output + result.Error;
+    }
+}
