@@ -36,6 +36,12 @@ public sealed class HistoryCommandTests : ApiCommandTests
     [InlineData("get configmaps --at 5m", 1, "requires permission to list leases")]
     public Task Only_a_time_requires_the_leases(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
 
+    [Theory]
+    [InlineData("diff gadgets --from 5", "doesn't have a resource type")]
+    [InlineData("diff --from 5 --bogus", "unknown flag")]
+    [InlineData("diff", "--from")]
+    public Task Errors_of_diff_have_their_own_exit_code(string line, string text) => AssertSaysAsync(line, 2, text);
+
     /// <summary>The ConfigMap and the Node have had another label at every earlier revision.</summary>
     private static Task ChangedAsync(HttpContext http)
     {

@@ -36,6 +36,9 @@ public static class CommandLine
         return result;
     }
 
+    /// <summary>The command that the words name, even if its options are wrong.</summary>
+    public static Command CommandOf(RootCommand root, IReadOnlyList<string> words) => Split(root, words).Path[^1];
+
     /// <summary>Separates the names of commands from all other words.</summary>
     private static (List<Command> Path, List<string> Others) Split(RootCommand root, IReadOnlyList<string> words)
     {

@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.ComponentModel;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
+using MiniKube.Cli.Mk.Commands.Verbs;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
@@ -15,36 +16,29 @@ public static class CommandRunner
 {
     public static async Task<int> RunAsync(RootCommand root, string[] args)
     {
+        var failure = 1;
         try
         {
-            var parsed = root.Parse(CommandLine.Normalize(root, args));
-            var configuration = new InvocationConfiguration
-            {
-                EnableDefaultExceptionHandler = false,
-                ProcessTerminationTimeout =
-                    parsed.CommandResult.Command is RepairingCommand ? RepairingCommand.Limit : TimeSpan.FromSeconds(5),
-            };
-            if (parsed.Errors is [var first, ..] && !args.Contains("--help") && !args.Contains("-h"))
-                return await FailAsync(Mistake(parsed, first));
-            return await parsed.InvokeAsync(configuration);
+            if (CommandLine.CommandOf(root, args).Name == "diff") failure = DiffCommand.Failure;
+            return await InvokeAsync(root, args);
         }
         catch (CommandLineException e)
         {
-            return await FailAsync(e.Message);
+            return await FailAsync(failure, e.Message);
         }
         catch (Exception e)
             when (e is CommandException or ClusterException or KubeConfigException or IOException or UnauthorizedAccessException
                 or Win32Exception or CryptographicException or WebSocketException)
         {
-            return await FailAsync("error: " + e.Message);
+            return await FailAsync(failure, "error: " + e.Message);
         }
         catch (StatusException e)
         {
-            return await FailAsync(ErrorText.Of(e));
+            return await FailAsync(failure, ErrorText.Of(e));
         }
         catch (HttpRequestException e)
         {
-            return await FailAsync("Unable to connect to the server: " + (e.InnerException ?? e).Message);
+            return await FailAsync(failure, "Unable to connect to the server: " + (e.InnerException ?? e).Message);
         }
         catch (OperationCanceledException)
         {
@@ -54,6 +48,20 @@ public static class CommandRunner
         {
             return 141; // as if ended by SIGPIPE
         }
+    }
+
+    private static async Task<int> InvokeAsync(RootCommand root, string[] args)
+    {
+        var parsed = root.Parse(CommandLine.Normalize(root, args));
+        var configuration = new InvocationConfiguration
+        {
+            EnableDefaultExceptionHandler = false,
+            ProcessTerminationTimeout =
+                parsed.CommandResult.Command is RepairingCommand ? RepairingCommand.Limit : TimeSpan.FromSeconds(5),
+        };
+        if (parsed.Errors is [var first, ..] && !args.Contains("--help") && !args.Contains("-h"))
+            throw new CommandLineException(Mistake(parsed, first));
+        return await parsed.InvokeAsync(configuration);
     }
 
     /// <summary>Describes a mistake in the command line. A group without a subcommand lists its subcommands.</summary>
@@ -69,9 +77,9 @@ public static class CommandRunner
         return $"error: {(message.Length > 0 ? char.ToLowerInvariant(message[0]) + message[1..] : message)}\nSee '{name} -h' for help and examples";
     }
 
-    private static async Task<int> FailAsync(string text)
+    private static async Task<int> FailAsync(int exitCode, string text)
     {
         await Console.Error.WriteLineAsync(text);
-        return 1;
+        return exitCode;
     }
 }

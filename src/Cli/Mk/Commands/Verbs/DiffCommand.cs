@@ -9,6 +9,9 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 /// <summary><c>mk diff</c>: what has changed since a moment that the store still has.</summary>
 public sealed class DiffCommand(TimeProvider time)
 {
+    /// <summary>The exit code for every error, because 1 means that something has changed.</summary>
+    public const int Failure = 2;
+
     /// <summary>These change all the time, so they are compared only if the user names them.</summary>
     private static readonly string[] Noisy = ["events", "leases"];
 
@@ -24,7 +27,7 @@ public sealed class DiffCommand(TimeProvider time)
     {
         var diff = new DiffCommand(time);
         var command = new Command("diff",
-            "Show how objects have changed since an earlier moment; the exit code is 1 if any has, 2 if some are forbidden")
+            "Show how objects have changed since an earlier moment; the exit code is 1 if any has, 2 for errors")
         {
             diff._words, diff._from, diff._to, diff._everywhere, diff._summary,
         };
@@ -45,11 +48,11 @@ public sealed class DiffCommand(TimeProvider time)
                 .Select(diff => (target.Type.Named(diff.Name), diff)));
 
         await Console.Error.WriteLineAsync(changes.Count == 0 ? $"No changes from {from} to {to}." : $"From {from} to {to}:");
-        if (changes.Count == 0) return _isIncomplete ? 2 : 0;
+        if (changes.Count == 0) return _isIncomplete ? Failure : 0;
         await Console.Out.WriteAsync(arguments.GetValue(_summary)
             ? TextTable.Format(["NAMESPACE", "NAME", "CHANGE"], changes.Select(c => new[] { c.Diff.Namespace, c.Name, c.Diff.Change }))
             : string.Concat(changes.Select(c => c.Diff.Unified($"{Title(c)}\t{from}", $"{Title(c)}\t{to}"))));
-        return _isIncomplete ? 2 : 1;
+        return _isIncomplete ? Failure : 1;
     }
 
     private static string Title((string Name, ObjectDiff Diff) change) => $"{change.Diff.Namespace}/{change.Name}".TrimStart('/');
