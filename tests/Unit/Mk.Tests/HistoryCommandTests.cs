@@ -42,6 +42,21 @@ public sealed class HistoryCommandTests : ApiCommandTests
     [InlineData("diff", "--from")]
     public Task Errors_of_diff_have_their_own_exit_code(string line, string text) => AssertSaysAsync(line, 2, text);
 
+    [Fact]
+    public async Task A_type_that_cannot_be_listed_is_skipped()
+    {
+        _responses["widgets"] = http => FakeApi.StatusAsync(http, 500, "InternalError", "conversion failed");
+        var text = await AssertSaysAsync("diff --from 5 -A", 2, "cannot list widgets.example.com: conversion failed");
+        Assert.Contains("configmap/web", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_compacted_revision_ends_the_comparison()
+    {
+        _responses["configmaps"] = http => FakeApi.StatusAsync(http, 410, "Expired", "too old");
+        Assert.DoesNotContain("node/web", await AssertSaysAsync("diff --from 5", 2, "too old"), StringComparison.Ordinal);
+    }
+
     /// <summary>The ConfigMap and the Node have had another label at every earlier revision.</summary>
     private static Task ChangedAsync(HttpContext http)
     {

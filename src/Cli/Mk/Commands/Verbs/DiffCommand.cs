@@ -21,7 +21,7 @@ public sealed class DiffCommand(TimeProvider time)
     private readonly Option<string?> _to = new("--to") { Description = "the moment to compare with (default: now)", HelpName = "WHEN" };
     private readonly Option<bool> _everywhere = new("--all-namespaces", "-A") { Description = "compare the objects of all namespaces" };
     private readonly Option<bool> _summary = new("--summary") { Description = "only list the objects that differ" };
-    private bool _isIncomplete;
+    private int _failures;
 
     public static Command Build(TimeProvider time)
     {
@@ -36,7 +36,7 @@ public sealed class DiffCommand(TimeProvider time)
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var targets = Targets(await ResourceCatalog.ReadAsync(session, cancellationToken), arguments);
+        var targets = Targets(await ResourceCatalog.ReadAsync(session, cancellationToken), arguments).ToList();
         var from = await Moment.FindAsync(session, arguments.GetRequiredValue(_from), time, cancellationToken);
         var to = arguments.GetValue(_to) is { } text
             ? await Moment.FindAsync(session, text, time, cancellationToken)
@@ -47,12 +47,13 @@ public sealed class DiffCommand(TimeProvider time)
             changes.AddRange((await CompareAsync(session, target, ns, (from, to), cancellationToken))
                 .Select(diff => (target.Type.Named(diff.Name), diff)));
 
+        if (_failures > 0 && _failures == targets.Count) return Failure;
         await Console.Error.WriteLineAsync(changes.Count == 0 ? $"No changes from {from} to {to}." : $"From {from} to {to}:");
-        if (changes.Count == 0) return _isIncomplete ? Failure : 0;
+        if (changes.Count == 0) return _failures > 0 ? Failure : 0;
         await Console.Out.WriteAsync(arguments.GetValue(_summary)
             ? TextTable.Format(["NAMESPACE", "NAME", "CHANGE"], changes.Select(c => new[] { c.Diff.Namespace, c.Name, c.Diff.Change }))
             : string.Concat(changes.Select(c => c.Diff.Unified($"{Title(c)}\t{from}", $"{Title(c)}\t{to}"))));
-        return _isIncomplete ? Failure : 1;
+        return _failures > 0 ? Failure : 1;
     }
 
     private static string Title((string Name, ObjectDiff Diff) change) => $"{change.Diff.Namespace}/{change.Name}".TrimStart('/');
@@ -74,11 +75,21 @@ public sealed class DiffCommand(TimeProvider time)
             var after = OutputOption.Items(await span.To.ListAsync(session, path, cancellationToken));
             return ObjectDiff.Between(before, after, areSecrets: target.Type is { Group: "", Kind: "Secret" });
         }
-        catch (StatusException e) when (e.Code == 403)
+        // If a built-in type does not have the revision, the other types would only repeat the error.
+        catch (StatusException e) when (target.Type.Schema is null || !(e.IsExpired || e.IsTimeout))
         {
-            await Console.Error.WriteLineAsync(ErrorText.Of(e));
-            _isIncomplete = true;
-            return [];
+            return await SkipAsync(ErrorText.Of(e, e.IsForbidden || e.IsNotFound ? "" : $"cannot list {target.Type.GroupResource}: "));
         }
+        catch (HttpRequestException e) when (target.Type.Schema is null && e.InnerException is TimeoutException)
+        {
+            return await SkipAsync($"error: {e.Message}"); // a conversion webhook may hang
+        }
+    }
+
+    private async Task<IEnumerable<ObjectDiff>> SkipAsync(string error)
+    {
+        await Console.Error.WriteLineAsync(error);
+        _failures++;
+        return [];
     }
 }
