@@ -49,7 +49,8 @@ public sealed class CustomResourceTests : IAsyncLifetime
         Assert.Equal(["ADDED", "MODIFIED", "MODIFIED", "MODIFIED", "MODIFIED", "DELETED"], seen);
         await CheckPublishedAsync(isThere: true);
 
-        Assert.Equal(201, (await _server.SendAsync(HttpMethod.Post, Tabs, Tab("{}", "left"))).Code);
+        Answer left = await _server.SendAsync(HttpMethod.Post, Tabs, Tab("{}", "left"));
+        Assert.Equal(201, left.Code);
         Assert.Equal(200, (await _other.SendAsync(HttpMethod.Delete, Definition)).Code);
         Assert.True(await events.MoveNextAsync());
         Assert.True(await events.MoveNextAsync());
@@ -58,6 +59,9 @@ public sealed class CustomResourceTests : IAsyncLifetime
         Assert.Equal(404, (await _server.GetAsync(Definition)).Code);
         Assert.Equal(404, (await _server.GetAsync(Tabs)).Code);
         await CheckPublishedAsync(isThere: false);
+
+        await DefineAsync(); // makes the history readable again
+        Assert.Equal(["left"], (await _server.GetAsync($"{Tabs}?resourceVersion={left.Version}&resourceVersionMatch=Exact")).Names);
         Assert.Empty(_server.Errors.Lines);
     }
 

@@ -57,6 +57,16 @@ public sealed class HistoryCommandTests : ApiCommandTests
         Assert.DoesNotContain("node/web", await AssertSaysAsync("diff --from 5", 2, "too old"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("get gadgets --at 5", 1, "\"gadgets\"\nTo read the earlier objects")]
+    [InlineData("diff --from 5 -n default", 1, "gadgets.example.com are not served, so they are not compared. To read")]
+    public async Task A_deleted_definition_is_explained(string line, int exitCode, string text)
+    {
+        _responses["customresourcedefinitions"] = http => FakeApi.JsonAsync(http,
+            """{"items": [{"metadata": {"name": "gadgets.example.com"}}, {"metadata": {"name": "widgets.example.com"}}]}""");
+        Assert.DoesNotContain("widgets", await AssertSaysAsync(line, exitCode, text), StringComparison.Ordinal);
+    }
+
     /// <summary>The ConfigMap and the Node have had another label at every earlier revision.</summary>
     private static Task ChangedAsync(HttpContext http)
     {

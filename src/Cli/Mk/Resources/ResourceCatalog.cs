@@ -9,19 +9,22 @@ namespace MiniKube.Cli.Mk.Resources;
 /// </summary>
 public sealed class ResourceCatalog
 {
-    private ResourceCatalog(IReadOnlyList<ResourceType> all) => All = all;
+    private readonly string? _hint;
+
+    private ResourceCatalog(IReadOnlyList<ResourceType> all, string? hint) => (All, _hint) = (all, hint);
 
     public IReadOnlyList<ResourceType> All { get; }
 
-    public static async Task<ResourceCatalog> ReadAsync(ApiSession session, CancellationToken cancellationToken) =>
-        new((await new ApiDiscovery(session.Client).ReadAsync(cancellationToken)).All);
+    /// <param name="hint">A line that follows the error for an unknown type.</param>
+    public static async Task<ResourceCatalog> ReadAsync(ApiSession session, CancellationToken cancellationToken, string? hint = null) =>
+        new((await new ApiDiscovery(session.Client).ReadAsync(cancellationToken)).All, hint);
 
     /// <summary>The resource that a word means, or null.</summary>
     public ResourceType? Find(string word) => All.FirstOrDefault(r => r.IsCalled(word.ToLowerInvariant()));
 
     /// <exception cref="CommandException">The server has no such resource; in kubectl's words.</exception>
     public ResourceType Resolve(string word) =>
-        Find(word) ?? throw new CommandException($"the server doesn't have a resource type \"{word.Split('.')[0]}\"");
+        Find(word) ?? throw new CommandException($"the server doesn't have a resource type \"{word.Split('.')[0]}\"\n{_hint}".TrimEnd());
 
     /// <exception cref="CommandException">The server has no such kind; in kubectl's words.</exception>
     public ResourceType ForKind(string apiVersion, string kind) =>

@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.History;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -36,7 +37,9 @@ public sealed class DiffCommand(TimeProvider time)
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var targets = Targets(await ResourceCatalog.ReadAsync(session, cancellationToken), arguments).ToList();
+        var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken, Moment.DeletedTypeHint);
+        var targets = Targets(catalog, arguments).ToList();
+        var isOfAllTypes = arguments.GetValue(_words) is not { Length: > 0 };
         var from = await Moment.FindAsync(session, arguments.GetRequiredValue(_from), time, cancellationToken);
         var to = arguments.GetValue(_to) is { } text
             ? await Moment.FindAsync(session, text, time, cancellationToken)
@@ -47,6 +50,7 @@ public sealed class DiffCommand(TimeProvider time)
             changes.AddRange((await CompareAsync(session, target, ns, (from, to), cancellationToken))
                 .Select(diff => (target.Type.Named(diff.Name), diff)));
 
+        if (isOfAllTypes) await WarnAboutDeletedTypesAsync(session, catalog, from, cancellationToken);
         if (_failures > 0 && _failures == targets.Count) return Failure;
         await Console.Error.WriteLineAsync(changes.Count == 0 ? $"No changes from {from} to {to}." : $"From {from} to {to}:");
         if (changes.Count == 0) return _failures > 0 ? Failure : 0;
@@ -54,6 +58,25 @@ public sealed class DiffCommand(TimeProvider time)
             ? TextTable.Format(["NAMESPACE", "NAME", "CHANGE"], changes.Select(c => new[] { c.Diff.Namespace, c.Name, c.Diff.Change }))
             : string.Concat(changes.Select(c => c.Diff.Unified($"{Title(c)}\t{from}", $"{Title(c)}\t{to}"))));
         return _failures > 0 ? Failure : 1;
+    }
+
+    private static async Task WarnAboutDeletedTypesAsync(ApiSession session, ResourceCatalog catalog, Moment from,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            var definitions = await from.ListAsync(session, ApiPath.Of<CustomResourceDefinition>(), cancellationToken,
+                "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io,application/json");
+            foreach (var name in OutputOption.Items(definitions).Select(d => (string)d["metadata"]!["name"]!))
+            {
+                if (catalog.Find(name) is not null) continue;
+                await Console.Error.WriteLineAsync($"Warning: {name} are not served, so they are not compared. {Moment.DeletedTypeHint}");
+            }
+        }
+        catch (StatusException)
+        {
+            // Tenants may not list definitions, and can compare their objects all the same.
+        }
     }
 
     private static string Title((string Name, ObjectDiff Diff) change) => $"{change.Diff.Namespace}/{change.Name}".TrimStart('/');

@@ -69,7 +69,7 @@ public sealed class GetCommand(TimeProvider time)
     {
         if (arguments.GetValue(_at) is { } when) await GoBackAsync(session, when, arguments, cancellationToken);
         if (arguments.GetValue(_raw) is { } path) return await RawAsync(session, path, cancellationToken);
-        var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
+        var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken, _moment is null ? null : Moment.DeletedTypeHint);
         var targets = Targets(session, catalog, arguments)
             .Where(t => t.Type.Verbs.Contains("get") || t.Type.Verbs.Contains("list"))
             .ToList();

@@ -15,6 +15,8 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 {
     public const string Forms = "an age (5m), a time (14:03:20 or 2026-01-31T14:03:20Z) or a resource version";
 
+    public const string DeletedTypeHint = "To read the earlier objects of a deleted CustomResourceDefinition, create it again.";
+
     /// <summary>The present for a user who may not read the Leases: each list is read at whichever revision is the latest.</summary>
     private static readonly Moment Latest = new(long.MaxValue);
 
