@@ -67,6 +67,38 @@ public sealed class HistoryCommandTests : ApiCommandTests
         Assert.DoesNotContain("widgets", await AssertSaysAsync(line, exitCode, text), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("diff --from 5", true)]
+    [InlineData("diff --from 5 -n default", false)]
+    public async Task A_named_namespace_excludes_cluster_scoped_objects(string line, bool hasNodes) =>
+        Assert.Equal(hasNodes, (await AssertSaysAsync(line, 1, "configmap/web")).Contains("node/web", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("diff --from 5", false)]
+    [InlineData("diff configmaps --from 5", true)]
+    public async Task Only_named_types_are_reported_as_deprecated(string line, bool warns)
+    {
+        _responses["configmaps"] = http =>
+        {
+            http.Response.Headers.Warning = "299 - \"deprecated\"";
+            return ChangedAsync(http);
+        };
+        Assert.Equal(warns, (await AssertSaysAsync(line, 1, "configmap/web")).Contains("deprecated", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_object_that_existed_at_neither_moment_is_not_found()
+    {
+        var text = await AssertSaysAsync("diff widget nope --from 5", 2, "(NotFound): widgets.example.com \"nope\" not found");
+        Assert.DoesNotContain("No changes", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("diff --from 5 --summary -l app=old", 1, "changed")]
+    [InlineData("diff --from 5 --summary -l app=new", 1, "changed")]
+    [InlineData("diff --from 5 --summary -l app=other", 0, "No changes from revision 5 to now")]
+    public Task Labels_may_match_at_either_moment(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
+
     /// <summary>The ConfigMap and the Node have had another label at every earlier revision.</summary>
     private static Task ChangedAsync(HttpContext http)
     {

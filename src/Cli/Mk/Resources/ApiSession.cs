@@ -22,6 +22,9 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
 
     public KubeClient Client { get; } = client;
 
+    /// <summary>Warnings that arrive while this is set are not printed, not even if the server repeats them later.</summary>
+    public bool DiscardsWarnings { get; set; }
+
     /// <summary>Where a manifest's object belongs.</summary>
     /// <exception cref="CommandException">It names another namespace than <c>-n</c>.</exception>
     public string NamespaceOf(JsonObject item)
@@ -102,6 +105,7 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
         if (!answer.Headers.TryGetValues("Warning", out var warnings)) return;
         foreach (var warning in warnings.Where(_warned.Add))
         {
+            if (DiscardsWarnings) continue;
             var begin = warning.IndexOf('"');
             var text = begin >= 0 && warning.LastIndexOf('"') is var end && end > begin
                 ? warning[(begin + 1)..end].Replace("\\\"", "\"", StringComparison.Ordinal)

@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.History;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
@@ -16,11 +17,13 @@ public sealed class DiffCommand(TimeProvider time)
     /// <summary>These change all the time, so they are compared only if the user names them.</summary>
     private static readonly string[] Noisy = ["events", "leases"];
 
-    private readonly Argument<string[]> _words =
-        Words.Argument("RESOURCE", "TYPE [NAME...], TYPE/NAME... or TYPE,TYPE (default: all types except events and leases)");
+    private readonly Argument<string[]> _words = Words.Argument("RESOURCE",
+        "TYPE [NAME...], TYPE/NAME... or TYPE,TYPE (default: all types except events and leases; with -n, only namespaced ones)");
     private readonly Option<string> _from = new("--from") { Description = Moment.Forms, HelpName = "WHEN", Required = true };
     private readonly Option<string?> _to = new("--to") { Description = "the moment to compare with (default: now)", HelpName = "WHEN" };
     private readonly Option<bool> _everywhere = new("--all-namespaces", "-A") { Description = "compare the objects of all namespaces" };
+    private readonly Option<string?> _labels =
+        new("--selector", "-l") { Description = "label selector that an object must match at either moment, such as app=web" };
     private readonly Option<bool> _summary = new("--summary") { Description = "only list the objects that differ" };
     private int _failures;
 
@@ -30,7 +33,7 @@ public sealed class DiffCommand(TimeProvider time)
         var command = new Command("diff",
             "Show how objects have changed since an earlier moment; the exit code is 1 if any has, 2 for errors")
         {
-            diff._words, diff._from, diff._to, diff._everywhere, diff._summary,
+            diff._words, diff._from, diff._to, diff._everywhere, diff._labels, diff._summary,
         };
         return new Connection().Verb(command, diff.RunAsync);
     }
@@ -38,7 +41,8 @@ public sealed class DiffCommand(TimeProvider time)
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken, Moment.DeletedTypeHint);
-        var targets = Targets(catalog, arguments).ToList();
+        var targets = Targets(session, catalog, arguments).ToList();
+        var selector = SelectorOf(arguments.GetValue(_labels));
         var isOfAllTypes = arguments.GetValue(_words) is not { Length: > 0 };
         var from = await Moment.FindAsync(session, arguments.GetRequiredValue(_from), time, cancellationToken);
         var to = arguments.GetValue(_to) is { } text
@@ -47,7 +51,8 @@ public sealed class DiffCommand(TimeProvider time)
         var ns = arguments.GetValue(_everywhere) ? null : session.Namespace;
         List<(string Name, ObjectDiff Diff)> changes = [];
         foreach (var target in targets)
-            changes.AddRange((await CompareAsync(session, target, ns, (from, to), cancellationToken))
+            changes.AddRange((await CompareAsync(session, target, ns, (from, to), isOfAllTypes, cancellationToken))
+                .Where(diff => diff.Matches(selector))
                 .Select(diff => (target.Type.Named(diff.Name), diff)));
 
         if (isOfAllTypes) await WarnAboutDeletedTypesAsync(session, catalog, from, cancellationToken);
@@ -79,23 +84,39 @@ public sealed class DiffCommand(TimeProvider time)
         }
     }
 
+    private static Selector SelectorOf(string? text)
+    {
+        try
+        {
+            return Selector.Parse(text);
+        }
+        catch (FormatException e)
+        {
+            throw new CommandException(e.Message);
+        }
+    }
+
     private static string Title((string Name, ObjectDiff Diff) change) => $"{change.Diff.Namespace}/{change.Name}".TrimStart('/');
 
     /// <summary>A kind that cannot be watched, such as metrics, has no history.</summary>
-    private IEnumerable<ResourceTarget> Targets(ResourceCatalog catalog, ParseResult arguments) =>
+    private IEnumerable<ResourceTarget> Targets(ApiSession session, ResourceCatalog catalog, ParseResult arguments) =>
         arguments.GetValue(_words) is { Length: > 0 } words
             ? ResourceArguments.Parse(words, catalog)
             : catalog.All.Where(t => t.Verbs.Contains("watch") && !Noisy.Contains(t.Plural)).DistinctBy(t => (t.Group, t.Plural))
+                .Where(t => t.Namespaced || !session.NamespaceIsNamed || arguments.GetValue(_everywhere))
                 .Select(t => new ResourceTarget(t, null));
 
     private async Task<IEnumerable<ObjectDiff>> CompareAsync(ApiSession session, ResourceTarget target, string? ns,
-        (Moment From, Moment To) span, CancellationToken cancellationToken)
+        (Moment From, Moment To) span, bool isOfAllTypes, CancellationToken cancellationToken)
     {
         var path = Moment.PathOf(target, ns);
         try
         {
+            session.DiscardsWarnings = isOfAllTypes; // the user has not asked for deprecated types
             var before = OutputOption.Items(await span.From.ListAsync(session, path, cancellationToken));
+            session.DiscardsWarnings = false; // the present may be stale, and the server warns about that
             var after = OutputOption.Items(await span.To.ListAsync(session, path, cancellationToken));
+            if (target.Name is { } name && before.Count + after.Count == 0) throw ApiErrors.NotFound(target.Type.GroupResource, name);
             return ObjectDiff.Between(before, after, areSecrets: target.Type is { Group: "", Kind: "Secret" });
         }
         // If a built-in type does not have the revision, the other types would only repeat the error.

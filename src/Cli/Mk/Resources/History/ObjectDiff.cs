@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DiffPlex.Renderer;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Cli.Mk.Resources.History;
 
@@ -23,6 +24,10 @@ public sealed record ObjectDiff(string Namespace, string Name, JsonObject? Befor
             .Select(d => !areSecrets ? d
                 : d with { Before = Masked(d.Before, d.After, "before"), After = Masked(d.After, d.Before, "after") });
     }
+
+    /// <summary>Either side may match: an object that has lost a label must not look deleted.</summary>
+    public bool Matches(Selector selector) =>
+        new[] { Before, After }.Any(item => item is not null && selector.Matches(item["metadata"]?["labels"] as JsonObject));
 
     /// <summary>The change of the object's YAML, in the format of <c>diff -u</c>.</summary>
     public string Unified(string before, string after) =>
