@@ -36,6 +36,9 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public void A_moment_has_its_date() => Assert.Matches(@"^2026-\d\d-\d\d \S+ \(revision 5\)$", new Moment(5, Now).ToString());
+
+    [Fact]
     public void Changes_are_named_and_secrets_stay_hidden()
     {
         static JsonObject Secret(string name, string uid, string value, int version) => JsonNode.Parse($$$"""

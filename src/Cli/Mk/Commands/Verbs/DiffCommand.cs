@@ -19,7 +19,7 @@ public sealed class DiffCommand(TimeProvider time)
 
     private readonly Argument<string[]> _words = Words.Argument("RESOURCE",
         "TYPE [NAME...], TYPE/NAME... or TYPE,TYPE (default: all types except events and leases; with -n, only namespaced ones)");
-    private readonly Option<string> _from = new("--from") { Description = Moment.Forms, HelpName = "WHEN", Required = true };
+    private readonly Option<string> _from = new("--from") { Description = Moment.Help, HelpName = "WHEN", Required = true };
     private readonly Option<string?> _to = new("--to") { Description = "the moment to compare with (default: now)", HelpName = "WHEN" };
     private readonly Option<bool> _everywhere = new("--all-namespaces", "-A") { Description = "compare the objects of all namespaces" };
     private readonly Option<string?> _labels =
@@ -31,7 +31,7 @@ public sealed class DiffCommand(TimeProvider time)
     {
         var diff = new DiffCommand(time);
         var command = new Command("diff",
-            "Show how objects have changed since an earlier moment; the exit code is 1 if any has, 2 for errors")
+            "Show how objects differ between two moments, without the changes in between; the exit code is 1 if any do, 2 for errors")
         {
             diff._words, diff._from, diff._to, diff._everywhere, diff._labels, diff._summary,
         };

@@ -48,7 +48,7 @@ public sealed class GetCommand(TimeProvider time)
     private readonly Option<string?> _subresource =
         new("--subresource") { Description = "operate on this subresource of the object: status or scale" };
     private readonly Option<string?> _raw = new("--raw") { Description = "raw URI to request from the server", HelpName = "PATH" };
-    private readonly Option<string?> _at = new("--at") { Description = $"show an earlier state: {Moment.Forms}", HelpName = "WHEN" };
+    private readonly Option<string?> _at = new("--at") { Description = $"show an earlier state: {Moment.Help}", HelpName = "WHEN" };
     private readonly ManifestOptions _manifests = new();
     private Moment? _moment;
 

@@ -15,6 +15,8 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 {
     public const string Forms = "an age (5m), a time (14:03:20 or 2026-01-31T14:03:20Z) or a resource version";
 
+    public const string Help = Forms + "; times are accurate to about 3 seconds";
+
     public const string DeletedTypeHint = "To read the earlier objects of a deleted CustomResourceDefinition, create it again.";
 
     /// <summary>The present for a user who may not read the Leases: each list is read at whichever revision is the latest.</summary>
@@ -45,7 +47,8 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
                 + "use a resource version instead, such as the metadata.resourceVersion of an object or an event");
         var found = await SearchAsync(wanted, now, r => ReadAsync(session, r, cancellationToken));
         if (found.Time > wanted)
-            await Console.Error.WriteLineAsync($"Warning: the history does not go back that far; it begins at {found}");
+            await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
+                $"Warning: the history does not go back to {wanted.ToLocalTime():yyyy-MM-dd HH:mm:ss}; it begins at {found}"));
         return found;
     }
 
@@ -99,7 +102,7 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         string accept = "application/json") => session.GetAsync(this == Latest ? path : At(path, Revision), cancellationToken, accept);
 
     public override string ToString() => this == Latest ? "now" : Time is { } time
-        ? string.Create(CultureInfo.InvariantCulture, $"{time.ToLocalTime():HH:mm:ss} (revision {Revision})")
+        ? string.Create(CultureInfo.InvariantCulture, $"{time.ToLocalTime():yyyy-MM-dd HH:mm:ss} (revision {Revision})")
         : string.Create(CultureInfo.InvariantCulture, $"revision {Revision}");
 
     private static string At(string path, long revision) => string.Create(CultureInfo.InvariantCulture,
