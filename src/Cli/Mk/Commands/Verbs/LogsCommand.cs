@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
@@ -28,8 +29,9 @@ public sealed class LogsCommand(TimeProvider time)
         new("--prefix") { Description = "prefix each log line with the names of the pod and container" };
     private readonly Option<int?> _tail = new("--tail") { Description = "lines of recent log file to display (-1 shows all)" };
     private readonly Option<string?> _since =
-        new("--since") { Description = "only return logs newer than a relative duration, such as 5m" };
-    private readonly Option<string?> _sinceTime = new("--since-time") { Description = "only return logs after a specific date (RFC 3339)" };
+        new("--since") { Description = "only return logs newer than a relative duration, such as 5m (only for pods)" };
+    private readonly Option<string?> _sinceTime =
+        new("--since-time") { Description = "only return logs after a specific date (RFC 3339; only for pods)" };
     private readonly Option<long?> _limitBytes = new("--limit-bytes") { Description = "maximum bytes of logs to return" };
     private readonly Option<bool> _timestamps = new("--timestamps") { Description = "include timestamps on each line" };
     private readonly Option<string?> _selector = new("--selector", "-l") { Description = "label selector to filter on, such as app=web" };
@@ -66,13 +68,14 @@ public sealed class LogsCommand(TimeProvider time)
             throw new CommandException($"{option.Name} does not apply to the log of a process");
     }
 
-    private string? ProcessLog(ParseResult arguments)
+    private string? ProcessLog(ParseResult arguments) =>
+        arguments.GetValue(_words) is [var name] ? Processes(arguments).FirstOrDefault(p => p.Name == name)?.Spec.LogFile : null;
+
+    private IEnumerable<ClusterProcess> Processes(ParseResult arguments)
     {
         var paths = ClusterPaths.From(arguments.GetValue(_state));
         // Only root can read the state of the local cluster. For other users, the argument always names a pod.
-        return arguments.GetValue(_words) is [var name] && Environment.IsPrivilegedProcess && File.Exists(paths.SpecFile)
-            ? LocalCluster.Open(paths, _time).Processes.FirstOrDefault(p => p.Name == name)?.Spec.LogFile
-            : null;
+        return Environment.IsPrivilegedProcess && File.Exists(paths.SpecFile) ? LocalCluster.Open(paths, _time).Processes : [];
     }
 
     private async Task<int> PodAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -138,7 +141,10 @@ public sealed class LogsCommand(TimeProvider time)
         }
         catch (StatusException e) when (e.IsNotFound)
         {
-            throw new CommandException($"error from server (NotFound): {e.Status.Message} in namespace \"{session.Namespace}\"");
+            var hint = Processes(arguments).FirstOrDefault(p => p.Name.StartsWith(name, StringComparison.Ordinal)) is { } process
+                ? $"\nFor the log of a process, name exactly one that `mk status` lists, such as {process.Name}."
+                : "";
+            throw new CommandException($"error from server (NotFound): {e.Status.Message} in namespace \"{session.Namespace}\"{hint}");
         }
     }
 
