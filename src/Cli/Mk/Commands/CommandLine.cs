@@ -8,14 +8,15 @@ namespace MiniKube.Cli.Mk.Commands;
 /// </summary>
 public static class CommandLine
 {
+    private static readonly string[] OnlyInKubectl =
+        ["attach", "cp", "debug", "edit", "events", "explain", "expose", "patch", "port-forward", "replace", "run", "set", "top"];
+
     /// <summary>The words as the parser needs them: the command first, and each option with its value after <c>=</c>.</summary>
     /// <exception cref="CommandLineException">No such command or option.</exception>
     public static IReadOnlyList<string> Normalize(RootCommand root, IReadOnlyList<string> words)
     {
-        if (words is ["help", ..]) words = [.. words.Skip(1), "--help"];
         var (path, rest) = Split(root, words);
-        var command = path[^1];
-        var name = string.Join(' ', path.Skip(1).Select(c => c.Name).Prepend("mk"));
+        var name = NameOf(path);
         List<string> result = [.. path.Skip(1).Select(c => c.Name)];
         var options = path.SelectMany(c => c.Options).ToList();
         for (var i = 0; i < rest.Count; i++)
@@ -32,7 +33,6 @@ public static class CommandLine
             else result.Add(word);
         }
 
-        RequireCommand(command, name, rest);
         return result;
     }
 
@@ -42,6 +42,7 @@ public static class CommandLine
     /// <summary>Separates the names of commands from all other words.</summary>
     private static (List<Command> Path, List<string> Others) Split(RootCommand root, IReadOnlyList<string> words)
     {
+        if (words is ["help", ..]) words = [.. words.Skip(1), "--help"];
         List<Command> path = [root];
         List<string> rest = [];
         var known = AllOptions(root).ToList();
@@ -64,6 +65,8 @@ public static class CommandLine
 
             if (path[^1].Subcommands.FirstOrDefault(c => c.Name == words[i] || c.Aliases.Contains(words[i])) is not { } next)
             {
+                // After an unknown option, the word may be its value, and the option is the mistake to report.
+                if (rest is not [.., ['-', '-', ..] flag] || Find(known, flag.Split('=')[0]) is not null) RequireCommand(path, words[i]);
                 rest.AddRange(words.Skip(i));
                 break;
             }
@@ -74,14 +77,16 @@ public static class CommandLine
         return (path, rest);
     }
 
-    private static void RequireCommand(Command command, string name, List<string> rest)
+    private static string NameOf(List<Command> path) => string.Join(' ', path.Skip(1).Select(c => c.Name).Prepend("mk"));
+
+    private static void RequireCommand(List<Command> path, string word)
     {
-        if (command.Subcommands.Count == 0 || command.Arguments.Count > 0) return;
-        if (rest.FirstOrDefault(w => !w.StartsWith('-')) is not { } unknown || command.Action is not null && command is not RootCommand)
-            return;
+        var (command, name) = (path[^1], NameOf(path));
+        if (command.Arguments.Count > 0 || (command.Action is not null && command is not RootCommand)) return;
+        var advice = OnlyInKubectl.Contains(word) ? "Use kubectl for this command." : $"Run '{name} --help' for usage.";
         throw new CommandLineException(command is RootCommand
-            ? $"Error: unknown command \"{unknown}\" for \"{name}\"\nRun '{name} --help' for usage."
-            : $"error: unknown command \"{unknown}\"\nSee '{name} -h' for help and examples");
+            ? $"Error: unknown command \"{word}\" for \"{name}\"\n{advice}"
+            : $"error: unknown command \"{word}\"\nSee '{name} -h' for help and examples");
     }
 
     private static void Long(string word, List<Option> options, string name, List<string> rest, ref int i, List<string> result)
