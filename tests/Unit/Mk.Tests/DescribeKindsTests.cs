@@ -69,6 +69,10 @@ public sealed partial class DescribeKindsTests : ApiCommandTests
     public Task A_custom_resource_with_the_name_of_a_built_in_kind_shows_all_members() =>
         AssertShowsAsync("example.com", "StatefulSet", """ "spec": {"ownField": 1} """, "Own Field: 1");
 
+    [Fact]
+    public Task Acronyms_in_the_names_of_members_are_in_upper_case() => AssertShowsAsync("example.com", "Widget",
+        """ "spec": {"apiGroups": 1, "baseUrl": 2, "fluid": 3} """, "UID: db", "API Groups: 1", "Base URL: 2", "Fluid: 3");
+
     private async Task AssertShowsAsync(string group, string kind, string members, params string[] expected)
     {
         var item = $$"""{"metadata": {"name": "db", "namespace": "default", "uid": "db"}, {{members}} }""";

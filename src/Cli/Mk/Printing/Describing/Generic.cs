@@ -54,10 +54,14 @@ public static partial class Generic
     /// <summary>The words of a name: <c>podIPs</c> becomes <c>Pod IPs</c>.</summary>
     private static string Title(string key)
     {
-        var words = WordStart().Replace(key, " $1");
+        var words = Acronym().Replace(WordStart().Replace(key, " $1"), word => word.Value.ToUpperInvariant());
         return words.Length == 0 ? words : char.ToUpperInvariant(words[0]) + words[1..];
     }
 
     [GeneratedRegex("(?<=[a-z0-9])([A-Z])")]
     private static partial Regex WordStart();
+
+    /// <summary>The words that kubectl prints in upper case.</summary>
+    [GeneratedRegex("(?<=^| )(?:api|url|uid|osb|guid)(?= |$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Acronym();
 }
