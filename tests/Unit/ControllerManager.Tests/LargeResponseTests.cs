@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
@@ -8,7 +9,7 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControllerManager.Tests;
 
-/// <summary>A response with too many values is refused before it is decoded.</summary>
+/// <summary>A response with too many or too long values is refused before it is decoded.</summary>
 public sealed class LargeResponseTests
 {
     private const int Limit = 2000;
@@ -48,8 +49,43 @@ public sealed class LargeResponseTests
         await Assert.ThrowsAsync<JsonException>(() => client.Metadata(Things).ListAsync(null, null, default));
     }
 
+    [Theory]
+    [InlineData(HttpStatusCode.OK, """{"status":{"selector":"a=b#"}}""")]
+    [InlineData(HttpStatusCode.OK, """{"items":[{"value":"#"}]}""")]
+    [InlineData(HttpStatusCode.OK, """{"items":[{"#":1}]}""")]
+    [InlineData(HttpStatusCode.OK, """{"items":t#}""")]
+    [InlineData(HttpStatusCode.BadRequest, """{"kind":"Status","message":"#"}""")]
+    public async Task Long_text_in_scales_metrics_and_their_errors_is_refused(HttpStatusCode code, string body)
+    {
+        await using var client = Client(body.Replace("#", new string('x', 33 * 1024), StringComparison.Ordinal), code);
+        var (scales, metrics) = (new ScaleClient(client, new FakeTimeProvider()), new MetricsReader(client));
+        await Assert.ThrowsAsync<HttpRequestException>(() => scales.GetAsync("default", Target, default));
+        await Assert.ThrowsAsync<HttpRequestException>(() => scales.UpdateAsync("default", Target, new Scale(), 1, default));
+        await Assert.ThrowsAsync<HttpRequestException>(() => metrics.ResourceAsync("default", "cpu", null, "a=b", default));
+    }
+
+    [Fact]
+    public async Task Many_short_values_are_accepted_as_metrics_but_not_as_a_scale()
+    {
+        var items = Enumerable.Repeat("""{"value":"1", "timestamp":"2000-01-01T00:00:00Z", "windowSeconds":60}""", 10_000);
+        await using var client = Client($$"""{"items":[{{string.Join(", ", items)}}]}""", HttpStatusCode.OK);
+        Assert.Equal(10_000_000d, await new MetricsReader(client).ExternalAsync("default", new MetricIdentifier { Name = "m" }, default));
+        var scales = new ScaleClient(client, new FakeTimeProvider());
+        var refused = await Assert.ThrowsAsync<HttpRequestException>(() => scales.GetAsync("default", Target, default));
+        Assert.Equal(HttpRequestError.ConfigurationLimitExceeded, refused.HttpRequestError);
+    }
+
+    private static KubeClient Client(string body, HttpStatusCode code) => KubeClient.FromConfig(
+        new ClientConfig { Server = new Uri("http://cluster") }, new KubeClientOptions { Handler = new FixedResponse(body, code) });
+
     private static KubeClient Client(int values) => KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
         new KubeClientOptions { Handler = new Server(values), MaxResponseValues = Limit });
+
+    private sealed class FixedResponse(string body, HttpStatusCode code) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(new HttpResponseMessage(code) { Content = new StringContent(body) });
+    }
 
     private sealed class Server(int values) : HttpMessageHandler
     {

@@ -29,4 +29,28 @@ internal static class JsonValues
 
         return values > limit;
     }
+
+    /// <summary>Whether the text can be read in pieces of this size, so that none of its values is longer. An error before the last
+    /// piece also makes it false, because the message of the decoder can quote all that follows.</summary>
+    public static bool AreShort(ReadOnlySpan<byte> json, int bytes)
+    {
+        var state = new JsonReaderState(ApiJson.Reading);
+        try
+        {
+            while (json.Length > bytes)
+            {
+                var reader = new Utf8JsonReader(json[..bytes], isFinalBlock: false, state);
+                if (!reader.Read()) return false;
+                while (reader.Read()) continue;
+                json = json[(int)reader.BytesConsumed..];
+                state = reader.CurrentState;
+            }
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+
+        return true;
+    }
 }

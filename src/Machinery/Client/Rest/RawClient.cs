@@ -12,16 +12,26 @@ public sealed class RawClient
     /// <summary>Of a stream that is refused. Streams are also requested from kubelets, which are not trusted.</summary>
     private const int MaxErrorBytes = 256 * 1024;
 
+    /// <summary>Longer than any label selector that fits into a URL.</summary>
+    private const int ShortValueBytes = 32 * 1024;
+
     private readonly KubeTransport _transport;
     private readonly KubeClientOptions _options;
     private readonly ILogger _log;
+    private readonly int _maxValueBytes;
     private long _unreadable;
 
-    internal RawClient(KubeTransport transport, KubeClientOptions options) =>
-        (_transport, _options, _log) = (transport, options, options.LoggerFactory.CreateLogger<RawClient>());
+    internal RawClient(KubeTransport transport, KubeClientOptions options, int maxValueBytes = int.MaxValue) =>
+        (_transport, _options, _log, _maxValueBytes) = (transport, options, options.LoggerFactory.CreateLogger<RawClient>(), maxValueBytes);
 
     /// <summary>How many objects in lists and watches could not be decoded.</summary>
     public long UnreadableObjects => Interlocked.Read(ref _unreadable);
+
+    /// <summary>A client on the same connections that refuses whole responses, including errors, with a JSON value of over 32 KiB.
+    /// Text from an untrusted server takes many times its size when it is decoded, escaped and quoted.</summary>
+    /// <param name="maxResponseBytes">Can only lower the limit of this client.</param>
+    public RawClient WithShortValues(int maxResponseBytes = int.MaxValue) =>
+        new(_transport, _options with { MaxResponseBytes = Math.Min(maxResponseBytes, _options.MaxResponseBytes) }, ShortValueBytes);
 
     /// <param name="pathAndQuery">From the root: <c>/api/v1/pods?limit=5</c>.</param>
     /// <param name="contentType">Null sends no body.</param>
@@ -49,6 +59,7 @@ public sealed class RawClient
             using var response = await _transport.SendAsync(request, timeout, limit.Token);
             await response.Content.LoadIntoBufferAsync(_options.MaxResponseBytes, limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
+            LimitValueLength(bytes);
             if (response.IsSuccessStatusCode) LimitValues(pathAndQuery, bytes);
             return new RawResponse(response.StatusCode, response.Headers, bytes)
             {
@@ -155,6 +166,13 @@ public sealed class RawClient
     {
         Interlocked.Increment(ref _unreadable);
         ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
+    }
+
+    private void LimitValueLength(byte[] body)
+    {
+        if (JsonValues.AreShort(body, _maxValueBytes)) return;
+        throw new HttpRequestException(HttpRequestError.ConfigurationLimitExceeded,
+            $"the response is not JSON, or has a value of more than {_maxValueBytes} bytes");
     }
 
     /// <summary>Errors have their own limit, and the API server limits discovery.</summary>

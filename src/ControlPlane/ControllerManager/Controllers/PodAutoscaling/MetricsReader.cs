@@ -18,6 +18,7 @@ public sealed class MetricException(string message) : Exception(message);
 public sealed class MetricsReader(KubeClient client)
 {
     private static readonly TimeSpan DefaultWindow = TimeSpan.FromMinutes(1);
+    private readonly RawClient _raw = client.Raw.WithShortValues();
 
     /// <summary>CPU or memory of each pod, or of one container of each.</summary>
     /// <exception cref="MetricException">There are no metrics.</exception>
@@ -94,7 +95,7 @@ public sealed class MetricsReader(KubeClient client)
     {
         try
         {
-            return (await client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken)).EnsureSuccess().Body;
+            return (await _raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken)).EnsureSuccess().Body;
         }
         // An adapter's own message, about a metric that it does not have, is passed on.
         catch (StatusException e) when (e.IsNotFound && fallback is not null && !e.Message.Contains(" metric ", StringComparison.Ordinal))

@@ -201,7 +201,8 @@ public sealed class PodAutoscalerController : KeyedController
         {
             await _scales.UpdateAsync(round.Autoscaler.Namespace, round.Spec.ScaleTargetRef!, scale, replicas, cancellationToken);
         }
-        catch (StatusException e)
+        catch (Exception e)
+            when (e is StatusException or HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded })
         {
             Warn(round, "FailedRescale", $"New size: {replicas}; reason: {reason}; error: {e.Message}");
             return status.With(AutoscalerStatus.AbleToScale, false,

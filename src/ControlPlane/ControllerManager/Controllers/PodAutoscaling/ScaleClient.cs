@@ -12,7 +12,10 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 /// discovery.</summary>
 public sealed class ScaleClient(KubeClient client, TimeProvider time)
 {
+    private const int MaxScaleBytes = 256 * 1024;
+
     private static readonly TimeSpan DiscoveryLasts = TimeSpan.FromMinutes(1);
+    private readonly RawClient _raw = client.Raw.WithShortValues(MaxScaleBytes);
     private volatile Discovered? _discovered;
 
     private sealed record Discovered(DiscoveredResources Resources, DateTimeOffset Until);
@@ -21,7 +24,7 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
     public async Task<Scale> GetAsync(string ns, ScaleTargetReference target, CancellationToken cancellationToken)
     {
         var path = await PathAsync(ns, target, cancellationToken);
-        var scale = ApiJson.Deserialize<Scale>((await client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken))
+        var scale = ApiJson.Deserialize<Scale>((await _raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken))
             .EnsureSuccess().Body);
         return scale.Spec?.Replicas < 0
             ? throw ApiErrors.BadRequest($"{target.Kind} \"{target.Name}\" has a negative number of replicas")
@@ -33,7 +36,7 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
     {
         var path = await PathAsync(ns, target, cancellationToken);
         var changed = scale with { Spec = (scale.Spec ?? new ScaleSpec()) with { Replicas = replicas } };
-        (await client.Raw.SendAsync(HttpMethod.Put, path, ApiJson.Serialize(changed), "application/json", null, cancellationToken))
+        (await _raw.SendAsync(HttpMethod.Put, path, ApiJson.Serialize(changed), "application/json", null, cancellationToken))
             .EnsureSuccess();
     }
 
