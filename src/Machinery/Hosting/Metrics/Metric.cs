@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace MiniKube.Machinery.Hosting.Metrics;
 
@@ -20,7 +21,7 @@ public abstract class Metric(string name, string help, string type)
         WriteSeries(text);
     }
 
-    internal virtual void RemoveMatching((string Label, string Value)[] wanted)
+    internal virtual void RemoveMatching(Predicate<IReadOnlyDictionary<string, string>> matches)
     {
     }
 
@@ -59,12 +60,13 @@ public abstract class LabelledMetric<TSeries>(string name, string help, string t
     /// <summary>Forgets a series whose subject is gone.</summary>
     public void Remove(params ReadOnlySpan<string> values) => _series.TryRemove(Key(values), out _);
 
-    internal override void RemoveMatching((string Label, string Value)[] wanted)
+    internal override void RemoveMatching(Predicate<IReadOnlyDictionary<string, string>> matches)
     {
-        string[] parts = [.. wanted.Select(w => $",{w.Label}=\"{Escape(w.Value)}\",")];
-        foreach (var key in _series.Keys)
+        var values = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (key, _) in _series)
         {
-            if (Array.TrueForAll(parts, part => $",{key},".Contains(part, StringComparison.Ordinal))) _series.TryRemove(key, out _);
+            ReadKey(key, values);
+            if (matches(values)) _series.TryRemove(key, out _);
         }
     }
 
@@ -89,6 +91,17 @@ public abstract class LabelledMetric<TSeries>(string name, string help, string t
         }
 
         return key.ToString();
+    }
+
+    private void ReadKey(string key, Dictionary<string, string> values)
+    {
+        var end = -1;
+        foreach (var label in labels)
+        {
+            var start = end = key.IndexOf('"', end + 1) + 1;
+            while (key[end] != '"') end += key[end] == '\\' ? 2 : 1;
+            values[label] = Regex.Unescape(key[start..end]);
+        }
     }
 
     private static string Escape(string value) => value.AsSpan().ContainsAny('\\', '"', '\n')

@@ -42,12 +42,12 @@ public sealed class MetricRegistry
     public void Observe(string name, string help, string label, string value, Func<double> read) =>
         Add(name, () => new ObservedMetric(name, help, TypeOf(name))).Add($"{label}=\"{value}\"", read);
 
-    /// <summary>Removes the series that have all of these label values from every counter, gauge and histogram.</summary>
-    public void RemoveSeries(params (string Label, string Value)[] labels)
+    /// <summary>Removes the series whose labels match from every counter, gauge and histogram. Each call reads all series.</summary>
+    public void RemoveSeries(Predicate<IReadOnlyDictionary<string, string>> matches)
     {
         lock (_gate)
         {
-            foreach (var metric in _metrics.Values) metric.RemoveMatching(labels);
+            foreach (var metric in _metrics.Values) metric.RemoveMatching(matches);
         }
     }
 

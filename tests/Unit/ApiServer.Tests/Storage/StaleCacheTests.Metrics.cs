@@ -76,4 +76,26 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal(["", "kept"], names.Where(name => requests.With("example.com", "v1", "things", name).Value > 0));
     }
+
+    [Fact]
+    public void Many_subresources_are_removed_in_one_pass_over_the_series()
+    {
+        var (metrics, time) = (new MetricRegistry(includeProcess: false), new FakeTimeProvider());
+        var requests = metrics.Counter("requests_total", "Requests.", "group", "version", "resource", "subresource");
+        string[] names = [.. Enumerable.Range(0, 1000).Select(i => $"removed\",\n{i}\\")];
+        foreach (string name in names) requests.With("example.com", "v1", "things", name).Increment();
+        SubresourceType[] subresources = [.. names.Select(name => new SubresourceType(name))];
+        var things = BuiltInResources.Of<ConfigMap>() with { Plural = "things", Subresources = subresources };
+        var api = new AggregatedApi("", "v1.example.com", new() { Group = "example.com", Version = "v1" }, null!) { Resources = [things] };
+        var apis = new AggregatedApis { Current = [api] };
+        var retired = new RetiredSeries(_storage.Served, apis, metrics, time);
+        apis.Current = [api with { Resources = [things with { Subresources = [] }] }];
+        time.Advance(RetiredSeries.Delay);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        retired.RemoveDue();
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+        Assert.DoesNotContain("removed", metrics.Render(), StringComparison.Ordinal);
+    }
 }

@@ -36,28 +36,40 @@ internal sealed class RetiredSeries
 
     internal void RemoveDue()
     {
+        HashSet<Labels> due = [];
         while (_retired.TryPeek(out Retired? next) && _time.GetElapsedTime(next.Timestamp) >= Delay && _retired.TryDequeue(out _))
-            Remove(next);
+            due.UnionWith(LabelsOf(next));
+        if (due.Count == 0) return;
+        _metrics.RemoveSeries(series =>
+        {
+            if (!series.TryGetValue("resource", out string? name)) return false;
+            var resource = new Labels(name, series.GetValueOrDefault("group"), series.GetValueOrDefault("version"));
+            return due.Contains(new Labels(name)) || due.Contains(resource)
+                || due.Contains(resource with { Subresource = series.GetValueOrDefault("subresource") });
+        });
     }
 
-    private void Remove(Retired retired)
+    private IEnumerable<Labels> LabelsOf(Retired retired)
     {
         var (group, version, name, qualified, _, subresource) = retired;
         ResourceMap current = _served.Current;
         if (current.Find(group, version, name) is not null || _aggregated.Find(group, version)?.Offers(name, subresource) == true)
-            return;
+            yield break;
         if (subresource.Length > 0)
         {
-            _metrics.RemoveSeries(("group", group), ("version", version), ("resource", name), ("subresource", subresource));
-            return;
+            yield return new(name, group, version, subresource);
+            yield break;
         }
-        _metrics.RemoveSeries(("group", group), ("version", version), ("resource", name));
+        yield return new(name, group, version);
         // Streams are counted by name alone, and encryptions by name and group.
         if (!current.All.Any(r => r.Resource == name) && !_aggregated.Current.Any(api => api.Offers(name, "")))
-            _metrics.RemoveSeries(("resource", name));
+            yield return new(name);
         if (qualified is not null && !current.All.Any(r => r.QualifiedResource == qualified))
-            _metrics.RemoveSeries(("resource", qualified));
+            yield return new(qualified);
     }
+
+    /// <summary>The label values of series to remove. Null matches any value.</summary>
+    private readonly record struct Labels(string Resource, string? Group = null, string? Version = null, string? Subresource = null);
 
     /// <summary>Only the names are kept, because a descriptor holds its whole schema.</summary>
     /// <param name="QualifiedName">Null if the resource was not in the store.</param>
