@@ -1,9 +1,9 @@
-using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
@@ -37,8 +37,8 @@ internal static class NamespaceSizeLimit
         if (c.Resource is { Group: "", Resource: "configmaps" or "secrets" })
             bytes += DataBytes;
         // A pod chooses much of its status. If that were refused, the pod would keep its address after it has ended.
-        if (isExempt && c.Resource is { Group: "", Resource: "pods" } && obj.Document["status"] is JsonObject status)
-            bytes += Math.Min(ObjectCodec.ToBytes(status).Length, ApiLimits.PodStatusBytes);
+        if (isExempt && c.Resource is { Group: "", Resource: "pods" } && obj.As<Pod>().Status is { } status)
+            bytes += Math.Min(ApiJson.Serialize(status).Length, ApiLimits.PodStatusBytes);
         return new($"because of the annotation {Annotation} of its namespace, this object", bytes, ApiLimits.ObjectValues);
     }
 }
