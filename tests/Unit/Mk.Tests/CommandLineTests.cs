@@ -32,6 +32,7 @@ public sealed class CommandLineTests
     [InlineData("nonsense", "Error: unknown command \"nonsense\" for \"mk\"\nRun 'mk --help' for usage.")]
     [InlineData("-n x patch pod web -p {}", "Error: unknown command \"patch\" for \"mk\"\nUse kubectl for this command.")]
     [InlineData("--bogus x get pods", "Error: unknown flag: --bogus\nSee 'mk --help' for usage.")]
+    [InlineData("-v 6 get pods", "Error: unknown shorthand flag: 'v' in -v\nSee 'mk --help' for usage.")]
     [InlineData("rollout bogus", "error: unknown command \"bogus\"\nSee 'mk rollout -h' for help and examples")]
     public void What_is_unknown_is_told_and_never_taken_for_an_argument(string words, string message) =>
         Assert.Equal(message,

@@ -51,6 +51,7 @@ public static class CertsCommand
             var pki = new ClusterPki(cluster.Paths, time, new Progress(Console.Error, time)) { Validity = period };
             var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
             await Console.Out.WriteLineAsync($"{renewed} certificates renewed");
+            if (pki.HasSkippedNode) throw new CommandException("some nodes still have their old certificates");
         });
         return command;
     }

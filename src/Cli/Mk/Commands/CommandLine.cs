@@ -66,7 +66,8 @@ public static class CommandLine
             if (path[^1].Subcommands.FirstOrDefault(c => c.Name == words[i] || c.Aliases.Contains(words[i])) is not { } next)
             {
                 // After an unknown option, the word may be its value, and the option is the mistake to report.
-                if (rest is not [.., ['-', '-', ..] flag] || Find(known, flag.Split('=')[0]) is not null) RequireCommand(path, words[i]);
+                if (rest is not [.., (['-', _] or ['-', '-', ..]) and var flag] || Find(known, flag.Split('=')[0]) is not null)
+                    RequireCommand(path, words[i]);
                 rest.AddRange(words.Skip(i));
                 break;
             }

@@ -17,6 +17,9 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
     /// <summary>For how long the certificates are valid. Authorities are valid for ten years.</summary>
     public TimeSpan Validity { get; init; } = TimeSpan.FromDays(365);
 
+    /// <summary>Whether a node has kept its old files, because its volume could not be written.</summary>
+    public bool HasSkippedNode { get; private set; }
+
     /// <summary>Returns how many certificates were issued.</summary>
     public int Ensure(PkiPlan plan)
     {
@@ -37,6 +40,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
             }
             catch (Exception e) when (progress is not null && ClusterContainer.IsVolumeError(e))
             {
+                HasSkippedNode = true;
                 progress.Line("!", "certificates", $"{node.Name} was not updated: {e.Message}");
             }
         }
