@@ -78,11 +78,17 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
         attributes.Object.Set(pod with { Spec = mounts ? WithToken(spec) : spec });
     }
 
+    /// <summary>Checks the account again if a webhook or a policy has changed the pod.</summary>
     public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         if (!(IsNewPod(attributes) || attributes.Is("", "pods", "ephemeralcontainers"))
-            || attributes.Object?.As<Pod>() is not { Spec: { ServiceAccountName: { Length: > 0 } name } spec } pod
-            || !PodReferences.Of(pod).Any(r => r.Resource == "secrets"))
+            || attributes.Object?.As<Pod>() is not { Spec: { } spec } pod)
+            return;
+        var isMutated = IsNewPod(attributes) && attributes.Context.IsMutated;
+        if (isMutated && PodMetadataRules.IsMirror(pod)) RefuseReferences(attributes, pod);
+        else if (isMutated && string.IsNullOrEmpty(spec.ServiceAccountName))
+            throw attributes.Forbidden($"no service account specified for pod {attributes.Namespace}/{attributes.ObjectName}");
+        if (spec.ServiceAccountName is not { Length: > 0 } name || !(isMutated || PodReferences.Of(pod).Any(r => r.Resource == "secrets")))
             return;
         if (MountableSecrets.Problem(spec, await GetAsync(attributes, name, cancellationToken)) is { } problem)
             throw attributes.Forbidden(problem);

@@ -41,4 +41,18 @@ public sealed class MountableSecretsTests
             return new ServiceAccountPlugin(TimeProvider.System).ValidateAsync(write, default).AsTask();
         }
     }
+
+    [Theory]
+    [InlineData("""{"metadata":{"name":"p"},"spec":{}}""", "no service account specified")]
+    [InlineData("""{"metadata":{"name":"p"},"spec":{"serviceAccountName":"missing"}}""", "error looking up service account")]
+    [InlineData("""{"metadata":{"name":"p","annotations":{"kubernetes.io/config.mirror":"a"}},"spec":{"serviceAccountName":"lax"}}""",
+        "a mirror pod may not reference service accounts")]
+    public async Task The_account_of_a_mutated_pod_is_checked_again(string pod, string why)
+    {
+        var write = Write(_objects, "pods", pod);
+        write.Context.IsMutated = true;
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => new ServiceAccountPlugin(TimeProvider.System).ValidateAsync(write, default).AsTask());
+        Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
+    }
 }
