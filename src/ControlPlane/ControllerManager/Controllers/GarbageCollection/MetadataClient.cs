@@ -42,7 +42,7 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
         {
             await Objects(target.Resource).DeleteAsync(target.Namespace, target.Name, options, cancellationToken);
         }
-        catch (StatusException e) when (e.IsNotFound)
+        catch (StatusException e) when (IsGone(e))
         {
             // Already gone.
         }
