@@ -161,6 +161,24 @@ public sealed class PodResizeTests
     }
 
     [Fact]
+    public async Task Restarts_for_resizes_do_not_back_off()
+    {
+        static Pod Sized(string cpu) => Pod(Requesting(cpu).Spec!.Containers[0] with
+        {
+            ResizePolicy = [new ContainerResizePolicy { ResourceName = "cpu", RestartPolicy = "RestartContainer" }],
+        });
+        await using var world = new WorkerWorld();
+        world.Start(Sized("1"));
+        for (var restarts = 0; restarts < 3; restarts++)
+        {
+            world.Worker.Update(new PodTarget(Sized($"{restarts + 1}")));
+            await world.SeeAsync(s => s.ContainerStatuses is [{ State.Running: not null } c] && c.RestartCount == restarts);
+        }
+
+        Assert.DoesNotContain(world.Events, e => e.Contains("BackOff", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_events_of_a_resize_contain_the_new_resources()
     {
         const string Summary = """{"containers":[{"name":"main","resources":{"requests":{"cpu":"1"}}}],"generation":1}""";
