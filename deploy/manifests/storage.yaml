@@ -125,8 +125,8 @@ spec:
   validations:
   - expression: >-
       'kubernetes.io/pvc-protection' in object.metadata.?finalizers.orValue([])
-      || has(oldObject.metadata.deletionTimestamp) && !('kubernetes.io/pvc-protection' in oldObject.metadata.?finalizers.orValue([]))
-      || authorizer.group('').resource('persistentvolumeclaims').check('update').allowed()
+      || has(oldObject.metadata.deletionTimestamp) && (!('kubernetes.io/pvc-protection' in oldObject.metadata.?finalizers.orValue([]))
+      || authorizer.group('').resource('persistentvolumeclaims').check('update').allowed())
     message: a claim of the class limited must keep the finalizer kubernetes.io/pvc-protection
 ---
 apiVersion: admissionregistration.k8s.io/v1

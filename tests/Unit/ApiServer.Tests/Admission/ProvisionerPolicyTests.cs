@@ -1,6 +1,7 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Admission;
@@ -114,6 +115,20 @@ public sealed class ProvisionerPolicyTests
         var error = await Record.ExceptionAsync(async () => await ManifestPolicies.Plugin(_objects).ValidateAsync(write, default));
         if (isAllowed) Assert.Null(error);
         else Assert.Contains("must keep the finalizer", error?.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData(""","deletionTimestamp":"2026-01-01T00:00:00Z" """, true)]
+    public async Task A_component_can_leave_a_limited_claim_unprotected_only_if_it_is_being_deleted(string deletion, bool isAllowed)
+    {
+        const string Resource = "persistentvolumeclaims";
+        string? Claim(string finalizers) => WithKind(
+            $$"""{"metadata":{"name":"a","finalizers":[{{finalizers}}]{{deletion}} },"spec":{"storageClassName":"limited"} }""", Resource);
+        var write = Requests.Write(_objects, Resource, Claim(""), old: Claim("\"kubernetes.io/pvc-protection\""),
+            operation: AdmissionOperation.Update);
+        var plugin = ManifestPolicies.Plugin(_objects, new FixedAuthorizer(AuthorizationDecision.Allow()));
+        Assert.Equal(isAllowed, await Record.ExceptionAsync(async () => await plugin.ValidateAsync(write, default)) is null);
     }
 
     private async Task CheckAsync(string resource, string? now, string? old, bool isAllowed, string subresource = "")

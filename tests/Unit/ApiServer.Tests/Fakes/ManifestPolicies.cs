@@ -28,8 +28,8 @@ internal static class ManifestPolicies
         }
     }
 
-    public static ValidatingPolicies Plugin(InMemoryObjects objects) =>
-        new(objects, new Nobody(), new ServedResources(null!, ResourceTable.All));
+    public static ValidatingPolicies Plugin(InMemoryObjects objects, IAuthorizer? authorizer = null) =>
+        new(objects, authorizer ?? new Nobody(), new ServedResources(null!, ResourceTable.All));
 
     private sealed class Nobody : IAuthorizer
     {
