@@ -37,6 +37,16 @@ public sealed class NamespaceContentTests
         Assert.True(server.HasDeletedOther);
     }
 
+    [Theory]
+    [InlineData("v1", true)]
+    [InlineData("v2", false)]
+    public async Task A_resource_that_is_not_found_keeps_the_namespace_if_it_has_changed_its_version(string version, bool isGone)
+    {
+        using var server = new Server(HttpStatusCode.NotFound, "404 page not found") { LaterVersion = version };
+        await using var client = InMemoryApi.Client("test", server);
+        Assert.Equal(isGone, (await new NamespaceContentDeleter(client).DeleteAsync("shop", default)).IsGone);
+    }
+
     [Fact]
     public async Task A_long_error_is_shortened()
     {
@@ -70,6 +80,9 @@ public sealed class NamespaceContentTests
 
         public Exception? Cause { get; init; }
 
+        /// <summary>Replaces v1 in discovery once all resources were listed.</summary>
+        public string LaterVersion { get; init; } = "v1";
+
         public bool HasDeletedOther { get; private set; }
 
         public bool HasListedPools { get; private set; }
@@ -81,7 +94,7 @@ public sealed class NamespaceContentTests
             HasListedPools |= name == "pools";
             var body = name switch
             {
-                "apis" => Groups,
+                "apis" => HasListedPools ? Groups.Replace("\"v1\"", $"\"{LaterVersion}\"", StringComparison.Ordinal) : Groups,
                 "things" => things ?? throw new HttpRequestException("the response ended prematurely", Cause),
                 "stuck" => throw new HttpRequestException("no response", new TimeoutException()),
                 "others" when !HasDeletedOther => """{"items":[{"metadata":{"name":"other"}}]}""",

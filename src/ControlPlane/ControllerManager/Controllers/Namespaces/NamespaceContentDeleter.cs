@@ -32,6 +32,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
             foreach (var resource in deletable.Where(r => r is not { Group: "", Plural: "pods" }))
                 await DeleteAsync(resource, ns, progress, cancellationToken);
         }
+        if (progress.Unserved.Count > 0) await CheckUnservedAsync(progress, cancellationToken);
         return new NamespaceContent
         {
             Undiscovered = found.Failed,
@@ -39,6 +40,16 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
             Remaining = progress.Remaining,
             Finalizers = progress.Finalizers,
         };
+    }
+
+    /// <summary>The objects of a resource that is now served in another version still exist. The next pass deletes them.</summary>
+    private async Task CheckUnservedAsync(Progress progress, CancellationToken cancellationToken)
+    {
+        foreach (var now in (await _discovery.ReadAsync(cancellationToken)).Preferred)
+        {
+            if (progress.Unserved.TryGetValue(now.GroupResource, out var version) && version != now.Version)
+                progress.Failures.Add($"{now.GroupResource}: version {version} is no longer served");
+        }
     }
 
     private async Task DeleteAsync(ResourceType resource, string ns, Progress progress, CancellationToken cancellationToken)
@@ -62,8 +73,9 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         }
         catch (StatusException e) when (e.Code is 404 or 405 && items.Count == 0)
         {
-            // The kind was removed after discovery, or cannot be listed: there are no objects of it here.
+            // The kind or its version was removed after discovery, or it cannot be listed.
             // For a deletion these codes prove nothing, because a webhook can refuse it with any code.
+            progress.Unserved[resource.GroupResource] = resource.Version;
         }
         catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException)
         {
@@ -136,6 +148,9 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
 
         /// <summary>Group versions that are skipped for the rest of the pass, because each resource could take another timeout.</summary>
         public HashSet<string> TimedOut { get; } = new(StringComparer.Ordinal);
+
+        /// <summary>The resources whose list was not found, with the version that was requested.</summary>
+        public Dictionary<GroupResource, string> Unserved { get; } = [];
 
         public Dictionary<string, int> Remaining { get; } = new(StringComparer.Ordinal);
 
