@@ -50,6 +50,17 @@ public sealed class LargeResponseTests
     }
 
     [Theory]
+    [InlineData("continue")]
+    [InlineData("resourceVersion")]
+    public async Task What_is_sent_back_to_the_server_is_limited(string member)
+    {
+        await using var client = Client($$"""{"metadata":{"{{member}}":"{{new string('1', 17 * 1024)}}"},"items":[]}""", HttpStatusCode.OK);
+        await Assert.ThrowsAsync<JsonException>(() => client.Metadata(Things).ListAsync(null, null, default));
+        if (member == "resourceVersion")
+            await Assert.ThrowsAsync<JsonException>(() => client.Metadata(Things).GetAsync("default", "a", default));
+    }
+
+    [Theory]
     [InlineData(HttpStatusCode.OK, """{"status":{"selector":"a=b#"}}""")]
     [InlineData(HttpStatusCode.OK, """{"items":[{"value":"#"}]}""")]
     [InlineData(HttpStatusCode.OK, """{"items":[{"#":1}]}""")]

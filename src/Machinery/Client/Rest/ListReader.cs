@@ -120,8 +120,9 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
         return true;
     }
 
-    private static ListMeta ReadMetadata(ReadOnlySpan<byte> json) => JsonValues.Exceed(json, JsonValues.Few)
-        ? throw new JsonException($"the metadata of the list has more than {JsonValues.Few} values")
+    private static ListMeta ReadMetadata(ReadOnlySpan<byte> json) =>
+        json.Length > ObjectHead.LongestText || JsonValues.Exceed(json, JsonValues.Few)
+        ? throw new JsonException("the metadata of the list is too large")
         : ApiJson.Deserialize<ListMeta>(json);
 
     private void Add(ReadOnlySpan<byte> json)

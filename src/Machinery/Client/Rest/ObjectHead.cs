@@ -13,6 +13,9 @@ public sealed record UnreadableObject(string Key, string Reason);
 /// <summary>What identifies an object, read without the rest of it.</summary>
 internal sealed record ObjectHead(string Namespace, string Name, string Uid, string ResourceVersion)
 {
+    /// <summary>The most bytes in a resource version or a continue token, which clients keep and send back.</summary>
+    public const int LongestText = 16 * 1024;
+
     public string Key => Namespace.Length == 0 ? Name : $"{Namespace}/{Name}";
 
     /// <summary>The object, or null and why it cannot be decoded.</summary>
@@ -70,7 +73,8 @@ internal sealed record ObjectHead(string Namespace, string Name, string Uid, str
             var name = reader.GetString()!;
             reader.Read();
             var isWanted = name is "namespace" or "name" or "uid" or "resourceVersion";
-            if (isWanted && reader.TokenType == JsonTokenType.String) found[name] = reader.GetString()!;
+            if (isWanted && reader is { TokenType: JsonTokenType.String, ValueSpan.Length: <= LongestText })
+                found[name] = reader.GetString()!;
             else reader.Skip();
         }
     }

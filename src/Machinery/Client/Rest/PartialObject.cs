@@ -61,8 +61,8 @@ public sealed record PartialObject : IKubeObject
 
     /// <summary>Reads an object in JSON, whole or partial. Malformed metadata is ignored, because the object exists nevertheless. If one of
     /// its owners is malformed, the object has none, so that it is not garbage collected.</summary>
-    /// <exception cref="JsonException">The text is not an object or not valid Unicode, or its owners or finalizers are longer than any
-    /// stored object.</exception>
+    /// <exception cref="JsonException">The text is not an object or not valid Unicode, or its version, owners or finalizers are longer
+    /// than those of any stored object.</exception>
     public static PartialObject Read(ResourceType resource, ReadOnlySpan<byte> json)
     {
         // A JsonDocument can take many times the memory of its text.
@@ -95,6 +95,8 @@ public sealed record PartialObject : IKubeObject
                 ("namespace", JsonTokenType.String) => metadata with { Namespace = SharedValues.Of(reader.GetString()) },
                 ("name", JsonTokenType.String) => metadata with { Name = SharedValues.Of(reader.GetString()) },
                 ("uid", JsonTokenType.String) => metadata with { Uid = SharedValues.Of(reader.GetString()) },
+                ("resourceVersion", JsonTokenType.String) when reader.ValueSpan.Length > ObjectHead.LongestText =>
+                    throw new JsonException("the resource version is too long"),
                 ("resourceVersion", JsonTokenType.String) => metadata with { ResourceVersion = SharedValues.Of(reader.GetString()) },
                 ("deletionTimestamp", JsonTokenType.String) => metadata with { DeletionTimestamp = TimeIn(reader.GetString()!) },
                 ("ownerReferences", JsonTokenType.StartArray) => metadata with { OwnerReferences = OwnersIn(ReadValue(ref reader, json)) },
