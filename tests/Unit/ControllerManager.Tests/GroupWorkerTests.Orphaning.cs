@@ -107,7 +107,7 @@ public sealed partial class GroupWorkerTests
             UnknownOnce = "PATCH /apis/b.io/v1/namespaces/default/things/dependent",
         };
         await RunAsync(server, () => AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50));
-        Assert.InRange(server.Attempts, 2, int.MaxValue);
+        Assert.InRange(server.Requests.Count(r => r == server.UnknownOnce), 2, int.MaxValue);
         Assert.Contains("PATCH dependent", server.Writes);
     }
 
@@ -117,7 +117,19 @@ public sealed partial class GroupWorkerTests
         await CreateOrphaningAsync("owner");
         using var server = new Groups(_api) { UnknownOnce = "GET /api/v1/namespaces/default/secrets" };
         await RunAsync(server, () => AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50));
-        Assert.InRange(server.Attempts, 2, int.MaxValue);
+        Assert.InRange(server.Requests.Count(r => r == server.UnknownOnce), 2, int.MaxValue);
+    }
+
+    [Fact]
+    public async Task A_search_is_repeated_if_the_resource_of_a_dependent_that_it_has_found_is_not_served()
+    {
+        const string Secrets = "/api/v1/namespaces/default/secrets";
+        await using var client = _api.Client("test");
+        var metadata = new ObjectMeta { Namespace = "default", Name = "a", OwnerReferences = [await CreateOrphaningAsync("owner")] };
+        await client.Resource<Secret>().CreateAsync(new() { Metadata = metadata }, default);
+        using var server = new Groups(_api) { UnknownOnce = $"PATCH {Secrets}/a" };
+        await RunAsync(server, () => AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50));
+        Assert.Contains($"GET {Secrets}", server.Requests.SkipWhile(r => r != server.UnknownOnce));
     }
 
     private bool Exists(string name) => _api.All("configmaps").Any(o => (string?)o["metadata"]!["name"] == name);

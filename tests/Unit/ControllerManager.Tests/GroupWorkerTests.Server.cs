@@ -44,7 +44,6 @@ public sealed partial class GroupWorkerTests
         private readonly ConcurrentQueue<Thing> _things = new(things);
         private readonly Channel<string> _eventsOfA = Channel.CreateUnbounded<string>();
         private int _hanging;
-        private int _attempts;
 
         /// <summary>Applies to <c>b.io</c>.</summary>
         public Outage Outage { get; set; }
@@ -52,7 +51,8 @@ public sealed partial class GroupWorkerTests
         /// <summary>The method and path of a request that gets a 404 without details the first time.</summary>
         public string? UnknownOnce { get; init; }
 
-        public int Attempts => _attempts;
+        /// <summary>The method and path of each request.</summary>
+        public ConcurrentQueue<string> Requests { get; } = new();
 
         public bool WasSearched { get; private set; }
 
@@ -89,7 +89,8 @@ public sealed partial class GroupWorkerTests
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var (path, name) = (request.RequestUri!.AbsolutePath, request.RequestUri.Segments[^1]);
-            if (UnknownOnce == $"{request.Method} {path}" && Interlocked.Increment(ref _attempts) == 1)
+            Requests.Enqueue($"{request.Method} {path}");
+            if (UnknownOnce == $"{request.Method} {path}" && Requests.Count(r => r == UnknownOnce) == 1)
                 return Answer("404 page not found", HttpStatusCode.NotFound);
             var isWatch = request.RequestUri.Query.Contains("watch", StringComparison.Ordinal);
             var ofB = Outage == Outage.NotDiscovered ? """ "versions":[{"version":"v1","freshness":"Stale"}]""" : Versions;

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
@@ -17,7 +18,16 @@ public sealed partial class GarbageCollector
             return;
         }
 
-        foreach (var known in dependents) await OrphanAsync(known, node, client, cancellationToken);
+        try
+        {
+            foreach (var known in dependents) await OrphanAsync(known, node, client, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsNotFound)
+        {
+            _search.Forget(node.Uid); // it may list objects whose resource is no longer served
+            throw;
+        }
+
         if (await LatestAsync(owner, client, cancellationToken) is not { } latest
             || !latest.Finalizers.Contains(OwnershipGraph.OrphanFinalizer)) return;
         if (await MustWaitAsync(node, found, client, cancellationToken)

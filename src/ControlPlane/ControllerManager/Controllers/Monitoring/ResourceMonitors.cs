@@ -57,9 +57,12 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         .Select(version => (Group: version.Split('/')[0], Outage: _staleVersions.GetValueOrDefault(version)?.Duration ?? TimeSpan.Zero))
         .Where(version => !$".{version.Group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal));
 
-    /// <summary>How long the monitor of a resource has been failing.</summary>
-    public TimeSpan OutageOf(ResourceType resource) =>
-        _monitors.GetValueOrDefault(resource.GroupResource)?.Failures.Duration ?? TimeSpan.Zero;
+    /// <summary>How long the monitor of a resource has been failing, or its version has been stale. The watch of a frozen server does not
+    /// fail.</summary>
+    public TimeSpan OutageOf(ResourceType resource) => new[]
+    {
+        _monitors.GetValueOrDefault(resource.GroupResource)?.Failures, _staleVersions.GetValueOrDefault(resource.ApiVersion),
+    }.Max(failures => failures?.Duration ?? TimeSpan.Zero);
 
     /// <summary>Null if the group is not aggregated.</summary>
     public GroupLimits? LimitsOf(string group) => _aggregated.LimitsOf(group);
