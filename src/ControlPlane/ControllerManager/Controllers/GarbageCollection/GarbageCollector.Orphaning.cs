@@ -18,14 +18,19 @@ public sealed partial class GarbageCollector
             return;
         }
 
-        try
+        foreach (var known in dependents)
         {
-            foreach (var known in dependents) await OrphanAsync(known, node, client, cancellationToken);
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            _search.Forget(node.Uid); // it may list objects whose resource is no longer served
-            throw;
+            try
+            {
+                await OrphanAsync(known, node, client, cancellationToken);
+            }
+            catch (StatusException e) when (e.IsNotFound)
+            {
+                // The resource may have been removed since the search.
+                Log.DependentsNotListed(known.Resource.GroupResource.ToString(), e.Message);
+                SearchAgain(node);
+                return;
+            }
         }
 
         if (await LatestAsync(owner, client, cancellationToken) is not { } latest
@@ -33,14 +38,20 @@ public sealed partial class GarbageCollector
         if (await MustWaitAsync(node, found, client, cancellationToken)
             || DependentsOf(owner).ExceptBy(dependents.Select(d => d.Uid), d => d.Uid).Any())
         {
-            _search.Forget(node.Uid);
-            var waited = _time.GetUtcNow() - StartOfWait(owner);
-            _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 4, 1, 60)));
+            SearchAgain(node);
             return;
         }
 
         await client.RemoveFinalizerAsync(latest, OwnershipGraph.OrphanFinalizer, cancellationToken);
         _search.Forget(node.Uid);
+    }
+
+    /// <summary>The delay grows with the time that the owner has waited.</summary>
+    private void SearchAgain(GraphNode node)
+    {
+        _search.Forget(node.Uid);
+        var waited = _time.GetUtcNow() - StartOfWait(node.Object!);
+        _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 4, 1, 60)));
     }
 
     private async Task<bool> MustWaitAsync(GraphNode node, SearchResult found, MetadataClient client, CancellationToken cancellationToken)
