@@ -226,12 +226,16 @@ public sealed class AttachDetachTests
             "an attachment of the new disk only");
     }
 
-    /// <summary>The controller has one worker, so it is done with the first node when it detaches something from the second.</summary>
+    /// <summary>The controller has one worker, so it is done with the first node when it detaches something from the second.
+    /// That takes two rounds, because the second node may have been in the queue before the first.</summary>
     private static async Task UntilReconciledAsync(ControllerWorld world)
     {
-        var marker = VolumeAttachments.NameOf("marker", Driver, "node-2");
-        await AttachAsync(world, marker, "node-2");
-        await world.Api.UntilAsync(() => !Attachments(world).Contains(marker), "the deletion of the marker");
+        foreach (var round in (string[])["first", "second"])
+        {
+            var marker = VolumeAttachments.NameOf(round, Driver, "node-2");
+            await AttachAsync(world, marker, "node-2");
+            await world.Api.UntilAsync(() => !Attachments(world).Contains(marker), "the deletion of the marker");
+        }
     }
 
     private static IEnumerable<string?> Attachments(ControllerWorld world) =>
