@@ -36,7 +36,7 @@ public static class CommandLine
         return result;
     }
 
-    /// <summary>The command that the words name, even if its options are wrong.</summary>
+    /// <summary>Returns the command that the arguments select, even if its options are invalid.</summary>
     public static Command CommandOf(RootCommand root, IReadOnlyList<string> words) => Split(root, words).Path[^1];
 
     /// <summary>Separates the names of commands from all other words.</summary>

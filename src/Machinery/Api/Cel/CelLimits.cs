@@ -6,7 +6,7 @@ public static class CelLimits
     /// <summary>The code points of an expression.</summary>
     public const int ExpressionLength = 100_000;
 
-    /// <summary>The characters of all expressions of a policy or of a webhook configuration. Kubernetes has no limit.</summary>
+    /// <summary>The maximum total length of the expressions in a policy or webhook configuration. Kubernetes has no limit.</summary>
     public const int PolicyLength = 200_000;
 
     /// <summary>The characters of all rules of a CustomResourceDefinition. Large ones have 20,000. Kubernetes has no limit.</summary>

@@ -9,7 +9,7 @@ namespace MiniKube.Machinery.Api.Rules;
 /// pod used before a resize, until the node reports that it has granted the resize.</summary>
 public static class ResizeCharge
 {
-    /// <summary>The condition of a pod whose node has not granted its resize.</summary>
+    /// <summary>The condition type of a pod whose resize the node has not accepted yet.</summary>
     public const string PendingCondition = "PodResizePending";
 
     /// <summary>The generation of the last resize and the usage before it, such as <c>3,limits.memory=1Gi</c>. The prefix protects it

@@ -30,7 +30,7 @@ public sealed record KubeClientOptions
     /// <summary>The longest response that is read as a whole. It does not apply to lists, watches and other streams.</summary>
     public int MaxResponseBytes { get; init; } = int.MaxValue;
 
-    /// <summary>The most JSON values in such a response from below <c>/apis/</c>, where an aggregated API server may answer.</summary>
+    /// <summary>The maximum number of JSON values in such a response from <c>/apis/</c>, which includes aggregated APIs.</summary>
     public int MaxResponseValues { get; init; } = int.MaxValue;
 
     /// <summary>Returns the right that a write needs; called for each write. Null if writes need none. Reads never need one.</summary>

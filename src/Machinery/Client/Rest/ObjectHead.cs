@@ -13,7 +13,7 @@ public sealed record UnreadableObject(string Key, string Reason);
 /// <summary>What identifies an object, read without the rest of it.</summary>
 internal sealed record ObjectHead(string Namespace, string Name, string Uid, string ResourceVersion)
 {
-    /// <summary>The most bytes in a resource version or a continue token, which clients keep and send back.</summary>
+    /// <summary>The maximum size in bytes of a resource version or continue token, which clients keep and send back.</summary>
     public const int LongestText = 16 * 1024;
 
     public string Key => Namespace.Length == 0 ? Name : $"{Namespace}/{Name}";

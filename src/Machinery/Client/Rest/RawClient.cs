@@ -175,7 +175,7 @@ public sealed class RawClient
             $"the response is not JSON, or has a value of more than {_maxValueBytes} bytes");
     }
 
-    /// <summary>Errors have their own limit, and the API server limits discovery.</summary>
+    /// <summary>Applies only below <c>/apis/</c>. Error responses and discovery are limited elsewhere.</summary>
     private void LimitValues(string path, byte[] body)
     {
         if (path.StartsWith("/apis/", StringComparison.Ordinal) && JsonValues.Exceed(body, _options.MaxResponseValues))

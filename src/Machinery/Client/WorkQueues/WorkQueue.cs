@@ -9,7 +9,7 @@ public sealed class WorkQueue<TKey>
 {
     private const int MostWorkers = 256;
 
-    /// <summary>Workers are added in steps, so that they become many only if their work is slow or waits for a rate limit.</summary>
+    /// <summary>Workers are added gradually, so a queue has many only if its work is slow or rate limited.</summary>
     private const int WorkersPerStep = 5;
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
@@ -29,7 +29,7 @@ public sealed class WorkQueue<TKey>
     // The keys that workers have, with their groups.
     private readonly Dictionary<TKey, string> _working = [];
 
-    // Those of them that have started since the last step.
+    // The keys whose work has started since the last step.
     private readonly HashSet<TKey> _recent = [];
 
     // Set only while keys wait for the next step.

@@ -9,11 +9,11 @@ public static class RegularFiles
     private const uint TypeMask = 0xF000, Regular = 0x8000;
     private const int LongestText = 64 * 1024;
 
-    /// <summary>For a path that may be our own link to an untrusted file, such as the log of a node.</summary>
+    /// <summary>Resolves one symbolic link. Use it for trusted links to untrusted files, such as a node's log.</summary>
     public static string FollowOnce(string path) =>
         new FileInfo(path).LinkTarget is { } target ? Path.Combine(Path.GetDirectoryName(path)!, target) : path;
 
-    /// <summary>Null unless it is a regular file that can be opened at once.</summary>
+    /// <summary>Returns null unless the path is a regular file that can be opened without blocking.</summary>
     public static FileStream? OpenRead(string path)
     {
         try
@@ -29,7 +29,7 @@ public static class RegularFiles
         }
     }
 
-    /// <summary>The last 64 KiB, which is all of a small file. Null if <see cref="OpenRead"/> refuses it.</summary>
+    /// <summary>Reads at most the last 64 KiB of a file. Returns null if <see cref="OpenRead"/> refuses it.</summary>
     public static string? ReadEnd(string path)
     {
         using var file = OpenRead(path);

@@ -18,7 +18,7 @@ public sealed class AddressAnnouncer(string nodeName, ILogger log)
     public void Announce(IEnumerable<ServicePortState> ports, IEnumerable<string> answered)
     {
         var (before, now) = (_nodes, _nodes = AnsweringNodes(ports));
-        // After a start, the earlier nodes are unknown. An announcement by the only node breaks nothing.
+        // After a start, the earlier nodes are unknown. It is safe to announce an address that no other node serves.
         List<IPAddress> moved = [.. answered.Where(ip => now.TryGetValue(ip, out var nodes) && nodes.Min == nodeName
             && (before is null ? nodes.Count == 1 : before.GetValueOrDefault(ip)?.IsSubsetOf(nodes) != true)).Select(IPAddress.Parse)];
         try
@@ -31,7 +31,7 @@ public sealed class AddressAnnouncer(string nodeName, ILogger log)
         }
     }
 
-    /// <summary>By address. Omits the addresses that all nodes answer for.</summary>
+    /// <summary>Returns the nodes that answer for each address. Omits addresses that all nodes answer for.</summary>
     private static Dictionary<string, SortedSet<string>> AnsweringNodes(IEnumerable<ServicePortState> ports) => ports
         .SelectMany(p => p.LoadBalancerIPs, (port, ip) => (Port: port, Ip: ip))
         .GroupBy(x => x.Ip, x => x.Port, StringComparer.Ordinal)

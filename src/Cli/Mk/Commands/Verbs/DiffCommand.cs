@@ -80,7 +80,7 @@ public sealed class DiffCommand(TimeProvider time)
         }
         catch (StatusException)
         {
-            // Tenants may not list definitions, and can compare their objects all the same.
+            // Tenants cannot list definitions, but can still compare their own objects.
         }
     }
 

@@ -19,7 +19,7 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 
     public const string DeletedTypeHint = "To read the earlier objects of a deleted CustomResourceDefinition, create it again.";
 
-    /// <summary>The present for a user who may not read the Leases: each list is read at whichever revision is the latest.</summary>
+    /// <summary>Represents the present for users who cannot read Leases. Each list is read at the latest revision.</summary>
     private static readonly Moment Latest = new(long.MaxValue);
 
     public static async Task<Moment> NowAsync(ApiSession session, CancellationToken cancellationToken)

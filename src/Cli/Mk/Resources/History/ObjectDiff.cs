@@ -25,7 +25,7 @@ public sealed record ObjectDiff(string Namespace, string Name, JsonObject? Befor
                 : d with { Before = Masked(d.Before, d.After, "before"), After = Masked(d.After, d.Before, "after") });
     }
 
-    /// <summary>Either side may match: an object that has lost a label must not look deleted.</summary>
+    /// <summary>Matches the old or the new labels, so that an object whose label was removed is not shown as deleted.</summary>
     public bool Matches(Selector selector) =>
         new[] { Before, After }.Any(item => item is not null && selector.Matches(item["metadata"]?["labels"] as JsonObject));
 

@@ -11,7 +11,7 @@ internal static class HiddenWrites
 {
     public const string Annotation = "mk.dev/hide-system-writes-from-webhooks";
 
-    /// <summary>Their other writes, such as the creation of a pod, pass on what users have asked for, and stay visible.</summary>
+    /// <summary>Other writes of components, such as creating a pod, are made on behalf of users and stay visible.</summary>
     public static bool Contains(AdmissionAttributes a, RequestNamespace space) =>
         (RecordsState(a) || FinishesPodDeletion(a)) && RequestShares.IsComponent(a.User)
         && space.Object?.As<Namespace>().Annotations.GetValueOrDefault(Annotation) == "true";

@@ -56,7 +56,7 @@ internal static class RequestDeadline
         }
     }
 
-    /// <summary>Is cancelled when the client disconnects, but not at the deadline.</summary>
+    /// <summary>Returns a token that is cancelled when the client disconnects, but not at the deadline.</summary>
     public static CancellationToken Disconnected(HttpContext http) => http.Features.Get<Connection>()?.Aborted ?? http.RequestAborted;
 
     /// <summary>As in Kubernetes, watches, streams and proxied requests ignore the parameter.</summary>

@@ -36,7 +36,7 @@ internal static class NamespaceSizeLimit
             bytes *= 2;
         if (c.Resource is { Group: "", Resource: "configmaps" or "secrets" })
             bytes += DataBytes;
-        // A pod chooses much of its status. If that were refused, the pod would keep its address after it has ended.
+        // A pod can make its status large. If the status were refused, the pod would keep its address after it has ended.
         if (isExempt && c.Resource is { Group: "", Resource: "pods" } && obj.As<Pod>().Status is { } status)
             bytes += Math.Min(ApiJson.Serialize(status).Length, ApiLimits.PodStatusBytes);
         return new($"because of the annotation {Annotation} of its namespace, this object", bytes, ApiLimits.ObjectValues);

@@ -14,7 +14,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// <param name="Unreported">Aggregated groups with dependents that are not in the graph yet. Only monitors keep such objects, because
 /// their memory is limited.</param>
 /// <param name="Unlisted">The groups that could not be searched.</param>
-/// <param name="Started">No list is older than this.</param>
+/// <param name="Started">When the search started.</param>
 internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> Unreported, HashSet<string> Unlisted,
     DateTimeOffset Started)
 {
@@ -33,12 +33,12 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
     public static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeoutOfAggregatedResource = TimeSpan.FromSeconds(15);
 
-    /// <summary>A server with many slow resources delays all orphaning deletions by this time.</summary>
+    /// <summary>The maximum time for listing all resources of a group. Orphaning deletions wait for these lists.</summary>
     private static readonly TimeSpan TimeoutOfAggregatedGroup = TimeSpan.FromMinutes(1);
     private static readonly ListOptions FirstPage = new() { Limit = 500, SkipConversion = true };
     private readonly ConcurrentDictionary<string, SearchResult> _results = new(StringComparer.Ordinal);
 
-    /// <summary>All owners of an aggregated group count as one namespace, because its server can invent any number of them.</summary>
+    /// <summary>The owners in an aggregated group share one worker, because its server can report any number of namespaces.</summary>
     private readonly WorkQueue<Scope> _queue = new(time, groupOf: s => s.Group is null ? s.Namespace : $"/{s.Group}");
 
     public Task RunAsync(CancellationToken cancellationToken) =>

@@ -65,7 +65,7 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
             throw ApiErrors.InternalError($"admission keeps the reference of {target.Kind} {target.Name} to its owner {kept.Name}");
     }
 
-    /// <summary>A refusal is ignored, because a policy may allow no change but that of finalizers.</summary>
+    /// <summary>A refusal is ignored, because a policy may allow only changes to finalizers.</summary>
     public async Task TryAnnotateAsync(PartialObject target, IEnumerable<string> keys, CancellationToken cancellationToken)
     {
         try

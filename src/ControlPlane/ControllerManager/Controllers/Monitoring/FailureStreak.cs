@@ -1,13 +1,13 @@
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
-/// <summary>How long the attempts at something have been failing. Safe for concurrent use.</summary>
+/// <summary>Tracks how long an operation has been failing. Safe for concurrent use.</summary>
 internal sealed class FailureStreak(TimeProvider time)
 {
     /// <summary>Retries are more frequent than this. A watch that resumes without events reports no success.</summary>
     private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(90);
     private volatile Failures? _failures;
 
-    /// <summary>From the first failure to the last one.</summary>
+    /// <summary>The time between the first and the latest failure.</summary>
     public TimeSpan Duration => Current is { } current ? current.Last - current.First : TimeSpan.Zero;
 
     private Failures? Current => _failures is { } failures && time.GetUtcNow() - failures.Last <= LongestGap ? failures : null;

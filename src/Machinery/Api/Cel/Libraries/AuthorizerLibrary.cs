@@ -12,7 +12,7 @@ public static class AuthorizerLibrary
 {
     private const long CheckCost = 350_000;
 
-    /// <summary>The characters of all arguments of a check. The authorizer keeps them until the request ends.</summary>
+    /// <summary>The maximum total length of the arguments of a check. The authorizer keeps them until the request ends.</summary>
     private const int CheckLength = 4096;
 
     private static readonly CelType Path = CelType.Opaque("kubernetes.authorization.PathCheck");
