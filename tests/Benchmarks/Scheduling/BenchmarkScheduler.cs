@@ -64,6 +64,8 @@ internal sealed class BenchmarkScheduler : IPodBinder, IPreemptionWriter, IPodSt
 
     public IReadOnlyCollection<PodDisruptionBudget> Budgets => [];
 
+    public FailedEvictions Failures { get; } = new(TimeProvider.System);
+
     public void Add(Pod pod)
     {
         _added[pod.Uid] = Stopwatch.GetTimestamp();

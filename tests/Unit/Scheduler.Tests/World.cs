@@ -29,6 +29,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         Queue = new SchedulingQueue(new PrioritySort(), p => _profiles.GetValueOrDefault(p.SchedulerName), configuration.Queue, Time);
         Cache = new ClusterCache(Time);
         Waiting = new WaitingPods(Time);
+        Failures = new FailedEvictions(Time);
         Storage = new FakeStorage(Cache.Storage);
         Storage.Watch = new StorageWatch(Cache.Storage, Queue, Storage.Signal);
         var context = Context();
@@ -81,6 +82,10 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
 
     public Func<PodInfo, Exception?> BindFails { get; set; } = _ => null;
 
+    public Func<PodInfo, bool> EvictionFails { get; set; } = _ => false;
+
+    public FailedEvictions Failures { get; }
+
     /// <summary>Bindings and evictions in the namespace <c>slow</c> wait for this.</summary>
     public TaskCompletionSource Webhook { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -123,6 +128,12 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
     public Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken)
     {
         Evicted.AddRange(victims.Select(v => v.Name));
+        if (victims.FirstOrDefault(EvictionFails) is { } kept)
+        {
+            Failures.Add(kept);
+            return Task.FromException(new InvalidOperationException("the eviction was refused"));
+        }
+
         return victims.Any(v => v.Namespace == "slow") ? Webhook.Task.WaitAsync(cancellationToken) : Task.CompletedTask;
     }
 

@@ -41,18 +41,18 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
         return leaving ? "a terminating pod on the nominated node" : null;
     }
 
-    /// <summary>Stops when there are enough candidates and one violates no budget. Starts where the last search ended.</summary>
+    /// <summary>Stops when there are enough candidates and one has no violation or penalty. Starts where the last search ended.</summary>
     private List<Candidate> Candidates(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, FilterDiagnosis answers)
     {
         var found = new List<Candidate>();
-        var (tried, keepsBudgets) = (0, false);
-        for (; tried < nodes.Count && (!keepsBudgets || found.Count < _arguments.Enough(nodes.Count)); tried++)
+        var (tried, hasGoodOne) = (0, false);
+        for (; tried < nodes.Count && (!hasGoodOne || found.Count < _arguments.Enough(nodes.Count)); tried++)
         {
             var node = nodes[(_start + tried) % nodes.Count];
             var (candidate, status) = Try(state, pod, node);
             if (candidate is not null) found.Add(candidate);
             else answers.Reject(node.Name, status);
-            keepsBudgets |= candidate?.Violations == 0;
+            hasGoodOne |= candidate is { Violations: 0, Penalty: (0, 0) };
         }
 
         if (nodes.Count > 0) _start = (_start + tried) % nodes.Count;
@@ -61,6 +61,7 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
 
     /// <summary>
     /// Finds a small set of victims: removes all pods of lower priority, and then adds those back that still fit, the most important first.
+    /// Pods with a penalty for a failed eviction come before all others, followed by those that a budget protects.
     /// </summary>
     private (Candidate? Candidate, PluginStatus Status) Try(CycleState state, PodInfo pod, NodeInfo node)
     {
@@ -74,7 +75,7 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
         var budgeted = violating.ToHashSet();
         var victims = new List<PodInfo>();
         var violations = 0;
-        foreach (var candidate in violating.Concat(free))
+        foreach (var candidate in violating.Concat(free).OrderByDescending(context.Preemption.Failures.PenaltyOf))
         {
             var with = emptied.With(candidate);
             if (FilterRunner.RunWithNominated(profile, state, pod, with, context.Nominated).IsSuccess)
@@ -87,7 +88,8 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
             if (budgeted.Contains(candidate)) violations++;
         }
 
-        return (new Candidate(node.Name, [.. CandidateChoice.ByImportance(victims)], violations), status);
+        var penalty = victims.Select(context.Preemption.Failures.PenaltyOf).DefaultIfEmpty().Max();
+        return (new Candidate(node.Name, [.. CandidateChoice.ByImportance(victims)], violations, penalty), status);
     }
 
     // Pods of lower priority lose their nomination for this node.

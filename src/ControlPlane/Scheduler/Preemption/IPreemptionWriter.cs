@@ -8,7 +8,9 @@ public interface IPreemptionWriter
 {
     IReadOnlyCollection<PodDisruptionBudget> Budgets { get; }
 
-    /// <summary>Adds the DisruptionTarget condition to the victims and deletes them.</summary>
+    FailedEvictions Failures { get; }
+
+    /// <summary>Adds the DisruptionTarget condition to the victims and deletes them. Updates <see cref="Failures"/>.</summary>
     Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken);
 
     /// <summary>Removes the nominated node from the status of a waiting pod.</summary>

@@ -22,6 +22,8 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
 
     public IReadOnlyCollection<PodDisruptionBudget> Budgets => budgets.List();
 
+    public FailedEvictions Failures { get; } = new(time);
+
     public Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken)
     {
         metrics.Preempted(victims.Count);
@@ -67,6 +69,11 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
         catch (StatusException e) when (e.IsNotFound || e.IsConflict)
         {
             // It is already gone.
+        }
+        catch (Exception e) when (e is not (OperationCanceledException or HttpRequestException { InnerException: not TimeoutException }))
+        {
+            Failures.Add(victim); // a webhook can cause a timeout, but not a lost connection
+            throw;
         }
     }
 
