@@ -28,7 +28,7 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
             if (changed.Length > 0) Log(attributes, string.Join(", ", changed.Select(m => m.ToString())));
             foreach (var member in changed)
             {
-                member.Set(obj, member.In(sent));
+                member.Set(obj, member.Replacement ?? member.In(sent));
                 attributes.Context.AddWarning($"a mutating webhook or policy cannot make this change to {member}; it was ignored");
             }
         }
@@ -65,7 +65,8 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
             ("", "pods", "binding") or ("", "bindings", "") => [new(null, "target")],
             // Without it, a claim can be deleted while a pod uses its volume, which no quota counts then.
             ("", "persistentvolumeclaims", "") when sent.Metadata.Finalizers.Except(obj.Metadata.Finalizers)
-                .Contains(ProtectionFinalizers.Claim) => [new("metadata", "finalizers")],
+                .Contains(ProtectionFinalizers.Claim) =>
+                [new("metadata", "finalizers", new JsonArray([.. obj.Metadata.Finalizers, ProtectionFinalizers.Claim]))],
             ("", "services", "") when Adds(o => o.As<Service>().Spec?.ExternalIPs ?? []) =>
                 [new("spec", "externalIPs"), new("spec", "externalTrafficPolicy")], // the policy is a default for these addresses
             ("", "endpoints", "") => OwnershipFields(obj, sent).Concat(Adds(EndpointAddresses) ? [new(null, "subsets")] : []),
@@ -102,7 +103,8 @@ public sealed class ProtectedFields(ILogger log, TimeProvider time) : IMutatingA
     private static string WithTarget(string ip, ObjectReference? to) => $"{ip} {to?.Kind} {to?.Namespace} {to?.Name} {to?.Uid}";
 
     /// <param name="Parent">Null for a member of the object itself.</param>
-    private sealed record Member(string? Parent, string Name)
+    /// <param name="Replacement">The value to set if only a part of the change is undone.</param>
+    private sealed record Member(string? Parent, string Name, JsonNode? Replacement = null)
     {
         public JsonNode? In(ApiObject obj) => (Parent is null ? obj.Document : obj.Document[Parent])?[Name];
 

@@ -71,6 +71,17 @@ public sealed class ProtectedFieldsTests : ILogger
     }
 
     [Fact]
+    public async Task Only_the_protection_finalizer_of_a_claim_is_restored()
+    {
+        var write = Mutated("persistentvolumeclaims", "'metadata':{'finalizers':['kubernetes.io/pvc-protection','example.com/removed']}",
+            "'metadata':{'finalizers':['example.com/added']}");
+
+        await new ProtectedFields(this, _time).AdmitAsync(write, default);
+
+        Assert.Equal(["example.com/added", "kubernetes.io/pvc-protection"], write.Object!.Metadata.Finalizers);
+    }
+
+    [Fact]
     public async Task An_undone_change_is_logged_at_most_once_each_second()
     {
         var plugin = new ProtectedFields(this, _time);
