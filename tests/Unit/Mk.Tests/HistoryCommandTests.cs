@@ -37,6 +37,11 @@ public sealed class HistoryCommandTests : ApiCommandTests
     public Task Only_a_time_requires_the_leases(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
 
     [Theory]
+    [InlineData("get configmaps --at 0", 1)]
+    [InlineData("diff configmaps --from 0", 2)]
+    public Task Zero_is_not_a_moment(string line, int exitCode) => AssertSaysAsync(line, exitCode, "resource versions start at 1");
+
+    [Theory]
     [InlineData("diff gadgets --from 5", "doesn't have a resource type")]
     [InlineData("diff --from 5 --bogus", "unknown flag")]
     [InlineData("diff", "--from")]

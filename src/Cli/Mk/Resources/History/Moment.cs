@@ -39,8 +39,12 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
     public static async Task<Moment> FindAsync(ApiSession session, string text, TimeProvider time, CancellationToken cancellationToken)
     {
         var now = await NowAsync(session, cancellationToken);
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) && revision > 0)
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision))
+        {
+            if (revision == 0) throw new CommandException($"invalid moment \"{text}\": resource versions start at 1");
             return revision <= now.Revision ? new(revision) : throw new CommandException($"the latest revision is {now.Revision}");
+        }
+
         var wanted = TimeOf(text, time.GetLocalNow());
         if (now == Latest)
             throw new CommandException("an age or a time requires permission to list leases in the namespace kube-system; "
