@@ -3,7 +3,6 @@ using System.CommandLine.Parsing;
 using System.ComponentModel;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
-using MiniKube.Cli.Mk.Commands.Verbs;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
@@ -19,7 +18,7 @@ public static class CommandRunner
         var failure = 1;
         try
         {
-            if (CommandLine.CommandOf(root, args).Name == "diff") failure = DiffCommand.Failure;
+            if (CommandLine.CommandOf(root, args) is CommandWithFailureCode command) failure = command.FailureCode;
             return await InvokeAsync(root, args);
         }
         catch (CommandLineException e)

@@ -12,7 +12,7 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 public sealed class DiffCommand(TimeProvider time)
 {
     /// <summary>The exit code for every error, because 1 means that something has changed.</summary>
-    public const int Failure = 2;
+    private const int Failure = 2;
 
     /// <summary>These change all the time, so they are compared only if the user names them.</summary>
     private static readonly string[] Noisy = ["events", "leases"];
@@ -30,7 +30,7 @@ public sealed class DiffCommand(TimeProvider time)
     public static Command Build(TimeProvider time)
     {
         var diff = new DiffCommand(time);
-        var command = new Command("diff",
+        var command = new CommandWithFailureCode("diff", Failure,
             "Show how objects differ between two moments, without the changes in between; the exit code is 1 if any do, 2 for errors")
         {
             diff._words, diff._from, diff._to, diff._everywhere, diff._labels, diff._summary,
