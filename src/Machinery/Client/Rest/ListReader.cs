@@ -129,7 +129,7 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
     {
         var item = ObjectHead.TryRead(json, format, out var unreadable);
         format.Listed?.Invoke(item, json.Length);
-        if (item is not null) _items.Add(item);
-        else _unreadable.Add(unreadable!);
+        if (item is not null && !format.DiscardsItems) _items.Add(item);
+        if (item is null && (!format.DiscardsItems || _unreadable.Count == 0)) _unreadable.Add(unreadable!);
     }
 }

@@ -12,6 +12,9 @@ internal sealed record ObjectFormat<T>(Func<ReadOnlySpan<byte>, T> Decode, strin
     /// <summary>See <see cref="ResourceClient{T}.Observing"/>.</summary>
     public Action<T?, int>? Listed { get; init; }
 
+    /// <summary>See <see cref="ResourceClient{T}.Discarding"/>.</summary>
+    public bool DiscardsItems { get; init; }
+
     public string? Accept => AcceptOf(Form);
 
     public string? AcceptList => AcceptOf(Form is null ? null : Form + "List");

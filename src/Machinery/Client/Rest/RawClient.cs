@@ -79,12 +79,14 @@ public sealed class RawClient
     /// <summary>The response while it arrives, for watches and logs. The caller disposes it.</summary>
     /// <exception cref="StatusException">The server refused.</exception>
     /// <exception cref="HttpRequestException">The server could not be reached, or did not begin to answer in time.</exception>
-    public async Task<RawStream> StreamAsync(HttpMethod method, string pathAndQuery, string? accept, CancellationToken cancellationToken)
+    public Task<RawStream> StreamAsync(HttpMethod method, string pathAndQuery, string? accept, CancellationToken cancellationToken) =>
+        StreamAsync(new TransportRequest(method, pathAndQuery) { Accept = accept }, cancellationToken);
+
+    internal async Task<RawStream> StreamAsync(TransportRequest request, CancellationToken cancellationToken)
     {
         using var limit = Limit(cancellationToken, out var timeout);
         try
         {
-            var request = new TransportRequest(method, pathAndQuery) { Accept = accept };
             var response = await _transport.SendAsync(request, timeout, limit.Token);
             if (response.IsSuccessStatusCode) return new RawStream(response, await response.Content.ReadAsStreamAsync(limit.Token));
             using (response)
@@ -96,7 +98,7 @@ public sealed class RawClient
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested && timeout.IsCancellationRequested)
         {
-            throw TimedOut(method, pathAndQuery);
+            throw TimedOut(request.Method, request.PathAndQuery);
         }
         finally
         {

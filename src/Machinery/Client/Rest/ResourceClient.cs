@@ -30,6 +30,9 @@ public sealed class ResourceClient<T>
     /// <param name="listed">Gets the item, or null if it cannot be decoded, and the length of its text.</param>
     public ResourceClient<T> Observing(Action<T?, int> listed) => new(_raw, Type, _format with { Listed = listed });
 
+    /// <summary>A client whose lists return no items and log only the first unreadable one. Use it with <see cref="Observing"/>.</summary>
+    public ResourceClient<T> Discarding() => new(_raw, Type, _format with { DiscardsItems = true });
+
     public Task<T> GetAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, cancellationToken);
 
@@ -107,9 +110,13 @@ public sealed class ResourceClient<T>
     public Task DeleteAsync(string? ns, string name, DeleteOptions? options, CancellationToken cancellationToken) =>
         SendRawAsync(HttpMethod.Delete, Type.Path(ns, name), Body(options), Json, null, cancellationToken);
 
-    public Task DeleteCollectionAsync(string? ns, ListOptions? selection, DeleteOptions? options, CancellationToken cancellationToken) =>
-        SendRawAsync(HttpMethod.Delete, Type.Path(ns) + QueryText.Of(selection, watch: false), Body(options), Json, null,
-            cancellationToken);
+    /// <summary>Does not read a successful response, which lists all deleted objects.</summary>
+    public async Task DeleteCollectionAsync(string? ns, ListOptions? selection, DeleteOptions? options, CancellationToken cancellationToken)
+    {
+        var path = Type.Path(ns) + QueryText.Of(selection, watch: false);
+        var request = new TransportRequest(HttpMethod.Delete, path) { Body = Body(options), ContentType = Json };
+        (await _raw.StreamAsync(request, cancellationToken)).Dispose();
+    }
 
     /// <summary>Posts to a subresource such as <c>pods/binding</c> or <c>pods/eviction</c>, and ignores the answer.</summary>
     public Task PostSubresourceAsync<TBody>(string? ns, string name, string subresource, TBody body, CancellationToken cancellationToken)

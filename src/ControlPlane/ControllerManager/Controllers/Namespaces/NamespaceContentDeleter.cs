@@ -3,7 +3,6 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
@@ -13,12 +12,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 /// </summary>
 internal sealed class NamespaceContentDeleter(KubeClient client)
 {
-    private const int MostFinalizers = 100;
-    private const int LongestFinalizer = 317;
-
-    /// <summary>Without a limit, the server refuses a list that conversion makes too large.</summary>
-    private const int PageSize = 100_000;
-    private readonly ApiDiscovery _discovery = new(client);
+    private readonly SharedDiscovery _discovery = new(client);
 
     public async Task<NamespaceContent> DeleteAsync(string ns, CancellationToken cancellationToken)
     {
@@ -55,23 +49,21 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
     private async Task DeleteAsync(ResourceType resource, string ns, Progress progress, CancellationToken cancellationToken)
     {
         if (progress.TimedOut.Contains(resource.ApiVersion)) return;
-        IReadOnlyList<PartialObject> items = [];
+        var hasObjects = false;
         try
         {
             var objects = client.Metadata(resource);
-            items = await ListAsync(objects, ns, cancellationToken);
-            if (items.Count == 0) return;
-            if (items.Any(i => !i.IsBeingDeleted)) await DeleteAllAsync(objects, ns, items, cancellationToken);
-            items = await ListAsync(objects, ns, cancellationToken);
-            if (items.Count == 0) return;
-            progress.Remaining[$"{resource.Plural}.{resource.Group}"] = items.Count;
-            foreach (var finalizer in items.SelectMany(i => i.Finalizers).Where(f => f.Length <= LongestFinalizer))
+            var listed = await ContentSummary.ReadAsync(objects, ns, cancellationToken);
+            hasObjects = listed.Count > 0;
+            if (listed.NeedsDeletion)
             {
-                if (progress.Finalizers.TryGetValue(finalizer, out var count) || progress.Finalizers.Count < MostFinalizers)
-                    progress.Finalizers[finalizer] = count + 1;
+                await DeleteAllAsync(objects, ns, listed, cancellationToken);
+                listed = await ContentSummary.ReadAsync(objects, ns, cancellationToken);
             }
+            if (listed.Count > 0) progress.Remaining[$"{resource.Plural}.{resource.Group}"] = listed.Count;
+            listed.AddFinalizersTo(progress.Finalizers);
         }
-        catch (StatusException e) when (e.Code is 404 or 405 && items.Count == 0)
+        catch (StatusException e) when (e.Code is 404 or 405 && !hasObjects)
         {
             // The kind or its version was removed after discovery, or it cannot be listed.
             // For a deletion these codes prove nothing, because a webhook can refuse it with any code.
@@ -81,59 +73,26 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         {
             progress.Failures.Add($"{resource.GroupResource}: {LongText.Shorten(e.Message, 500)}");
             // Only the first list shows that the server hangs. A deletion can also wait for an admission webhook.
-            if (e.InnerException is TimeoutException && items.Count == 0) progress.TimedOut.Add(resource.ApiVersion);
+            if (e.InnerException is TimeoutException && !hasObjects) progress.TimedOut.Add(resource.ApiVersion);
         }
     }
 
-    /// <summary>Only the beginning of a very long list is read. The rest is deleted with it, or in a later round. An object that cannot be
-    /// decoded still exists, so it is returned without metadata.</summary>
-    private static async Task<IReadOnlyList<PartialObject>> ListAsync(ResourceClient<PartialObject> objects, string ns,
+    /// <summary>Deletes all objects in one request if the server can do that, or else the first ones, one by one.</summary>
+    private static async Task DeleteAllAsync(ResourceClient<PartialObject> objects, string ns, ContentSummary listed,
         CancellationToken cancellationToken)
     {
-        var (budget, items) = (new MetadataBudget(), new List<PartialObject>());
-        var measured = MetadataBudget.Measured(objects, (item, bytes) =>
-        {
-            budget.Take(bytes);
-            items.Add(item ?? new PartialObject(objects.Type, new ObjectMeta()));
-        });
-        try
-        {
-            var page = await measured.ListAsync(ns, new ListOptions { Limit = PageSize }, cancellationToken);
-            // An aggregated server may return an empty page even though it has objects.
-            if (items.Count == 0 && page.Continue is not null) await measured.ListAsync(ns, null, cancellationToken);
-            return items;
-        }
-        catch (TooMuchMetadataException) when (items.Count > 0)
-        {
-            return items;
-        }
-    }
-
-    /// <summary>Deletes all objects in one request if the server can do that, or else one by one.</summary>
-    private static async Task DeleteAllAsync(ResourceClient<PartialObject> objects, string ns, IReadOnlyList<PartialObject> items,
-        CancellationToken cancellationToken)
-    {
+        var options = new DeleteOptions { PropagationPolicy = "Background" };
         if (objects.Type.Can("deletecollection"))
         {
-            try
-            {
-                await objects.DeleteCollectionAsync(ns, null, new DeleteOptions { PropagationPolicy = "Background" }, cancellationToken);
-            }
-            catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
-            {
-                // The response is the list of all deleted objects, which is not needed.
-            }
-
+            await objects.DeleteCollectionAsync(ns, null, options, cancellationToken);
             return;
         }
 
-        foreach (var item in items.Where(i => !i.IsBeingDeleted && i.Name.Length > 0))
+        foreach (var (name, uid) in listed.Names)
         {
             try
             {
-                await objects.DeleteAsync(ns, item.Name,
-                    new DeleteOptions { PropagationPolicy = "Background", Preconditions = new Preconditions { Uid = item.Uid } },
-                    cancellationToken);
+                await objects.DeleteAsync(ns, name, options with { Preconditions = new Preconditions { Uid = uid } }, cancellationToken);
             }
             catch (StatusException e) when (e.IsNotFound)
             {

@@ -39,6 +39,8 @@ public sealed class NamespaceController : KeyedController
         else Queue.AddAfter(key, CheckPeriod); // Finalizers and grace periods can delay the deletion, and nothing here watches them.
     }
 
+    protected override string NamespaceOf(string key) => key;
+
     private async Task FinalizeAsync(Namespace ns, CancellationToken cancellationToken)
     {
         var finalized = ns with { Spec = ns.Spec! with { Finalizers = [.. ns.Spec.Finalizers!.Where(f => f != Finalizer)] } };
