@@ -38,11 +38,16 @@ public sealed class NamespaceContentTests
     }
 
     [Theory]
-    [InlineData("v1", true)]
-    [InlineData("v2", false)]
-    public async Task A_resource_that_is_not_found_keeps_the_namespace_if_it_has_changed_its_version(string version, bool isGone)
+    [InlineData(HttpStatusCode.NotFound, "things", "renamed", true)]
+    [InlineData(HttpStatusCode.NotFound, "v1", "v1", false)]
+    [InlineData(HttpStatusCode.NotFound, "v1", "v2", false)]
+    [InlineData(HttpStatusCode.NotFound, "v1", "v1\",\"freshness\":\"Stale", false)]
+    [InlineData(HttpStatusCode.MethodNotAllowed, "v1", "v1", true)]
+    [InlineData(HttpStatusCode.MethodNotAllowed, "v1", "v2", false)]
+    public async Task A_resource_that_is_not_found_keeps_the_namespace_unless_it_was_removed(HttpStatusCode code, string before,
+        string after, bool isGone)
     {
-        using var server = new Server(HttpStatusCode.NotFound, "404 page not found") { LaterVersion = version };
+        using var server = new Server(code, "404 page not found") { Change = ($"\"{before}\"", $"\"{after}\"") };
         await using var client = InMemoryApi.Client("test", server);
         Assert.Equal(isGone, (await new NamespaceContentDeleter(client).DeleteAsync("shop", default)).IsGone);
     }
@@ -80,8 +85,8 @@ public sealed class NamespaceContentTests
 
         public Exception? Cause { get; init; }
 
-        /// <summary>Replaces v1 in discovery once all resources were listed.</summary>
-        public string LaterVersion { get; init; } = "v1";
+        /// <summary>Is made to discovery once all resources were listed.</summary>
+        public (string Before, string After) Change { get; init; } = ("v1", "v1");
 
         public bool HasDeletedOther { get; private set; }
 
@@ -94,7 +99,7 @@ public sealed class NamespaceContentTests
             HasListedPools |= name == "pools";
             var body = name switch
             {
-                "apis" => HasListedPools ? Groups.Replace("\"v1\"", $"\"{LaterVersion}\"", StringComparison.Ordinal) : Groups,
+                "apis" => HasListedPools ? Groups.Replace(Change.Before, Change.After, StringComparison.Ordinal) : Groups,
                 "things" => things ?? throw new HttpRequestException("the response ended prematurely", Cause),
                 "stuck" => throw new HttpRequestException("no response", new TimeoutException()),
                 "others" when !HasDeletedOther => """{"items":[{"metadata":{"name":"other"}}]}""",

@@ -26,24 +26,28 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
             foreach (var resource in deletable.Where(r => r is not { Group: "", Plural: "pods" }))
                 await DeleteAsync(resource, ns, progress, cancellationToken);
         }
-        if (progress.Unserved.Count > 0) await CheckUnservedAsync(progress, cancellationToken);
+        var stale = progress.Unserved.Count > 0 ? await CheckUnservedAsync(progress, cancellationToken) : [];
         return new NamespaceContent
         {
-            Undiscovered = found.Failed,
+            Undiscovered = [.. found.Failed.Union(stale)],
             Failures = progress.Failures,
             Remaining = progress.Remaining,
             Finalizers = progress.Finalizers,
         };
     }
 
-    /// <summary>The objects of a resource that is now served in another version still exist. The next pass deletes them.</summary>
-    private async Task CheckUnservedAsync(Progress progress, CancellationToken cancellationToken)
+    /// <summary>A resource that was not found may still have objects, unless discovery shows that it was removed. As in Kubernetes,
+    /// one that does not allow lists is skipped.</summary>
+    /// <returns>The group versions that could not be discovered.</returns>
+    private async Task<IReadOnlyList<string>> CheckUnservedAsync(Progress progress, CancellationToken cancellationToken)
     {
-        foreach (var now in (await _discovery.ReadAsync(cancellationToken)).Preferred)
+        var found = await _discovery.ReadAsync(cancellationToken);
+        foreach (var now in found.Preferred)
         {
-            if (progress.Unserved.TryGetValue(now.GroupResource, out var version) && version != now.Version)
-                progress.Failures.Add($"{now.GroupResource}: version {version} is no longer served");
+            if (progress.Unserved.TryGetValue(now.GroupResource, out var list) && (list.Code == 404 || list.Version != now.Version))
+                progress.Failures.Add($"{now.GroupResource}: version {list.Version} is not served");
         }
+        return found.Failed;
     }
 
     private async Task DeleteAsync(ResourceType resource, string ns, Progress progress, CancellationToken cancellationToken)
@@ -67,7 +71,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         {
             // The kind or its version was removed after discovery, or it cannot be listed.
             // For a deletion these codes prove nothing, because a webhook can refuse it with any code.
-            progress.Unserved[resource.GroupResource] = resource.Version;
+            progress.Unserved[resource.GroupResource] = (resource.Version, e.Code);
         }
         catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException)
         {
@@ -108,8 +112,8 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         /// <summary>Group versions that are skipped for the rest of the pass, because each resource could take another timeout.</summary>
         public HashSet<string> TimedOut { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>The resources whose list was not found, with the version that was requested.</summary>
-        public Dictionary<GroupResource, string> Unserved { get; } = [];
+        /// <summary>The resources whose list was refused with 404 or 405, with the version that was requested.</summary>
+        public Dictionary<GroupResource, (string Version, int Code)> Unserved { get; } = [];
 
         public Dictionary<string, int> Remaining { get; } = new(StringComparer.Ordinal);
 
