@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
+using MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
+using MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -22,6 +24,19 @@ public sealed class HangingWritesTests
         await client.Resource<Namespace>().CreateAsync(new Namespace { Metadata = new() { Name = name } }, default);
         await client.Resource<Namespace>().DeleteAsync(null, name, null, default);
     });
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public Task Volumes(bool isBinder, bool hasClaim) => OtherIsWrittenAsync(
+        c => isBinder ? new PersistentVolumeBinder(c) : new VolumeProtectionController(c),
+        (client, name) => client.Resource<PersistentVolume>().CreateAsync(new PersistentVolume
+        {
+            Metadata = new() { Name = name },
+            Spec = new() { ClaimRef = hasClaim ? new() { Namespace = name.Split('-')[0], Name = name } : null },
+        }, default));
 
     private static async Task OtherIsWrittenAsync(Func<ControllerContext, IController> controller, Func<KubeClient, string, Task> create)
     {

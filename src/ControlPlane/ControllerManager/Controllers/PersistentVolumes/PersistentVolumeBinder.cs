@@ -57,6 +57,8 @@ public sealed class PersistentVolumeBinder : KeyedController
             : ReconcileAsync(volume, cancellationToken);
     }
 
+    protected override string NamespaceOf(string key) => base.NamespaceOf(key) is { Length: > 0 } ns ? ns : _volumes.GroupOf(key);
+
     private PersistentVolumeClaim? BoundClaimOf(PersistentVolume volume) =>
         _claims.ByIndex(Waiting, "volume/" + volume.Name).FirstOrDefault(c => c.IsFullyBound && c.Status?.Phase == "Bound");
 

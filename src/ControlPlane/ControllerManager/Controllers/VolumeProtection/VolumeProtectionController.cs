@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
@@ -24,4 +25,6 @@ public sealed class VolumeProtectionController : KeyedController
         if (FinalizerPlan.For(volume, ProtectionFinalizers.Volume, inUse: volume.Status?.Phase == "Bound") is { } metadata)
             await Client.Resource<PersistentVolume>().UpdateAsync(volume with { Metadata = metadata }, cancellationToken);
     }
+
+    protected override string NamespaceOf(string key) => _volumes.GroupOf(key);
 }
