@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
@@ -56,5 +57,35 @@ public sealed class QuotaFlowTests
 
         Task AddAsync(string ns, string name) => client.Resource<ResourceQuota>().CreateAsync(
             new ResourceQuota { Metadata = new() { Namespace = ns, Name = name }, Spec = new() { Hard = hard } }, default);
+    }
+
+    [Fact]
+    public async Task A_list_that_hangs_is_not_awaited_and_its_arrival_is_reported()
+    {
+        var (time, counted) = (new FakeTimeProvider(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        using var server = new HeldRequests(new InMemoryApi());
+        await using var client = InMemoryApi.Client("test", server);
+        var resource = new CountedResource(client, BuiltInResources.Of<ConfigMap>(), null, _ => { }, counted.SetResult, () => { }, time,
+            NullLogger.Instance, default);
+        var count = resource.CountInAsync("default", default);
+
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Null(await count.WaitAsync(TimeSpan.FromMinutes(2)));
+        server.Released.SetResult();
+        await counted.Task.WaitAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal(0, await resource.CountInAsync("default", default));
+        await resource.StopAsync();
+    }
+
+    private sealed class HeldRequests(InMemoryApi api) : DelegatingHandler(api)
+    {
+        public TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            await Released.Task.WaitAsync(cancellationToken);
+            return await base.SendAsync(request, cancellationToken);
+        }
     }
 }

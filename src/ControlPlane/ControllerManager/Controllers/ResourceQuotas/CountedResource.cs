@@ -8,7 +8,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 /// <summary>The number of objects of one resource in each namespace.</summary>
 internal sealed class CountedResource
 {
-    private static readonly TimeSpan LongestSync = TimeSpan.FromSeconds(30);
+    /// <summary>Short, because the rest of the quota's status, and other quotas of the namespace, wait too.</summary>
+    private static readonly TimeSpan LongestSync = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, string> _namespaces = new(StringComparer.Ordinal);
@@ -17,18 +18,20 @@ internal sealed class CountedResource
     private readonly TimeProvider _time;
     private readonly long _started;
     private readonly ResourceMonitor _monitor;
+    private readonly Action _resumed;
+    private bool _isLate;
 
     /// <param name="changed">The count in this namespace has changed.</param>
-    /// <param name="resumed">A resource that had too many objects is counted again, so any of its counts may be new.</param>
+    /// <param name="resumed">A late or paused resource is counted now, so any of its counts may be new.</param>
     /// <param name="unserved">The server no longer serves the resource.</param>
     public CountedResource(KubeClient client, ResourceType resource, GroupLimits? limits, Action<string> changed, Action resumed,
         Action unserved, TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
-        (_changed, _time, _started) = (changed, time, time.GetTimestamp());
+        (_changed, _resumed, _time, _started) = (changed, resumed, time, time.GetTimestamp());
         _monitor = new ResourceMonitor(client, resource, limits, [], Add, Remove, time, log, cancellationToken, unserved, resumed);
     }
 
-    /// <summary>Waits until the objects that existed in the beginning are counted, but only for the first half minute.</summary>
+    /// <summary>Waits until the objects that existed in the beginning are counted, but only for the first second.</summary>
     /// <returns>Null if they are not counted yet, or are too many to count.</returns>
     public async Task<int?> CountInAsync(string ns, CancellationToken cancellationToken)
     {
@@ -39,6 +42,7 @@ internal sealed class CountedResource
         }
         catch (TimeoutException)
         {
+            if (!Interlocked.Exchange(ref _isLate, true)) _ = _monitor.Synced.ContinueWith(_ => _resumed(), TaskScheduler.Default);
             return null;
         }
 

@@ -11,7 +11,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 
 /// <summary>Counts objects by resource and namespace. A resource is watched from the first time that it is asked for.</summary>
 /// <param name="changed">The count of some resource in this namespace has changed. Called on the loop of a watch.</param>
-/// <param name="resumed">A resource that had too many objects is counted again, so any of its counts may be new.</param>
+/// <param name="resumed">A late or paused resource is counted now, so any of its counts may be new.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing.")]
 internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Action resumed, TimeProvider time, ILogger log)
 {
