@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
@@ -48,6 +49,33 @@ public sealed class RevisionTests
         await world.Api.UntilAsync(
             () => world.Pods.Count > 0 || world.Api.All("events").Any(e => (string?)e["reason"] == "FailedCreate"), "a pod or a warning");
         Assert.Equal((0, revisions), (world.Pods.Count, world.All<ControllerRevision>().Count));
+    }
+
+    [Fact]
+    public void A_revision_with_far_more_values_than_the_template_is_not_decoded()
+    {
+        var crafted = Revision($$"""{"containers":[{{string.Join(',', Enumerable.Repeat("{}", 10_000))}}]}""");
+        BytesToPlan(Revision("{}"));
+        Assert.InRange(BytesToPlan(crafted), 0, 1_000_000);
+    }
+
+    [Fact]
+    public void A_revision_is_decoded_only_once()
+    {
+        var large = Revision($$"""{"hostname":"{{new string('x', 1_000_000)}}"}""");
+        BytesToPlan(large);
+        Assert.InRange(BytesToPlan(large), 0, 1_000_000);
+    }
+
+    private static ControllerRevision Revision(string podSpec) =>
+        new() { Metadata = Name, Data = JsonElement.Parse($$"""{"spec":{"template":{"spec":{{podSpec}} } } }""") };
+
+    private static long BytesToPlan(ControllerRevision known)
+    {
+        var owner = new DaemonSet { ApiVersion = "apps/v1", Kind = "DaemonSet", Metadata = Name };
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.NotNull(RevisionPlan.For(owner, "DaemonSet", Template("v1"), "hash", [known], 10, null, new HashSet<string>()).Create);
+        return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 
     private static async Task AdoptsAsync<T>(T set)

@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
@@ -14,9 +16,14 @@ public static class TemplateFingerprint
 {
     public const string HashLabel = "pod-template-hash";
     private static readonly ConditionalWeakTable<PodTemplateSpec, Digest> Known = [];
+    private static readonly ConditionalWeakTable<ControllerRevision, Digest?> KnownRevisions = [];
 
     public static bool Same(PodTemplateSpec? a, PodTemplateSpec? b) =>
         a is not null && b is not null && (ReferenceEquals(a, b) || DigestOf(a) == DigestOf(b));
+
+    /// <summary>Decodes each revision only once, and does not keep its template.</summary>
+    public static bool Holds(ControllerRevision revision, PodTemplateSpec template) =>
+        KnownRevisions.GetValue(revision, static r => r.Template() is { } held ? DigestOf(held) : null) == DigestOf(template);
 
     /// <summary>A short text that depends on the template and the collision count only.</summary>
     /// <param name="collisions">How often a ReplicaSet with another template already had the name that follows from the hash.</param>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
@@ -26,13 +27,30 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
     {
         var ordered = known.OrderBy(r => r.Revision).ThenBy(r => r.Name, StringComparer.Ordinal).ToList();
         var highest = ordered.Count == 0 ? 0 : ordered[^1].Revision;
-        var same = ordered.LastOrDefault(r => TemplateFingerprint.Same(r.Template(), template));
+        var same = LastWith(template, ordered);
         var current = same is null
             ? New(owner, kind, template, hashLabel, highest + 1, collisions)
             : same.Revision == highest ? same : same with { Revision = highest + 1 };
         var idle = ordered.Where(r => limit >= 0 && r.Name != current.Name && !inUse.Contains(r.Name)).ToList();
         return new RevisionPlan(current, same is null ? current : null,
             same is not null && !ReferenceEquals(same, current) ? current : null, [.. idle.Take(Math.Max(0, idle.Count - limit))]);
+    }
+
+    /// <summary>Users can write any data, and decoding it takes hundreds of bytes for each value. So a revision is skipped if it has far
+    /// more values than the template. The margin is for the zero values that other writers include.</summary>
+    private static ControllerRevision? LastWith(PodTemplateSpec template, List<ControllerRevision> revisions)
+    {
+        var most = (2 * CountTokens(ApiJson.Serialize(template), int.MaxValue)) + 2000;
+        return revisions.FindLast(r => r.Data is { ValueKind: JsonValueKind.Object } data
+            && CountTokens(JsonMarshal.GetRawUtf8Value(data), most) < most && TemplateFingerprint.Holds(r, template));
+    }
+
+    private static int CountTokens(ReadOnlySpan<byte> json, int most)
+    {
+        var reader = new Utf8JsonReader(json, ApiJson.Reading);
+        var count = 0;
+        while (count < most && reader.Read()) count++;
+        return count;
     }
 
     private static ControllerRevision New(IKubeObject owner, string kind, PodTemplateSpec template, string hashLabel, long number,
