@@ -57,20 +57,23 @@ public sealed class JobController : KeyedController
             if (written.ResourceVersion != job.ResourceVersion) _replaced[key] = job.ResourceVersion;
         }
         foreach (var (type, reason, message) in plan.Events) Events.Event(job, type, reason, message);
-        await Task.WhenAll(plan.Release.Select(p => ReleaseAsync(p, cancellationToken)));
+        var kept = await Task.WhenAll(plan.Release.Select(p => ReleaseAsync(p, cancellationToken)));
         var failure = plan.Delete.Count > 0
             ? await _pods.DeleteAsync(job, plan.Delete, cancellationToken)
             : await _pods.CreateAsync(job, plan.Create, cancellationToken);
         if (failure is not null) throw failure;
         EnqueueAt(key, plan.CheckAgainAt);
+        if (kept.FirstOrDefault(e => e is not null) is { } error) throw error;
     }
 
     private async Task ReleaseOrphanAsync(string key, CancellationToken cancellationToken)
     {
-        if (_pods.Lister.Get(key) is { } pod && HasNoJob(pod) && !WillBeAdopted(pod)) await ReleaseAsync(pod, cancellationToken);
+        if (_pods.Lister.Get(key) is not { } pod || !HasNoJob(pod) || WillBeAdopted(pod)) return;
+        if (await ReleaseAsync(pod, cancellationToken) is { } error) throw error;
     }
 
-    private async Task ReleaseAsync(Pod pod, CancellationToken cancellationToken)
+    /// <returns>The error to throw if the pod has kept its finalizer.</returns>
+    private async Task<StatusException?> ReleaseAsync(Pod pod, CancellationToken cancellationToken)
     {
         var patch = new JsonObject
         {
@@ -82,11 +85,14 @@ public sealed class JobController : KeyedController
         };
         try
         {
-            await Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, null, cancellationToken);
+            var written = await Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, null,
+                cancellationToken);
+            return KeptFinalizer.ErrorOf(written, JobPods.TrackingFinalizer);
         }
         catch (StatusException e) when (e.IsNotFound || e.IsConflict)
         {
             // It was deleted, or replaced by another object of the same name.
+            return null;
         }
     }
 

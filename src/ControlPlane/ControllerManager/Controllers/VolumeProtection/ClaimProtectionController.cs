@@ -28,7 +28,8 @@ public sealed class ClaimProtectionController : KeyedController
         var inUse = _pods.UsersOf(claim).Any(p => Protects(p, claim));
         if (FinalizerPlan.For(claim, ProtectionFinalizers.Claim, inUse) is not { } metadata) return;
         if (claim.IsBeingDeleted && await IsInUseAsync(claim, cancellationToken)) return;
-        await Client.Resource<PersistentVolumeClaim>().UpdateAsync(claim with { Metadata = metadata }, cancellationToken);
+        var written = await Client.Resource<PersistentVolumeClaim>().UpdateAsync(claim with { Metadata = metadata }, cancellationToken);
+        if (claim.IsBeingDeleted && KeptFinalizer.ErrorOf(written, ProtectionFinalizers.Claim) is { } error) throw error;
     }
 
     /// <summary>A pod that is deleted in the foreground waits for its ephemeral claims, so these must not wait for it.</summary>
