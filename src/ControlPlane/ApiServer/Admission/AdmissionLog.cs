@@ -13,9 +13,9 @@ internal static partial class AdmissionLog
     public static partial void WebhookIgnored(ILogger log, string webhook, string reason);
 
     [LoggerMessage(203, LogLevel.Information,
-        "webhook {Webhook} annotates {Resource} {Namespace}/{Name} written by {User}: {Key}={Value}")]
+        "webhook {Webhook} annotates {Resource} {Namespace}/{Name} written by {User}: {Annotations}")]
     public static partial void WebhookAnnotated(ILogger log, string webhook, string resource, string @namespace, string name, string user,
-        string key, string value);
+        string annotations);
 
     [LoggerMessage(204, LogLevel.Warning,
         "ignored a webhook's or policy's changes to {Fields} of {Resource} {Namespace}/{Name} in a request from {User}")]

@@ -26,6 +26,7 @@ public sealed partial class WebhookTests : IAsyncLifetime
     private readonly InMemoryObjects _objects = new InMemoryObjects()
         .With("", "namespaces", """{"metadata":{"name":"default","labels":{"team":"a"}}}""");
 
+    private readonly List<string> _logged = [];
     private Func<string, JsonObject, JsonObject> _answer = (_, _) => new JsonObject { ["allowed"] = true };
     private FakeWebhook _hook = null!;
 
@@ -103,12 +104,13 @@ public sealed partial class WebhookTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_long_annotation_is_logged_in_part()
+    public async Task Without_an_audit_event_the_annotations_are_logged_in_one_short_line()
     {
-        _answer = (_, _) => Requests.Json($$$"""{"allowed":true,"auditAnnotations":{"a":"{{{new string('x', 999)}}}\ud83d\ude00"}}""");
+        var text = new string('x', 992);
+        _answer = (_, _) => Requests.Json($$$"""{"allowed":true,"auditAnnotations":{"a":"b","c":"{{{text}}}\ud83d\ude00","d":"e"}}""");
         Register("validating", "a");
-        await ValidateAsync(Write());
-        Assert.Single(_hook.Requests);
+        await ValidateAsync(Write(isAudited: false));
+        Assert.EndsWith($": a=b, c={text}", Assert.Single(_logged), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -263,14 +265,14 @@ public sealed partial class WebhookTests : IAsyncLifetime
             new JsonObject { ["metadata"] = new JsonObject { ["name"] = path }, ["webhooks"] = new JsonArray(webhook) }.ToJsonString());
     }
 
-    private AdmissionAttributes Write() => Requests.Write(_objects, "configmaps",
-        """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"cm","namespace":"default"},"data":{"k":"v"}}""");
+    private AdmissionAttributes Write(bool isAudited = true) => Requests.Write(_objects, "configmaps",
+        """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"cm","namespace":"default"},"data":{"k":"v"}}""", isAudited: isAudited);
 
     private MutatingWebhooks Mutating() => new(_objects, Nobody, () => Served, FakeWebhook.Clients(_objects), TimeProvider.System,
         NullLogger.Instance);
 
     private Task ValidateAsync(AdmissionAttributes write) =>
-        new ValidatingWebhooks(_objects, Nobody, () => Served, FakeWebhook.Clients(_objects), NullLogger.Instance)
+        new ValidatingWebhooks(_objects, Nobody, () => Served, FakeWebhook.Clients(_objects), new ListLog(_logged))
             .ValidateAsync(write, default).AsTask();
 
     private static FixedAuthorizer Nobody { get; } = new(AuthorizationDecision.NoOpinion());

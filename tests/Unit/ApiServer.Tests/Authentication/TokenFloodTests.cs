@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -7,7 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Webhooks;
 namespace MiniKube.ApiServer.Tests.Authentication;
 
 /// <summary>Anyone can send tokens, so neither the log nor the memory may grow with them.</summary>
-public sealed class TokenFloodTests : ILogger
+public sealed class TokenFloodTests
 {
     private readonly List<string> _lines = [];
     private readonly FixedTime _time = new(Requests.Now);
@@ -15,7 +14,7 @@ public sealed class TokenFloodTests : ILogger
     [Fact]
     public void Some_refusals_are_logged_and_the_others_are_counted()
     {
-        var log = new CredentialLog(this, _time);
+        var log = new CredentialLog(new ListLog(_lines), _time);
         for (var i = 0; i < 1000; i++) log.Refused("expired");
         Assert.Equal(10, _lines.Count);
         _time.Now += TimeSpan.FromSeconds(1);
@@ -39,11 +38,4 @@ public sealed class TokenFloodTests : ILogger
         Assert.Equal("busy", (await Task.WhenAll(asked))[^1]);
         Assert.Equal("yes", await cache.GetAsync([1], default));
     }
-
-    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
-
-    bool ILogger.IsEnabled(LogLevel logLevel) => true;
-
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-        Func<TState, Exception?, string> formatter) => _lines.Add(formatter(state, exception));
 }

@@ -18,7 +18,7 @@ internal static class Requests
     public static RequestContext Context(
         InMemoryObjects objects, string group, string resource, string verb = "create", string ns = "default", string name = "",
         UserInfo? user = null, string subresource = "", Action<IServiceCollection>? services = null, TimeProvider? time = null,
-        bool isCancelled = false)
+        bool isCancelled = false, bool isAudited = true)
     {
         var collection = new ServiceCollection();
         services?.Invoke(collection);
@@ -35,8 +35,10 @@ internal static class Requests
             Objects = objects,
             Writer = objects,
             Services = collection.BuildServiceProvider(),
-            Audit = new AuditedRequest(new AuthorizationAttributes { User = user ?? User("alice"), Verb = verb },
-                new AuditDecision(AuditLevel.Request, [], false)),
+            Audit = isAudited
+                ? new AuditedRequest(new AuthorizationAttributes { User = user ?? User("alice"), Verb = verb },
+                    new AuditDecision(AuditLevel.Request, [], false))
+                : null,
         };
     }
 
@@ -44,9 +46,9 @@ internal static class Requests
     public static AdmissionAttributes Write(
         InMemoryObjects objects, string resource, string? body, string group = "", string? old = null,
         AdmissionOperation operation = AdmissionOperation.Create,
-        string ns = "default", string name = "", UserInfo? user = null, string subresource = "") => new()
+        string ns = "default", string name = "", UserInfo? user = null, string subresource = "", bool isAudited = true) => new()
         {
-            Context = Context(objects, group, resource, ns: ns, name: name, user: user, subresource: subresource),
+            Context = Context(objects, group, resource, ns: ns, name: name, user: user, subresource: subresource, isAudited: isAudited),
             Operation = operation,
             Object = body is null ? null : new ApiObject(Json(body)),
             OldObject = old is null ? null : new ApiObject(Json(old)),

@@ -70,21 +70,22 @@ internal sealed class WebhookCaller(ILogger log)
         }
 
         foreach (var warning in response.Warnings?.Take(ApiLimits.WebhookMessages) ?? []) call.Request.Context.AddWarning(warning ?? "");
-        foreach (var (key, value) in response.AuditAnnotations?.Take(ApiLimits.WebhookMessages) ?? []) Annotate(call, key, value ?? "");
+        if (response.AuditAnnotations is { Count: > 0 } annotations) Annotate(call, annotations.Take(ApiLimits.WebhookMessages));
         return response.Allowed ? response : throw Refusal(call.Webhook.Name, response);
     }
 
-    private void Annotate(WebhookCall call, string key, string value)
+    /// <summary>Without an audit event, all annotations share one log line, so that a webhook cannot flood the log.</summary>
+    private void Annotate(WebhookCall call, IEnumerable<KeyValuePair<string, string?>> annotations)
     {
         var a = call.Request;
         if (a.Context.Audit is { } audit)
         {
-            audit.Annotate($"{call.Webhook.Name}/{key}", value);
+            foreach (var (key, value) in annotations) audit.Annotate($"{call.Webhook.Name}/{key}", value ?? "");
             return;
         }
 
         AdmissionLog.WebhookAnnotated(log, call.Webhook.Name, a.Resource.QualifiedResource, a.Namespace, a.ObjectName, a.User.Name,
-            OneLine(key), OneLine(value));
+            OneLine(string.Join(", ", annotations.Select(pair => $"{pair.Key}={pair.Value}"))));
     }
 
     private static string OneLine(string text)
