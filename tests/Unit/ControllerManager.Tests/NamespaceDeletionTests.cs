@@ -1,11 +1,12 @@
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControllerManager.Tests;
 
-/// <summary>Many namespaces can be deleted at the same time, so each pass must use little memory and few requests.</summary>
+/// <summary>The order of a pass, and its cost: many namespaces can be deleted at the same time.</summary>
 public sealed class NamespaceDeletionTests
 {
     private const string Groups = """
@@ -40,6 +41,25 @@ public sealed class NamespaceDeletionTests
 
         Assert.All(await Task.WhenAll(passes), content => Assert.Equal(1, Assert.Single(content.Remaining).Value));
         Assert.Equal((2, 100), (server.Discoveries, server.Lists));
+    }
+
+    [Fact]
+    public async Task A_quota_stays_until_the_other_objects_are_gone()
+    {
+        var api = new InMemoryApi();
+        await using var client = api.Client("test");
+        var (services, deleter) = (client.Resource<Service>(), new NamespaceContentDeleter(client));
+        var metadata = new ObjectMeta { Namespace = "default", Name = "a" };
+        await client.Resource<ResourceQuota>().CreateAsync(new() { Metadata = metadata }, default);
+        await services.CreateAsync(new() { Metadata = metadata with { Finalizers = ["example.com/keep"] } }, default);
+
+        await deleter.DeleteAsync("default", default);
+        Assert.Single(api.All("resourcequotas"));
+
+        var service = await services.GetAsync("default", "a", default);
+        await services.UpdateAsync(service with { Metadata = service.Metadata! with { Finalizers = null } }, default);
+        Assert.True((await deleter.DeleteAsync("default", default)).IsGone);
+        Assert.Empty(api.All("resourcequotas"));
     }
 
     private sealed class Server(string list) : HttpMessageHandler

@@ -7,9 +7,7 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 
-/// <summary>
-/// Deletes the objects of all kinds in a namespace. Pods are deleted first, so that what they use exists until they have ended.
-/// </summary>
+/// <summary>Deletes the objects of all kinds in a namespace.</summary>
 internal sealed class NamespaceContentDeleter(KubeClient client)
 {
     private readonly SharedDiscovery _discovery = new(client);
@@ -17,14 +15,11 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
     public async Task<NamespaceContent> DeleteAsync(string ns, CancellationToken cancellationToken)
     {
         var found = await _discovery.ReadAsync(cancellationToken);
-        var deletable = found.Preferred.Where(r => r.Namespaced && r.Can("list", "delete")).ToList();
         var progress = new Progress();
-        var pods = deletable.Where(r => r is { Group: "", Plural: "pods" });
-        foreach (var resource in pods) await DeleteAsync(resource, ns, progress, cancellationToken);
-        if (progress.Remaining.Count == 0 && progress.Failures.Count == 0)
+        foreach (var stage in found.Preferred.Where(r => r.Namespaced && r.Can("list", "delete")).GroupBy(StageOf).OrderBy(s => s.Key))
         {
-            foreach (var resource in deletable.Where(r => r is not { Group: "", Plural: "pods" }))
-                await DeleteAsync(resource, ns, progress, cancellationToken);
+            foreach (var resource in stage) await DeleteAsync(resource, ns, progress, cancellationToken);
+            if (progress.Remaining.Count > 0 || progress.Failures.Count > 0) break;
         }
         var stale = progress.Unserved.Count > 0 ? await CheckUnservedAsync(progress, cancellationToken) : [];
         return new NamespaceContent
@@ -35,6 +30,15 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
             Finalizers = progress.Finalizers,
         };
     }
+
+    /// <summary>Pods are deleted first, so that what they use exists until they have ended. Quotas are deleted last, because an object
+    /// with a finalizer can still be updated to use more.</summary>
+    private static int StageOf(ResourceType resource) => resource switch
+    {
+        { Group: "", Plural: "pods" } => 0,
+        { Group: "", Plural: "resourcequotas" } => 2,
+        _ => 1,
+    };
 
     /// <summary>A resource that was not found may still have objects, unless discovery shows that it was removed. As in Kubernetes,
     /// one that does not allow lists is skipped.</summary>
