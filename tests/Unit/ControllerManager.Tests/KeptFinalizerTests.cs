@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 using MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
 using MiniKube.Machinery.Api.Meta;
@@ -39,6 +40,15 @@ public sealed class KeptFinalizerTests
         var claims = client.Resource<PersistentVolumeClaim>();
         await claims.CreateAsync(new() { Metadata = Kept with { Finalizers = [ProtectionFinalizers.Claim] } }, default);
         await claims.DeleteAsync("default", "kept", null, default);
+    });
+
+    [Theory]
+    [InlineData("orphan")]
+    [InlineData("foregroundDeletion")]
+    public Task Owners(string finalizer) => IsRepeatedAsync(c => new GarbageCollector(c), async client =>
+    {
+        await client.Resource<ConfigMap>().CreateAsync(new() { Metadata = Kept with { Finalizers = [finalizer] } }, default);
+        await client.Resource<ConfigMap>().DeleteAsync("default", "kept", null, default);
     });
 
     private static async Task IsRepeatedAsync(Func<ControllerContext, IController> controller, Func<KubeClient, Task> create)

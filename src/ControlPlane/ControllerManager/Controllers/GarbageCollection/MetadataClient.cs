@@ -48,10 +48,14 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
         }
     }
 
-    public Task RemoveFinalizerAsync(PartialObject target, string finalizer, CancellationToken cancellationToken) =>
-        PatchAsync(target,
+    /// <exception cref="StatusException">The server refused, or a mutating webhook put the finalizer back.</exception>
+    public async Task RemoveFinalizerAsync(PartialObject target, string finalizer, CancellationToken cancellationToken)
+    {
+        var patched = await PatchAsync(target,
             new JsonObject { ["finalizers"] = new JsonArray([.. target.Finalizers.Where(f => f != finalizer).Select(f => (JsonNode?)f)]) },
             cancellationToken);
+        if (patched is not null && KeptFinalizer.ErrorOf(patched, finalizer) is { } error) throw error;
+    }
 
     /// <summary>Removes all owner references but these.</summary>
     /// <exception cref="StatusException">The server refused, or a mutating webhook put a reference back.</exception>
