@@ -244,6 +244,7 @@ public sealed class DeploymentPlanTests
     // The names of existing ReplicaSets depend on these values.
     [Theory]
     [InlineData(null, "548df6b887")]
+    [InlineData(0, "548df6b887")] // the first status of a StatefulSet sets the count to 0
     [InlineData(1, "6c885ccdbc")]
     public void TheHashOfATemplateStaysTheSame(int? collisions, string hash) =>
         Assert.Equal(hash, TemplateFingerprint.Hash(Template("v1"), collisions));

@@ -30,7 +30,7 @@ public static class TemplateFingerprint
     public static string Hash(PodTemplateSpec template, int? collisions)
     {
         const string Letters = "bcdfghjklmnpqrstvwxz2456789";
-        var hash = Fnv(DigestOf(template).Fnv, collisions is { } n ? "#" + n : "");
+        var hash = Fnv(DigestOf(template).Fnv, collisions is > 0 ? $"#{collisions}" : "");
         return string.Concat(
             hash.ToString(System.Globalization.CultureInfo.InvariantCulture).Select(digit => Letters[digit % Letters.Length]));
     }
