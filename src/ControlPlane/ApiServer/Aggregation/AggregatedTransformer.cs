@@ -42,7 +42,8 @@ internal sealed class AggregatedTransformer(string target, UserInfo user, bool i
             throw RedirectRefused();
         if (proxyResponse.StatusCode == HttpStatusCode.SwitchingProtocols)
             OnUpgrade?.Invoke();
-        foreach (string name in proxyResponse.Headers.Select(h => h.Key).Where(IsOwn).ToList())
+        // Parsing would split a list into one header for each item, which together can far exceed the limit for headers.
+        foreach (string name in proxyResponse.Headers.NonValidated.Select(h => h.Key).Where(IsOwn).ToList())
             proxyResponse.Headers.Remove(name);
         bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         if (isStream && httpContext.Response.StatusCode == StatusCodes.Status200OK)

@@ -132,6 +132,16 @@ public sealed class AggregatedRequestsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_header_with_a_list_stays_one_header()
+    {
+        var http = new DefaultHttpContext();
+        using var response = new HttpResponseMessage();
+        response.Headers.TryAddWithoutValidation("Accept-Ranges", "a,b,c");
+        await new AggregatedTransformer("", Alice, isStream: false).TransformResponseAsync(http, response, default);
+        Assert.Equal("a,b,c", Assert.Single(http.Response.Headers.AcceptRanges));
+    }
+
+    [Fact]
     public async Task An_invalid_status_code_is_not_passed_on()
     {
         using var response = new HttpResponseMessage((HttpStatusCode)99);
