@@ -2,9 +2,11 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
-using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
+using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
@@ -40,6 +42,26 @@ public sealed class PausedMonitorTests
             await ResumeAsync(server, () => server.Patched.Contains("owner"));
             Assert.Equal(["dependent", "owner"], server.Patched.Take(2));
         });
+    }
+
+    [Theory]
+    [InlineData(1, 200)]
+    [InlineData(3000, 100)]
+    public async Task The_owners_that_a_user_writes_do_not_pause_the_monitor(int owners, int length)
+    {
+        var owner = $$"""{"apiVersion":"example.com/v1","kind":"Thing","name":"a","uid":"{{new string('u', length)}}"}""";
+        var large = $""" "ownerReferences":[{string.Join(',', Enumerable.Repeat(owner, owners))}]""";
+        using var server = new Things(_api, [.. Enumerable.Range(0, 40).Select(i => ($"large-{i}", large)), ("small", OwnedBy("a"))]);
+        await using var client = InMemoryApi.Client("test", server);
+        var things = new ResourceType { Group = "example.com", Version = "v1", Kind = "Thing", Plural = "things" };
+        var seen = new List<PartialObject>();
+        var monitor = new ResourceMonitor(client, things, new GroupLimits(new MetadataBudget(), new MetadataBudget()), [], seen.Add,
+            _ => { }, _time, NullLogger.Instance, default);
+
+        await monitor.Synced.WaitAsync(Patience);
+        await monitor.StopAsync();
+
+        Assert.Equal((41, "small"), (seen.Count, Assert.Single(seen, o => o.Owners.Count > 0).Name));
     }
 
     [Fact]

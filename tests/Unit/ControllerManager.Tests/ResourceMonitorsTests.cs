@@ -135,7 +135,7 @@ public sealed class ResourceMonitorsTests
     /// cannot be listed, and there is a second resource of the same size.</summary>
     private sealed class LargeObjects(InMemoryApi api) : DelegatingHandler(api)
     {
-        public const int Count = 20;
+        public const int Count = 1000;
 
         public bool HasChanged { get; set; }
 
@@ -155,7 +155,7 @@ public sealed class ResourceMonitorsTests
             if (name == "apis") return Answer(Groups);
             if (name == "apiservices") return Answer("""{"items":[{"spec":{"group":"example.com","service":{}}}]}""");
             if (name == "second") IsSecondListed = true;
-            var finalizer = new string('x', 1_000_000);
+            var finalizer = new string('x', 20_000);
             var items = Enumerable.Range(0, Count)
                 .Select(i => $$"""{"metadata":{"uid":"{{name}}{{i}}","finalizers":["{{finalizer}}"]} }""");
             return Answer($$"""{"items":[{{string.Join(',', items)}}]}""");

@@ -15,6 +15,9 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
+    /// <summary>In bytes of memory. It is enough for about 80 owners.</summary>
+    private const int LargestObject = 64 * 1024;
+
     /// <summary>For the pages that all searches for dependents are reading. It is separate, so that they cannot pause a monitor.</summary>
     public MetadataBudget Searched { get; } = new();
 
@@ -24,8 +27,16 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
         new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, maxConcurrencyLevel: 1, maxItemsPerTask: 1).ExclusiveScheduler;
 
     /// <summary>UIDs and names need a limit because they are kept after their objects are deleted.</summary>
-    public static bool HasLongNames(PartialObject item) =>
-        IsLong(item.Uid, item.Namespace, item.Name) || item.Owners.Any(o => IsLong(o.Uid, o.ApiVersion, o.Kind, o.Name));
+    public static bool HasLongNames(PartialObject item) => IsLong(item.Uid, item.Namespace) || HasLongNamesFromUser(item);
+
+    /// <summary>Users choose the name, the owners and the finalizers of an object, so these must not pause the monitor for everyone.
+    /// An object that loses them is still counted, but not collected.</summary>
+    public static PartialObject Reduce(PartialObject item) => HasLongNamesFromUser(item) || MetadataBudget.SizeOf(item) > LargestObject
+        ? new(item.Resource, item.Metadata with { Name = IsLong("", item.Name) ? "" : item.Name, OwnerReferences = [], Finalizers = [] })
+        : item;
+
+    private static bool HasLongNamesFromUser(PartialObject item) =>
+        IsLong("", item.Name) || item.Owners.Any(o => IsLong(o.Uid, o.ApiVersion, o.Kind, o.Name));
 
     private static bool IsLong(string uid, params string[] names) => uid.Length > 128 || names.Any(name => name.Length > 1024);
 }

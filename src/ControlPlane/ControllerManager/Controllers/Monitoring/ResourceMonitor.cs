@@ -46,7 +46,8 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         _known = new Dictionary<string, int>(known, StringComparer.Ordinal);
         Failures = new FailureStreak(time);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _running = RunAsync(limits is null ? client.Metadata(resource) : MetadataBudget.Measured(client.Metadata(resource), Arrived), time);
+        var objects = client.Metadata(resource);
+        _running = RunAsync(limits is null ? objects : MetadataBudget.Measured(objects.Keeping(GroupLimits.Reduce), Arrived), time);
     }
 
     public ResourceType Resource { get; }
