@@ -11,6 +11,8 @@ namespace MiniKube.Scheduler.Tests;
 /// <summary>A webhook refuses the deletion of the pods whose names start with <c>kept</c>.</summary>
 public sealed class RefusedEvictionTests : IDisposable
 {
+    private static readonly Dictionary<string, string> App = new() { ["app"] = "a" };
+
     // The search for candidates may end after the first one.
     private readonly World _world = new(new SchedulerConfiguration
     {
@@ -54,6 +56,20 @@ public sealed class RefusedEvictionTests : IDisposable
         Assert.Equal(["kept-1", "kept-2", "kept-1", "kept-2"], await VictimsAsync(attempts: 4));
     }
 
+    [Theory]
+    [InlineData("a", "2")]
+    [InlineData("b", "1")]
+    public async Task A_failure_is_no_reason_to_violate_a_budget(string node, string cpu)
+    {
+        _world.Nodes([.. new[] { "a", node }.Distinct().Select(name => Make.Node(name, cpu: cpu))]);
+        _world.Budgets =
+            [new() { Metadata = new() { Namespace = "default", Name = "all" }, Spec = new() { Selector = new() { MatchLabels = App } } }];
+        Run("tenant", "kept", 1, "a");
+        Run("default", "web", 5, node);
+
+        Assert.Equal(["kept", "kept"], await VictimsAsync(attempts: 2));
+    }
+
     [Fact]
     public async Task A_failure_is_forgotten()
     {
@@ -68,6 +84,7 @@ public sealed class RefusedEvictionTests : IDisposable
     [InlineData("refusal", true)]
     [InlineData("timeout", true)]
     [InlineData("lost connection", false)]
+    [InlineData("outage", false)]
     public async Task The_writer_records_the_failures_that_a_webhook_can_cause(string failure, bool isRecorded)
     {
         using var server = new FailingDeletions(new InMemoryApi(), failure);
@@ -85,7 +102,7 @@ public sealed class RefusedEvictionTests : IDisposable
     private void Run(string ns, string name, int priority, string node)
     {
         var pod = Make.Pod(name, cpu: "1", priority: priority, node: node);
-        _world.Watch.PodAdded(pod with { Metadata = pod.Metadata! with { Namespace = ns } });
+        _world.Watch.PodAdded(pod with { Metadata = pod.Metadata! with { Namespace = ns, Labels = App } });
     }
 
     private async Task<List<string>> VictimsAsync(int attempts, TimeSpan? interval = null)
@@ -106,6 +123,7 @@ public sealed class RefusedEvictionTests : IDisposable
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             request.Method != HttpMethod.Delete ? base.SendAsync(request, cancellationToken)
             : failure == "refusal" ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.Forbidden))
+            : failure == "outage" ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.GatewayTimeout))
             : throw new HttpRequestException(failure, failure == "timeout" ? new TimeoutException() : null);
     }
 }

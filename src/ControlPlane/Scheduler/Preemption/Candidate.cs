@@ -11,11 +11,11 @@ public sealed record Candidate(string Node, IReadOnlyList<PodInfo> Victims, int 
 /// <summary>Chooses the candidate whose preemption does the least harm.</summary>
 public static class CandidateChoice
 {
-    /// <summary>The lowest penalty, then the fewest violated budgets, then the lowest maximum priority, then the lowest sum of priorities,
+    /// <summary>The fewest violated budgets, then the lowest penalty, then the lowest maximum priority, then the lowest sum of priorities,
     /// then the fewest victims, then the candidate whose most important victims started last.</summary>
     public static Candidate Best(IReadOnlyList<Candidate> candidates) => candidates
-        .OrderBy(c => c.Penalty)
-        .ThenBy(c => c.Violations)
+        .OrderBy(c => c.Violations)
+        .ThenBy(c => c.Penalty)
         .ThenBy(c => c.Victims.Count == 0 ? int.MinValue : c.Victims[0].Priority)
         .ThenBy(c => c.Victims.Sum(v => v.Priority + (long)int.MaxValue + 1))
         .ThenBy(c => c.Victims.Count)

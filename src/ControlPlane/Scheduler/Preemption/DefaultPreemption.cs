@@ -61,7 +61,7 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
 
     /// <summary>
     /// Finds a small set of victims: removes all pods of lower priority, and then adds those back that still fit, the most important first.
-    /// Pods with a penalty for a failed eviction come before all others, followed by those that a budget protects.
+    /// Pods that a budget protects come before all others, followed by those with a penalty for a failed eviction.
     /// </summary>
     private (Candidate? Candidate, PluginStatus Status) Try(CycleState state, PodInfo pod, NodeInfo node)
     {
@@ -75,7 +75,8 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
         var budgeted = violating.ToHashSet();
         var victims = new List<PodInfo>();
         var violations = 0;
-        foreach (var candidate in violating.Concat(free).OrderByDescending(context.Preemption.Failures.PenaltyOf))
+        var ordered = violating.Concat(free).OrderByDescending(budgeted.Contains).ThenByDescending(context.Preemption.Failures.PenaltyOf);
+        foreach (var candidate in ordered)
         {
             var with = emptied.With(candidate);
             if (FilterRunner.RunWithNominated(profile, state, pod, with, context.Nominated).IsSuccess)

@@ -70,12 +70,16 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
         {
             // It is already gone.
         }
-        catch (Exception e) when (e is not (OperationCanceledException or HttpRequestException { InnerException: not TimeoutException }))
+        catch (Exception e) when (MayBeCausedByAdmission(e))
         {
-            Failures.Add(victim); // a webhook can cause a timeout, but not a lost connection
+            Failures.Add(victim);
             throw;
         }
     }
+
+    /// <summary>An overloaded server, a store without a leader and a lost connection say nothing about the victim.</summary>
+    private static bool MayBeCausedByAdmission(Exception error) => error is StatusException { IsWebhookRefusal: true }
+        or StatusException { Code: not (429 or 503 or 504) } or HttpRequestException { InnerException: TimeoutException };
 
     private byte[] Disrupted(PodInfo victim, PodInfo preemptor)
     {

@@ -28,7 +28,7 @@ public sealed class StatusException : Exception
 
     /// <summary>An admission webhook can refuse with any code, reason and causes, so they say nothing about the stored object. Only
     /// the message identifies such a refusal, here and in Kubernetes.</summary>
-    private bool IsWebhookRefusal => Message.StartsWith(ApiErrors.WebhookPrefix, StringComparison.Ordinal);
+    public bool IsWebhookRefusal => Message.StartsWith(ApiErrors.WebhookPrefix, StringComparison.Ordinal);
 
     public bool IsNotFound => !IsWebhookRefusal && Is(StatusReason.NotFound, HttpStatusCode.NotFound);
 
