@@ -85,7 +85,7 @@ public sealed class NamespaceContentTests
 
         public Exception? Cause { get; init; }
 
-        /// <summary>Is made to discovery once all resources were listed.</summary>
+        /// <summary>A replacement that is applied to discovery once all resources have been listed.</summary>
         public (string Before, string After) Change { get; init; } = ("v1", "v1");
 
         public bool HasDeletedOther { get; private set; }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Client.Rest;
@@ -29,11 +30,16 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>UIDs and names need a limit because they are kept after their objects are deleted.</summary>
     public static bool HasLongNames(PartialObject item) => IsLong(item.Uid, item.Namespace) || HasLongNamesFromUser(item);
 
-    /// <summary>Users choose the name, the owners and the finalizers of an object, so these must not pause the monitor for everyone.
+    /// <summary>Users choose the name, the owners and the finalizers of an object, and one object must not pause the monitor for everyone.
     /// An object that loses them is still counted, but not collected.</summary>
-    public static PartialObject Reduce(PartialObject item) => HasLongNamesFromUser(item) || MetadataBudget.SizeOf(item) > LargestObject
-        ? new(item.Resource, item.Metadata with { Name = IsLong("", item.Name) ? "" : item.Name, OwnerReferences = [], Finalizers = [] })
-        : item;
+    public static PartialObject Reduce(PartialObject item) => !HasLongNamesFromUser(item) && MetadataBudget.SizeOf(item) <= LargestObject
+        ? item
+        : new(item.Resource, item.Metadata with
+        {
+            Name = IsLong("", item.Name) ? "" : item.Name,
+            OwnerReferences = [],
+            Finalizers = [.. item.Finalizers.Intersect([OwnershipGraph.OrphanFinalizer, OwnershipGraph.ForegroundFinalizer])],
+        });
 
     private static bool HasLongNamesFromUser(PartialObject item) =>
         IsLong("", item.Name) || item.Owners.Any(o => IsLong(o.Uid, o.ApiVersion, o.Kind, o.Name));

@@ -59,6 +59,9 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     /// </summary>
     public Task Synced => _synced.Task;
 
+    /// <summary>Whether a complete list has been reported. Read it after <see cref="Synced"/> has completed.</summary>
+    public bool IsListed { get; private set; }
+
     /// <summary>Whether the limits were exceeded, and no complete list has been reported since.</summary>
     public bool IsPaused => _isPaused;
 
@@ -82,6 +85,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         var present = items.Select(i => i.Uid).ToHashSet(StringComparer.Ordinal);
         foreach (var uid in _known.Keys.Where(k => !present.Contains(k)).ToList()) Remove(uid);
         foreach (var item in items) Add(item);
+        IsListed = true;
         _synced.TrySetResult();
         if (!_isPaused) return;
         _isPaused = false;

@@ -42,7 +42,7 @@ internal sealed class CountedResource
         }
         catch (TimeoutException)
         {
-            if (!Interlocked.Exchange(ref _isLate, true)) _ = _monitor.Synced.ContinueWith(_ => _resumed(), TaskScheduler.Default);
+            if (!Interlocked.Exchange(ref _isLate, true)) _ = _monitor.Synced.ContinueWith(ReportLateList, TaskScheduler.Default);
             return null;
         }
 
@@ -51,6 +51,12 @@ internal sealed class CountedResource
     }
 
     public Task StopAsync() => _monitor.StopAsync();
+
+    /// <summary>A late 404 is not reported: the quotas would start another monitor, and so on without end.</summary>
+    private void ReportLateList(Task synced)
+    {
+        if (_monitor.IsListed) _resumed();
+    }
 
     private void Add(PartialObject obj)
     {

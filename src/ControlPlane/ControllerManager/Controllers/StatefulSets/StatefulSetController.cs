@@ -58,8 +58,9 @@ public sealed class StatefulSetController : KeyedController
         try
         {
             if (!set.IsBeingDeleted) await CorrectClaimsAsync(set, pods, plan, cancellationToken);
+            var earlier = plan.Create.Any(c => c.Revision != update) ? known.First(r => r.Name == current).Template() : null;
             foreach (var (ordinal, revision) in plan.Create)
-                await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
+                await CreateAsync(set, revision == update ? template : earlier ?? template, revision, ordinal, cancellationToken);
             var (delete, retryAt) = _backoff.Admit(key, plan.Delete, SteadyNow);
             EnqueueAfter(key, retryAt - SteadyNow);
             foreach (var pod in delete) await DeleteAsync(set, pod, cancellationToken);
@@ -78,9 +79,6 @@ public sealed class StatefulSetController : KeyedController
     {
         foreach (var set in _sets.InNamespace(claim.Namespace).Where(s => StatefulPods.MayUse(s, claim))) Queue.Add(set.Key);
     }
-
-    private static PodTemplateSpec? TemplateOf(IEnumerable<ControllerRevision> known, string revision) =>
-        known.FirstOrDefault(r => r.Name == revision)?.Template();
 
     private async Task CreateAsync(StatefulSet set, PodTemplateSpec template, string revision, int ordinal,
         CancellationToken cancellationToken)
