@@ -9,8 +9,8 @@ namespace MiniKube.Machinery.Client.Rest;
 /// <summary>Sends requests by path, with bytes as body. Responses are returned whatever their status.</summary>
 public sealed class RawClient
 {
-    /// <summary>Of a stream that is refused. Streams are also requested from kubelets, which are not trusted.</summary>
-    private const int MaxErrorBytes = 256 * 1024;
+    /// <summary>Of a stream that is refused, and of an ERROR event. Kubelets and aggregated API servers are not trusted.</summary>
+    internal const int MaxErrorBytes = 256 * 1024;
 
     /// <summary>Longer than any label selector that fits into a URL.</summary>
     private const int ShortValueBytes = 32 * 1024;

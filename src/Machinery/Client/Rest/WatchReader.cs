@@ -14,22 +14,25 @@ internal static class WatchReader
     /// <summary>In an event or a list. Aggregated API servers can send more than the store would hold.</summary>
     internal const int LongestObject = 4 * ApiLimits.ObjectBytes;
 
+    private const int LongestType = 64;
+
     /// <param name="report">Called for each object that cannot be decoded. Its deletion is reported nevertheless. Any other change of it
     /// becomes a bookmark, so that its last known state stays valid and the watch resumes after it.</param>
     /// <exception cref="StatusException">The server sent an ERROR event.</exception>
-    /// <exception cref="JsonException">A line is not an event.</exception>
+    /// <exception cref="JsonException">A line is not an event, or is too long.</exception>
     public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(Stream stream, ObjectFormat<T> format,
         Action<UnreadableObject> report, [EnumeratorCancellation] CancellationToken cancellationToken)
         where T : class, IKubeObject
     {
         var reader = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 16 * 1024, leaveOpen: true));
+        long scanned = 0;
         try
         {
             while (true)
             {
                 var result = await reader.ReadAsync(cancellationToken);
                 var buffer = result.Buffer;
-                while (TakeLine(ref buffer, out var line))
+                while (TakeLine(ref buffer, ref scanned, out var line))
                 {
                     if (!line.IsEmpty) yield return Parse(line, format, report);
                 }
@@ -47,40 +50,29 @@ internal static class WatchReader
         }
     }
 
-    private static bool TakeLine(ref ReadOnlySequence<byte> buffer, out ReadOnlySequence<byte> line)
+    /// <param name="scanned">How many bytes at the start of the buffer are known to contain no line break.</param>
+    private static bool TakeLine(ref ReadOnlySequence<byte> buffer, ref long scanned, out ReadOnlySequence<byte> line)
     {
-        if (buffer.PositionOf((byte)'\n') is not { } end)
+        if (buffer.Slice(scanned).PositionOf((byte)'\n') is not { } end)
         {
+            scanned = buffer.Length;
             line = default;
             return false;
         }
 
+        scanned = 0;
         line = buffer.Slice(0, end);
         buffer = buffer.Slice(buffer.GetPosition(1, end));
         return true;
     }
 
     private static WatchEvent<T> Parse<T>(ReadOnlySequence<byte> line, ObjectFormat<T> format, Action<UnreadableObject> report)
-        where T : class, IKubeObject => Parse(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), format, report);
-
-    private static WatchEvent<T> Parse<T>(ReadOnlySpan<byte> line, ObjectFormat<T> format, Action<UnreadableObject> report)
         where T : class, IKubeObject
     {
-        string? type = null;
-        ReadOnlySpan<byte> body = default;
-        var reader = new Utf8JsonReader(line, ApiJson.Reading);
-        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) throw new JsonException("a watch event must be an object");
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-        {
-            var isType = reader.ValueTextEquals("type"u8);
-            var isObject = reader.ValueTextEquals("object"u8);
-            reader.Read();
-            var start = (int)reader.TokenStartIndex;
-            if (isType && reader.TokenType == JsonTokenType.String) type = reader.GetString();
-            reader.Skip();
-            if (isObject) body = line[start..(int)reader.BytesConsumed];
-        }
-
+        var (type, json) = Split(line);
+        if (type == "ERROR" && json.Length > RawClient.MaxErrorBytes)
+            throw new JsonException($"the error of a watch is longer than {RawClient.MaxErrorBytes} bytes");
+        var body = json.IsSingleSegment ? json.FirstSpan : json.ToArray();
         return type switch
         {
             "ADDED" => Event(WatchEventType.Added, body, format, report),
@@ -90,6 +82,27 @@ internal static class WatchReader
             "ERROR" => throw new StatusException(StatusReader.Read(body)),
             _ => throw new JsonException($"unknown watch event type \"{type}\""),
         };
+    }
+
+    private static (string? Type, ReadOnlySequence<byte> Body) Split(ReadOnlySequence<byte> line)
+    {
+        string? type = null;
+        var body = ReadOnlySequence<byte>.Empty;
+        var reader = new Utf8JsonReader(line, ApiJson.Reading);
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) throw new JsonException("a watch event must be an object");
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var isType = reader.ValueTextEquals("type"u8);
+            var isObject = reader.ValueTextEquals("object"u8);
+            reader.Read();
+            var start = reader.TokenStartIndex;
+            if (isType && reader.TokenType == JsonTokenType.String && reader.BytesConsumed - start <= LongestType)
+                type = reader.GetString();
+            reader.Skip();
+            if (isObject) body = line.Slice(start, reader.BytesConsumed - start);
+        }
+
+        return (type, body);
     }
 
     private static WatchEvent<T> Event<T>(WatchEventType type, ReadOnlySpan<byte> body, ObjectFormat<T> format,
