@@ -140,14 +140,17 @@ public sealed class DocumentTests
         Assert.Same(program.Evaluate([self, self]).Value.AsObject, program.Evaluate([self, self]).Value.AsObject);
     }
 
-    [Fact]
-    public void A_duration_in_words_is_parsed_once()
+    [Theory]
+    [InlineData("every", "1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d")]
+    [InlineData("every", "1s1s1s1s1s1s1s1s1s1s1s1s1s1s1s1s1s1s1s1s")]
+    [InlineData("at", "2020-01-01T00:00:00Z")]
+    public void A_short_text_with_a_format_is_parsed_once(string field, string value)
     {
-        var (text, schema) = (JsonValue.Create(string.Concat(Enumerable.Repeat("1d", 20))), Schema.Find("spec")!.Node.Find("every")!.Node);
-        CelDocument.Of(text, schema);
+        var (text, schema) = (JsonNode.Parse($"\"{value}\""), Schema.Find("spec")!.Node.Find(field)!.Node);
+        Assert.False(CelDocument.Of(text, schema).IsError);
         var before = GC.GetAllocatedBytesForCurrentThread();
         for (var i = 0; i < 1000; i++) CelDocument.Of(text, schema);
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 500_000);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000);
     }
 
     [Theory]

@@ -61,6 +61,9 @@ public sealed class HostileExpressionTests
     [InlineData("self.exists(n, {1: true}[self])")]
     [InlineData("self.all(n, {1: true}[self] || true)")]
     [InlineData("self.exists(n, timestamp(0).getHours('No/Such') == 0)")]
+    [InlineData("self.all(n, '%.0f'.format([1.7e308]) != '')")]
+    [InlineData("self.all(n, '%.1000e'.format([5e-324]) != '')")]
+    [InlineData("self.all(n, '%s'.format([[1.7e308]]) != '')")]
     public void What_costs_little_and_does_much_is_counted(string expression)
     {
         var outcome = Compile(expression).Evaluate([CelValue.ListOf([.. Enumerable.Range(0, 3000).Select(n => (CelValue)n)])]);

@@ -12,14 +12,11 @@ public static class CelDocument
 {
     private const int LongText = 64;
 
-    /// <summary>Typical timestamps and durations have fewer characters than this.</summary>
-    private const int LongFormattedText = 40;
-
     /// <summary>A parsed document would decode a text whenever it is read, and each list made of such texts would have copies.</summary>
     private static readonly ConditionalWeakTable<JsonValue, string> LongTexts = [];
 
-    /// <summary>Durations can be slow to parse, but reading one costs only 1.</summary>
-    private static readonly ConditionalWeakTable<JsonNode, StrongBox<CelValue>> SlowValues = [];
+    /// <summary>Texts with a format, such as timestamps, are slow to parse, but reading one costs only 1.</summary>
+    private static readonly ConditionalWeakTable<JsonNode, StrongBox<CelValue>> ParsedTexts = [];
 
     /// <summary>A document without a schema: numbers are of the type that fits them, and all strings are strings.</summary>
     public static CelValue Of(JsonNode? node) => node switch
@@ -46,10 +43,7 @@ public static class CelDocument
             SchemaType.Integer => OfScalar(node as JsonValue) is { Kind: CelKind.Int } number ? number : Invalid("int"),
             SchemaType.Number => ToDouble(OfScalar(node as JsonValue)),
             SchemaType.Boolean => OfScalar(node as JsonValue) is { Kind: CelKind.Bool } value ? value : Invalid("bool"),
-            SchemaType.String or SchemaType.Time or SchemaType.MicroTime or SchemaType.Bytes =>
-                OfScalar(node as JsonValue) is { Kind: CelKind.String } text
-                    ? OfFormatted(node, text.AsString, FormatOf(schema))
-                    : Invalid("string"),
+            SchemaType.String or SchemaType.Time or SchemaType.MicroTime or SchemaType.Bytes => OfString(node, FormatOf(schema)),
             _ => Of(node),
         };
     }
@@ -95,13 +89,12 @@ public static class CelDocument
         _ => Invalid("float"),
     };
 
-    private static CelValue OfFormatted(JsonNode node, string text, string? format)
-    {
-        var isShort = text.Length <= LongFormattedText;
-        if (format is null || (isShort && format != "duration")) return OfText(text, format);
-        if (isShort && CelDuration.TryParse(text, out var nanoseconds)) return CelValue.FromDuration(nanoseconds);
-        return SlowValues.GetOrAdd(node, static (_, s) => new StrongBox<CelValue>(OfText(s.text, s.format)), (text, format)).Value;
-    }
+    private static CelValue OfString(JsonNode node, string? format) => format is "date-time" or "date" or "duration" or "byte"
+        ? ParsedTexts.GetOrAdd(node, static (n, f) => new StrongBox<CelValue>(Parse(n, f)), format).Value
+        : Parse(node, null);
+
+    private static CelValue Parse(JsonNode node, string? format) =>
+        OfScalar(node as JsonValue) is { Kind: CelKind.String } text ? OfText(text.AsString, format) : Invalid("string");
 
     private static CelValue OfText(string text, string? format)
     {

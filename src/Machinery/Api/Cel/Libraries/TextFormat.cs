@@ -10,6 +10,7 @@ internal static class TextFormat
 {
     private const int DefaultPrecision = 6;
     private const int LargestPrecision = 1000;
+    private const int BitsPerStep = 16;
 
     public static CelValue Format(CelCall call)
     {
@@ -63,8 +64,8 @@ internal static class TextFormat
         {
             's' => null,
             'd' => Decimal(value),
-            'f' => Real(value, v => v.ToString($"F{precision}", CultureInfo.InvariantCulture)),
-            'e' => Real(value, v => Scientific(v, precision)),
+            'f' => Real(value, v => Digits(v, $"F{precision}", budget)),
+            'e' => Real(value, v => Scientific(v, precision, budget)),
             'b' => value.Kind == CelKind.Bool ? (value.AsBool ? "1" : "0") : InBase(value, 2),
             'o' => InBase(value, 8),
             'x' => Hex(value),
@@ -109,18 +110,19 @@ internal static class TextFormat
             case CelKind.Object or CelKind.Error:
                 return value.Error ?? $"error during formatting: {Demand('s')}, was given {Conversions.TypeName(value)}";
             default:
-                var text = isLiteral ? Literal(value) : value.Kind == CelKind.Double ? DoubleText.Plain(value.AsDouble) : value.ToString();
+                var text = isLiteral ? Literal(value, budget)
+                    : value.Kind == CelKind.Double ? DoubleText.Plain(value.AsDouble) : value.ToString();
                 budget.Work(text.Length);
                 result.Append(text);
                 return null;
         }
     }
 
-    private static string Literal(in CelValue value) => value.Kind switch
+    private static string Literal(in CelValue value, CelBudget budget) => value.Kind switch
     {
         CelKind.String => StringLibrary.Quote(value.AsString),
         CelKind.Bytes => $"b{StringLibrary.Quote(value.ToString())}",
-        CelKind.Double => value.AsDouble.ToString($"F{DefaultPrecision}", CultureInfo.InvariantCulture),
+        CelKind.Double => Digits(value.AsDouble, $"F{DefaultPrecision}", budget),
         CelKind.Duration => $"duration(\"{value}\")",
         CelKind.Timestamp => $"timestamp(\"{value}\")",
         _ => value.ToString(),
@@ -135,7 +137,7 @@ internal static class TextFormat
             map.TryGet(key, out var value);
             var text = new StringBuilder();
             if (AppendText(text, value, budget, budget.IsKubernetes) is { } error) return error;
-            entries.Add((budget.IsKubernetes ? Literal(key) : key.ToString(), text.ToString()));
+            entries.Add((budget.IsKubernetes ? Literal(key, budget) : key.ToString(), text.ToString()));
             budget.Work(32 + entries[^1].Key.Length + text.Length);
         }
 
@@ -158,9 +160,17 @@ internal static class TextFormat
         return double.IsFinite(number) ? write(number) : DoubleText.Plain(number);
     }
 
-    private static string Scientific(double value, int precision)
+    /// <summary>Each digit takes a division of integers that have about as many bits as the binary exponent of the value.</summary>
+    private static string Digits(double value, string format, CelBudget budget)
     {
-        var text = value.ToString($"e{precision}", CultureInfo.InvariantCulture);
+        var text = value.ToString(format, CultureInfo.InvariantCulture);
+        if (double.IsFinite(value) && value != 0) budget.Work(text.Length * (Math.Abs(Math.ILogB(value)) / BitsPerStep));
+        return text;
+    }
+
+    private static string Scientific(double value, int precision, CelBudget budget)
+    {
+        var text = Digits(value, $"e{precision}", budget);
         var exponent = text.IndexOf('e', StringComparison.Ordinal) + 2;
         return text[..exponent] + text[exponent..].TrimStart('0').PadLeft(2, '0');
     }
