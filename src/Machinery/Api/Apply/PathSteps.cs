@@ -11,6 +11,9 @@ internal static class PathSteps
     /// <summary>A step is printed again for each path below it.</summary>
     private const int LongestPrinted = 400;
 
+    /// <summary>The names and values of the defaults in one key. They are repeated for each element, however small it is.</summary>
+    private const int LongestDefaults = 256;
+
     public static string Field(string name) => "f:" + name;
 
     public static string Value(JsonNode? value) => "v:" + Text(value is JsonValue ? value : Sorted(value));
@@ -18,15 +21,21 @@ internal static class PathSteps
     public static bool IsField(string step) => step.StartsWith("f:", StringComparison.Ordinal);
 
     /// <summary>
-    /// The step to an element of a map list; members that are absent take their default. Null if the element lacks a key.
+    /// The step to an element of a map list; members that are absent take their default. Null if the element lacks a key, or if the
+    /// defaults are too long.
     /// </summary>
     public static string? Key(JsonNode? element, SchemaNode list)
     {
         if (element is not JsonObject obj) return null;
         var members = new List<KeyValuePair<string, JsonNode?>>(list.ListKeys.Count);
+        long defaults = 0;
         foreach (var key in list.ListKeys)
         {
-            if ((obj[key] ?? list.Element?.Find(key)?.Default) is { } value) members.Add(new(key, value));
+            var value = obj[key];
+            if (value is null && list.Element?.Find(key) is { Default: not null } field)
+                (value, defaults) = (field.Default, defaults + field.DefaultBytes);
+            if (defaults > LongestDefaults) return null;
+            if (value is not null) members.Add(new(key, value));
         }
 
         return members.Count == 0 ? null : Key(members);

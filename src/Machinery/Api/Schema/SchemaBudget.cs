@@ -12,6 +12,9 @@ public sealed class SchemaBudget(long steps = SchemaBudget.MostSteps)
 
     internal long Left => _left;
 
+    /// <summary>The additional steps to look up a long name of the schema in an object.</summary>
+    internal static int StepsToFind(string name) => name.Length / 128;
+
     /// <returns>False if the budget is exceeded.</returns>
     internal bool Spend(long steps) => _left >= 0 && (_left -= steps) >= 0;
 }

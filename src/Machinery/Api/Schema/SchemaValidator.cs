@@ -106,6 +106,7 @@ public static class SchemaValidator
 
     private static void CheckField(JsonObject obj, SchemaField field, FieldPath path, SchemaErrors errors)
     {
+        if (SchemaBudget.StepsToFind(field.Name) is > 0 and var steps && !errors.Spend(steps)) return;
         var value = obj[field.Name];
         var mayBeNull = field.Node is { IsNullable: true } or { IsStructural: true, Type: SchemaType.Any }; // as in the parts of anyOf
         if (value is null && !(mayBeNull && obj.ContainsKey(field.Name)))

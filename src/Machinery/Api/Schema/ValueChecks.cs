@@ -46,15 +46,20 @@ internal static class ValueChecks
     {
         if (schema.ListType is not (ListType.Set or ListType.Map)) return;
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        for (var i = 0; i < list.Count && errors.Spend(StepsToWrite + schema.ListKeys.Count); i++)
+        var steps = StepsToWrite + schema.ListKeys.Sum(key => 1 + SchemaBudget.StepsToFind(key));
+        for (var i = 0; i < list.Count && errors.Spend(steps); i++)
         {
-            var identity = schema.ListType == ListType.Set ? list[i] : list[i] is JsonObject element ? KeysOf(element, schema) : null;
-            if (!seen.Add(identity is null ? $"null {i}" : TextOf(identity))) errors.Add(FieldError.Duplicate(path.Index(i), identity));
+            if (schema.ListType == ListType.Set && list[i] is { } item && !seen.Add(TextOf(item)))
+                errors.Add(FieldError.Duplicate(path.Index(i), item));
+            if (schema.ListType == ListType.Map && list[i] is JsonObject element && !seen.Add(IdentityOf(element, schema)))
+                errors.Add(FieldError.Duplicate(path.Index(i), KeysOf(element, schema)));
         }
     }
 
-    /// <summary>Returns the same string for elements of a keyed list that have equal keys.</summary>
-    public static string IdentityOf(JsonObject element, SchemaNode list) => TextOf(KeysOf(element, list));
+    /// <summary>Returns the same string for elements of a keyed list that have equal keys. It omits their names, which can be long.
+    /// </summary>
+    public static string IdentityOf(JsonObject element, SchemaNode list) =>
+        string.Join(',', list.ListKeys.Select(key => TextOf(element[key])));
 
     public static (bool IsText, string Text) EnumKey(JsonNode? value) =>
         value is JsonValue scalar && scalar.TryGetValue<string>(out var text) ? (true, text) : (false, TextOf(value));

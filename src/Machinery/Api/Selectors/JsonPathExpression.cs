@@ -34,7 +34,7 @@ public sealed class JsonPathExpression
             {
                 i++;
                 var name = ReadName(text, ref i);
-                if (name.Length > 0) steps.Add(name == "*" ? Children : n => Member(n, name));
+                if (name.Length > 0) steps.Add(name == "*" ? Children : Member(name));
             }
             else if (text[i] == '[')
             {
@@ -46,7 +46,7 @@ public sealed class JsonPathExpression
             {
                 var name = ReadName(text, ref i);
                 if (name.Length == 0) throw new FormatException($"unexpected \"{text[i]}\" in path \"{path}\"");
-                steps.Add(n => Member(n, name));
+                steps.Add(Member(name));
             }
         }
 
@@ -121,7 +121,7 @@ public sealed class JsonPathExpression
         if (inside == "*") return Children;
         if (inside.StartsWith("?(", StringComparison.Ordinal))
             return inside.EndsWith(')') ? JsonPathFilter.Parse(inside[2..^1].Trim()).Apply : throw new FormatException("unterminated filter");
-        if (inside.Length > 1 && inside[0] is '\'' or '"') return n => Member(n, inside[1..^1]);
+        if (inside.Length > 1 && inside[0] is '\'' or '"') return Member(inside[1..^1]);
         if (inside.Contains(':', StringComparison.Ordinal)) return Slice(inside);
         if (int.TryParse(inside, CultureInfo.InvariantCulture, out var index))
             return n => n is JsonArray a && (index < 0 ? a.Count + index : index) is var at && at >= 0 && at < a.Count ? [a[at]] : [];
@@ -144,8 +144,9 @@ public sealed class JsonPathExpression
     private static int At(int? bound, int count, int otherwise) =>
         Math.Clamp(bound is { } b ? (b < 0 ? count + b : b) : otherwise, 0, count);
 
-    private static IEnumerable<JsonNode?> Member(JsonNode? node, string name) =>
-        node is JsonObject o && o.TryGetPropertyValue(name, out var value) ? [value] : [];
+    /// <summary>A name that is too long for a key is not looked up, because each lookup would read all of it.</summary>
+    private static Func<JsonNode?, IEnumerable<JsonNode?>> Member(string name) =>
+        n => n is JsonObject o && name.Length <= ApiLimits.KeyLength && o.TryGetPropertyValue(name, out var value) ? [value] : [];
 
     private static IEnumerable<JsonNode?> Children(JsonNode? node) => node switch
     {

@@ -12,6 +12,7 @@ public sealed class JsonPathFilter
     private readonly JsonPathExpression _left;
     private readonly string? _comparison;
     private readonly string? _literal;
+    private readonly double? _literalNumber;
     private readonly JsonPathExpression? _right;
 
     private JsonPathFilter(JsonPathExpression left, string? comparison, string? literal, JsonPathExpression? right)
@@ -19,6 +20,7 @@ public sealed class JsonPathFilter
         _left = left;
         _comparison = comparison;
         _literal = literal;
+        _literalNumber = NumberOf(literal);
         _right = right;
     }
 
@@ -58,9 +60,11 @@ public sealed class JsonPathFilter
         };
     }
 
-    private static int Compare(JsonNode? node, string expected)
+    private static double? NumberOf(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private int Compare(JsonNode? node, string expected)
     {
-        if (node?.GetValueKind() == JsonValueKind.Number && double.TryParse(expected, CultureInfo.InvariantCulture, out var number))
+        if (node?.GetValueKind() == JsonValueKind.Number && (_right is null ? _literalNumber : NumberOf(expected)) is { } number)
             return ((double)node).CompareTo(number);
         return string.CompareOrdinal(JsonPathExpression.Text(node), expected);
     }

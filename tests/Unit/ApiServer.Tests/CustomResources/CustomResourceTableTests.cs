@@ -20,6 +20,15 @@ public sealed class CustomResourceTableTests
         Assert.Equal(deep, (string?)Row($$"""{"a":{{deep}}}""", ".a")[^1]);
     }
 
+    [Fact]
+    public void A_name_in_a_path_is_not_copied_for_each_item()
+    {
+        string json = $$"""{"a":[{{string.Join(',', Enumerable.Repeat("{}", 1000))}}]}""";
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Null(Row(json, $".a[*]['{new string('m', 100_000)}']")[^1]);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20_000_000);
+    }
+
     private static JsonArray Row(string json, params string[] paths)
     {
         using var row = new MemoryStream();
