@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
@@ -46,7 +47,8 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
             void Act(PolicyViolation violation)
             {
                 if (actions.Contains("Deny")) refusal ??= Refusal(policy, violation);
-                if (actions.Contains("Warn")) a.Context.AddWarning($"Validation failed for {Describe(policy)}: {violation.Message}");
+                if (actions.Contains("Warn") && violation.Message.Length <= ApiLimits.WarningText) // a longer warning would be dropped
+                    a.Context.AddWarning($"Validation failed for {Describe(policy)}: {violation.Message}");
                 audit?.Add(policy.Name, policy.BindingName, actions, violation);
             }
         }

@@ -10,18 +10,21 @@ internal static class ExpensiveExpressions
     private const long HighCost = 200_000;
 
     /// <summary>The cost at which an evaluation is stopped and restarted in the queue for expensive work.</summary>
-    private const long TrialCost = 50_000;
+    public const long TrialCost = 50_000;
 
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
     public static CelOutcome Evaluate(
         string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent, CancellationToken cancellationToken) =>
         spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost, cancellationToken) is { Spent: < TrialCost } cheap
             ? cheap
+            : LongWork.HasTurn ? program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken)
             : InTurn(ns, program, inputs, costLimit, cancellationToken);
 
     /// <summary>Parsing or changing an object for a policy.</summary>
-    public static T Run<T>(RequestContext c, int bytes, Func<T> work) =>
-        (c.PolicyCost += bytes) < HighCost ? work() : LongWork.Expressions.InTurn(c.Namespace, work);
+    public static T Run<T>(RequestContext c, int bytes, Func<T> work) => Run(c.Namespace, c.PolicyCost += bytes, work);
+
+    /// <summary>Evaluations within the work share its turn.</summary>
+    public static T Run<T>(string ns, long spent, Func<T> work) => spent < HighCost ? work() : LongWork.Expressions.InTurn(ns, work);
 
     private static CelOutcome InTurn(
         string ns, CelProgram program, CelValue[] inputs, long costLimit, CancellationToken cancellationToken) =>

@@ -19,6 +19,8 @@ internal sealed class LongWork(SemaphoreSlim turns)
     /// <summary>Owners are spread over these by their hash. Each can use half of the turns.</summary>
     private readonly SemaphoreSlim[] _shares = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim((turns.CurrentCount + 1) / 2))];
 
+    public static bool HasTurn => _hasTurn;
+
     public static LongWork Expressions { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
 
     public static LongWork Decoding { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));

@@ -112,4 +112,19 @@ public sealed partial class ValidatingPolicyTests
         public ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken) =>
             new(new AuthorizationDecision(AuthorizationVerdict.Deny, string.Join(' ', attributes.User.Groups)));
     }
+
+    [Theory]
+    [InlineData("""{"expression":"false","message":" LONG"}""")]
+    [InlineData("""{"expression":"false // LONG"}""")]
+    [InlineData("""{"expression":"object.missing == 1 // LONG"}""")]
+    public async Task The_texts_of_a_policy_are_not_copied_for_each_parameter(string validation)
+    {
+        for (var i = 0; i < 500; i++) _objects.With("", "configmaps", $$"""{"metadata":{"name":"p{{i}}","namespace":"default"} }""");
+        Policy($$""" "paramKind":{"apiVersion":"v1","kind":"ConfigMap"},"validations":[{{validation}}] """
+            .Replace("LONG", new string('m', 90_000), StringComparison.Ordinal));
+        Bind("""{"policyName":"p","paramRef":{"selector":{}},"validationActions":["Warn"]}""");
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        await Plugin().ValidateAsync(Write(1), default); // completes on this thread
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000_000);
+    }
 }

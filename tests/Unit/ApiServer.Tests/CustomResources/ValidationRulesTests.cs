@@ -90,6 +90,31 @@ public sealed class ValidationRulesTests
         Assert.Single(CheckList("true", rules: 100, elements: 40_000)).Detail, StringComparison.Ordinal);
 
     [Theory]
+    [InlineData("""{"rule":"false","fieldPath":".LONG"}""")]
+    [InlineData("""{"rule":"false","message":" LONG"}""")]
+    [InlineData("""{"rule":"self.a == ''","message":"LONG"}""")]
+    public void The_texts_of_a_rule_are_not_copied_for_each_error(string rule)
+    {
+        RuleTree tree = Build($$"""
+            {"type":"object","properties":{"l":{"type":"array","maxItems":200,"items":{
+              "type":"object","additionalProperties":{"type":"string"},"x-kubernetes-validations":[{{rule}}]} } } }
+            """.Replace("LONG", new string('m', 1_000_000), StringComparison.Ordinal));
+        var obj = new JsonObject { ["l"] = new JsonArray([.. Enumerable.Range(0, 200).Select(_ => new JsonObject())]) };
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal(200, RuleEvaluation.Check(tree, obj, null).Count);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
+    /// <summary>Each turn allocates a delegate.</summary>
+    [Fact]
+    public void Cheap_rules_share_a_turn()
+    {
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Empty(CheckList("true", rules: 200, elements: 5000));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20_000_000);
+    }
+
+    [Theory]
     [InlineData("""{"rule":"self > 0","optionalOldSelf":true}""", "failed rule: self > 0")]
     [InlineData("""{"rule":"self.noSuchFunction()"}""", "rule compile error")]
     public void A_stored_rule_that_would_be_refused_today_is_not_ignored(string rule, string expected)

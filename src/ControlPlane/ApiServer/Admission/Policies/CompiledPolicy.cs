@@ -9,7 +9,12 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 public sealed record PolicyExpression(string Field, string Text, CelEnvironment Environment, CelProgram? Program, string? Error);
 
 /// <summary>A rule of a policy.</summary>
-public sealed record CompiledValidation(Validation Rule, PolicyExpression Expression, PolicyExpression? Message);
+public sealed record CompiledValidation(Validation Rule, PolicyExpression Expression, PolicyExpression? Message)
+{
+    /// <summary>The message if the rule returns false and no message expression provides one.</summary>
+    public string Failure { get; } =
+        Rule.Message?.Trim() is { Length: > 0 } given ? given : $"failed expression: {Rule.Expression.Trim()}";
+}
 
 /// <summary>The expressions of a policy, compiled. Immutable.</summary>
 public sealed class CompiledPolicy

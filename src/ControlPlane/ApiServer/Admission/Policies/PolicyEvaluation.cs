@@ -76,6 +76,6 @@ internal static class PolicyEvaluation
             && value.AsString.Trim() is { Length: > 0 } message && !message.Contains('\n', StringComparison.Ordinal)
             && Encoding.UTF8.GetByteCount(message) <= CelLimits.MessageBytes)
             return message;
-        return validation.Rule.Message?.Trim() is { Length: > 0 } given ? given : $"failed expression: {validation.Rule.Expression.Trim()}";
+        return validation.Failure;
     }
 }

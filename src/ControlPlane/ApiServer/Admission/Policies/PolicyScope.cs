@@ -115,9 +115,9 @@ internal sealed class PolicyScope
         _context.PolicyCost += outcome.Spent + (outcome.Value.IsError ? outcome.Value.Error!.Length : 0);
         _budget.Charge(outcome);
         if (_budget.Left <= 0) return CelValue.Fail(OutOfBudget);
-        return outcome.Value.IsError
-            ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {LongText.Shorten(outcome.Value.Error!, ErrorEndLength)}")
-            : outcome.Value;
+        if (outcome.Value.Error is not { } error) return outcome.Value;
+        var quoted = LongText.Shorten(expression.Text);
+        return CelValue.Fail($"expression '{quoted}' resulted in error: {LongText.Shorten(error, ErrorEndLength)}");
     }
 
     /// <summary>The policy's own variables, each of which is evaluated when it is first used.</summary>

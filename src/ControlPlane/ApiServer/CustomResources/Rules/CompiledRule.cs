@@ -13,10 +13,19 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 /// <param name="ReadsOld">The rule compares with the value before an update.</param>
 internal sealed record CompiledRule(ValidationRule Rule, CelProgram Program, CelProgram? Message, bool ReadsOld)
 {
-    /// <summary>What an error says if the rule has no text of its own for it.</summary>
-    public string Text => (string.IsNullOrWhiteSpace(Rule.Message) ? Rule.Rule : Rule.Message).Trim();
+    /// <summary>How an error refers to the rule.</summary>
+    public string Text { get; } = TextOf(Rule, "");
+
+    /// <summary>The message if the rule returns false and no message expression provides one.</summary>
+    public string Failure { get; } = TextOf(Rule, "failed rule: ");
+
+    /// <summary>The way from the value to the field at which a failure is reported.</summary>
+    public IReadOnlyList<string> FieldSteps { get; } = RulePath.Parse(Rule.FieldPath ?? "");
 
     public bool HandlesNewValues => !ReadsOld || Rule.OptionalOldSelf == true;
+
+    private static string TextOf(ValidationRule rule, string prefix) =>
+        LongText.Shorten(string.IsNullOrWhiteSpace(rule.Message) ? prefix + rule.Rule.Trim() : rule.Message.Trim());
 }
 
 /// <summary>Compiles the rules that stand at one value.</summary>

@@ -21,6 +21,10 @@ internal sealed class RuleEvaluation(string ns, CancellationToken cancellationTo
     private readonly List<FieldError> _errors = [];
     private long _budget = CelLimits.CostOfObject;
 
+    private long Spent => CelLimits.CostOfObject - _budget;
+
+    private bool HasEnded => _budget < 0 || _errors.Count > ApiLimits.FieldErrors;
+
     /// <param name="old">Null for a new object.</param>
     public static IReadOnlyList<FieldError> Check(
         RuleTree tree, JsonObject obj, JsonObject? old, CancellationToken cancellationToken = default)
@@ -57,12 +61,7 @@ internal sealed class RuleEvaluation(string ns, CancellationToken cancellationTo
         bool isUnchanged = old is not null && JsonNode.DeepEquals(value, old);
         if (value is null || (isUnchanged && !tree.ReadsOld))
             return;
-        foreach (CompiledRule rule in tree.Rules)
-        {
-            bool applies = old is null ? rule.HandlesNewValues : rule.ReadsOld || !isUnchanged;
-            if (applies && _budget >= 0 && _errors.Count <= ApiLimits.FieldErrors)
-                Evaluate(rule, tree.Schema, value, old, path);
-        }
+        Evaluate(old is null ? tree.RulesOfNew : isUnchanged ? tree.RulesOfUnchanged : tree.Rules, tree.Schema, value, old, path);
         switch (value)
         {
             case JsonObject obj:
@@ -87,10 +86,25 @@ internal sealed class RuleEvaluation(string ns, CancellationToken cancellationTo
     private static string KeysOf(JsonNode? element, SchemaNode schema) =>
         string.Join(',', schema.ListKeys.Select(key => (element as JsonObject)?[key]?.ToJsonString()));
 
-    private void Evaluate(CompiledRule rule, SchemaNode schema, JsonNode value, JsonNode? old, FieldPath path)
+    private void Evaluate(IReadOnlyList<CompiledRule> rules, SchemaNode schema, JsonNode value, JsonNode? old, FieldPath path)
     {
-        CelValue self = CelDocument.Of(value, schema);
-        CelValue[] inputs = rule.ReadsOld ? [self, OldValue(rule, old, schema)] : [self];
+        if (rules.Count == 0 || HasEnded)
+            return;
+        CelValue[] self = [CelDocument.Of(value, schema)];
+        for (int next = 0; next < rules.Count && !HasEnded;)
+            next = ExpensiveExpressions.Run(ns, Spent, () => EvaluateFrom(next));
+
+        // Taking a turn takes much longer than a cheap rule, so several rules share one.
+        int EvaluateFrom(int i)
+        {
+            for (long end = Spent + ExpensiveExpressions.TrialCost; i < rules.Count && !HasEnded && Spent < end; i++)
+                Evaluate(rules[i], rules[i].ReadsOld ? [self[0], OldValue(rules[i], old, schema)] : self, schema, value, path);
+            return i;
+        }
+    }
+
+    private void Evaluate(CompiledRule rule, CelValue[] inputs, SchemaNode schema, JsonNode value, FieldPath path)
+    {
         CelValue result = Run(rule.Program, inputs);
         if (_budget < 0)
         {
@@ -110,7 +124,7 @@ internal sealed class RuleEvaluation(string ns, CancellationToken cancellationTo
         }
         else if (!result.IsTrue)
         {
-            FieldPath at = rule.Rule.FieldPath is { } relative ? RulePath.Parse(path, relative) ?? path : path;
+            FieldPath at = rule.FieldSteps.Aggregate(path, (parent, step) => parent.Child(step));
             Report(rule, value is JsonValue ? value : FieldError.NoValue, at, MessageOf(rule, inputs));
         }
     }
@@ -122,7 +136,7 @@ internal sealed class RuleEvaluation(string ns, CancellationToken cancellationTo
     private CelValue Run(CelProgram program, CelValue[] inputs)
     {
         CelOutcome outcome = ExpensiveExpressions.Evaluate(
-            ns, program, inputs, Math.Min(_budget, CelLimits.CostOfCall), CelLimits.CostOfObject - _budget, cancellationToken);
+            ns, program, inputs, Math.Min(_budget, CelLimits.CostOfCall), Spent, cancellationToken);
         _budget -= Math.Max(outcome.Spent, LeastCost);
         return outcome.Value;
     }
@@ -133,7 +147,7 @@ internal sealed class RuleEvaluation(string ns, CancellationToken cancellationTo
             && !string.IsNullOrWhiteSpace(text) && !text.Contains('\n', StringComparison.Ordinal)
             && Encoding.UTF8.GetByteCount(text) <= CelLimits.MessageBytes)
             return text.Trim();
-        return string.IsNullOrWhiteSpace(rule.Rule.Message) ? $"failed rule: {rule.Rule.Rule.Trim()}" : rule.Rule.Message.Trim();
+        return rule.Failure;
     }
 
     private static string TypeOf(SchemaNode schema) => schema.Kind is null ? schema.GoName : "object";

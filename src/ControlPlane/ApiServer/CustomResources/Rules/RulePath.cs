@@ -6,8 +6,9 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 /// <summary>The relative path of a rule: <c>.spec.name</c>, <c>['a.b'].c</c>.</summary>
 internal static class RulePath
 {
-    /// <returns>Null if the path is malformed.</returns>
-    public static FieldPath? Parse(FieldPath from, string path) => Steps(path)?.Aggregate(from, (parent, step) => parent.Child(step));
+    /// <summary>The steps as errors show them. Long ones are shortened, because each error that is printed reads them.</summary>
+    /// <returns>Empty if the path is malformed.</returns>
+    public static string[] Parse(string path) => [.. (Steps(path) ?? []).Select(step => LongText.Shorten(step))];
 
     /// <summary>Whether the path is well-formed and leads through the properties and maps of the schema.</summary>
     public static bool Exists(SchemaNode schema, string path)

@@ -21,6 +21,12 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
     /// <summary>Whether a rule here or below compares with the value before an update.</summary>
     public bool ReadsOld { get; } = Rules.Any(r => r.ReadsOld) || Fields.Values.Any(f => f.ReadsOld) || Element?.ReadsOld == true;
 
+    /// <summary>The rules that apply to a value that did not exist before.</summary>
+    public IReadOnlyList<CompiledRule> RulesOfNew { get; } = [.. Rules.Where(r => r.HandlesNewValues)];
+
+    /// <summary>The rules that apply to a value that an update does not change.</summary>
+    public IReadOnlyList<CompiledRule> RulesOfUnchanged { get; } = [.. Rules.Where(r => r.ReadsOld)];
+
     /// <returns>Null if there are no rules.</returns>
     /// <param name="path">Of the schema in its definition.</param>
     /// <param name="errors">Receives what is wrong with the rules.</param>
