@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Preemption;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -83,6 +84,7 @@ public sealed class RefusedEvictionTests : IDisposable
     [Theory]
     [InlineData("refusal", true)]
     [InlineData("timeout", true)]
+    [InlineData("limit", true)]
     [InlineData("lost connection", false)]
     [InlineData("outage", false)]
     public async Task The_writer_records_the_failures_that_a_webhook_can_cause(string failure, bool isRecorded)
@@ -123,6 +125,7 @@ public sealed class RefusedEvictionTests : IDisposable
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             request.Method != HttpMethod.Delete ? base.SendAsync(request, cancellationToken)
             : failure == "refusal" ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.Forbidden))
+            : failure == "limit" ? throw ApiErrors.FromResponse(429, [])
             : failure == "outage" ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.GatewayTimeout))
             : throw new HttpRequestException(failure, failure == "timeout" ? new TimeoutException() : null);
     }

@@ -77,9 +77,10 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
         }
     }
 
-    /// <summary>An overloaded server, a store without a leader and a lost connection say nothing about the victim.</summary>
+    /// <summary>A store without a leader and a lost connection say nothing about the victim. A 429 can, because requests that wait for
+    /// a webhook use up the limits of their namespace.</summary>
     private static bool MayBeCausedByAdmission(Exception error) => error is StatusException { IsWebhookRefusal: true }
-        or StatusException { Code: not (429 or 503 or 504) } or HttpRequestException { InnerException: TimeoutException };
+        or StatusException { Code: not (503 or 504) } or HttpRequestException { InnerException: TimeoutException };
 
     private byte[] Disrupted(PodInfo victim, PodInfo preemptor)
     {
