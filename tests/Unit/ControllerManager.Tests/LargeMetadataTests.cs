@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Client.Rest;
@@ -35,6 +36,14 @@ public sealed class LargeMetadataTests
     {
         var owner = $$"""{"name":"a","unknown":[{{string.Join(',', Enumerable.Repeat("{}", 2000))}}]}""";
         Assert.Empty(PartialObject.Read(Things, Json("ownerReferences", owner, bytes: owner.Length + 1)).Owners);
+    }
+
+    [Fact]
+    public void A_large_object_keeps_only_the_finalizers_of_the_garbage_collector()
+    {
+        string[] finalizers = ["orphan", new('x', 100_000), "foregroundDeletion", "orphan"];
+        var large = new PartialObject(Things, new() { Finalizers = finalizers });
+        Assert.Equal(["orphan", "foregroundDeletion"], GroupLimits.Reduce(large).Finalizers);
     }
 
     private static byte[] Json(string member, string item, int bytes) => Encoding.UTF8.GetBytes(

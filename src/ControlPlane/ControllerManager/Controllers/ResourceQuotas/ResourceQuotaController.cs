@@ -13,6 +13,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 /// shrinks.</summary>
 public sealed class ResourceQuotaController : KeyedController
 {
+    /// <summary>A resource that cannot be counted may be removed without an event.</summary>
+    private static readonly TimeSpan CountAgain = TimeSpan.FromMinutes(1);
     private readonly ILister<ResourceQuota> _quotas;
     private readonly ILister<Pod> _pods;
     private readonly ILister<Service> _services;
@@ -44,10 +46,10 @@ public sealed class ResourceQuotaController : KeyedController
         foreach (var constraint in hard.Keys.Where(c => !used.ContainsKey(c)))
         {
             if (QuotaUsage.Counted(constraint) is not { } resource || !QuotaScopes.Covers(quota.Spec!, null)) continue;
-            if (await _counts.CountAsync(resource, quota.Namespace, cancellationToken) is { } count)
-                used[constraint] = Quantity.FromValue(count);
-            else if (quota.Status?.Used?.TryGetValue(constraint, out var before) == true)
-                used[constraint] = before;
+            var count = await _counts.CountAsync(resource, quota.Namespace, cancellationToken);
+            if (count is null) EnqueueAfter(key, CountAgain);
+            if (count is not null) used[constraint] = Quantity.FromValue(count.Value);
+            else if (quota.Status?.Used?.TryGetValue(constraint, out var before) == true) used[constraint] = before;
         }
 
         var status = new ResourceQuotaStatus
