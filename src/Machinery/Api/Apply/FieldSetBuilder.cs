@@ -68,12 +68,16 @@ internal static class FieldSetBuilder
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var element in list)
         {
-            var step = shape.StepTo(element)
-                ?? throw new FormatException(
-                    $".{path}: element {seen.Count}: associative list with keys has an element that omits key field \"{shape.Node!.ListKeys[0]}\" (and doesn't have default value)");
+            var step = shape.StepTo(element) ?? throw new FormatException(
+                $".{path}: element {seen.Count}: associative list with keys has an element that omits {MissingKey(element, shape.Node!)}");
             if (!seen.Add(step)) throw new FormatException($".{path}: duplicate entries for key {PathSteps.Print(step)}");
             if (shape.IsSet) set.Add(step);
             else set.Put(step, Walk(element, shape.Element, isNamed: false, path.Key(PathSteps.Print(step)[1..^1])));
         }
     }
+
+    private static string MissingKey(JsonNode? element, SchemaNode list) =>
+        list.ListKeys.FirstOrDefault(k => element is JsonObject o && o[k] is null && list.Element?.Find(k)?.Default is not null) is { } key
+            ? $"key field \"{key}\" (and the defaults of its omitted keys exceed {PathSteps.LongestDefaults} bytes)"
+            : $"key field \"{list.ListKeys[0]}\" (and doesn't have default value)";
 }

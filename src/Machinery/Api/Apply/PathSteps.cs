@@ -12,7 +12,7 @@ internal static class PathSteps
     private const int LongestPrinted = 400;
 
     /// <summary>The names and values of the defaults in one key. They are repeated for each element, however small it is.</summary>
-    private const int LongestDefaults = 256;
+    public const int LongestDefaults = 256;
 
     public static string Field(string name) => "f:" + name;
 

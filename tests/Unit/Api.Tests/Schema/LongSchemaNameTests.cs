@@ -31,15 +31,16 @@ public sealed class LongSchemaNameTests
     }
 
     [Theory]
-    [InlineData(100, true)]
-    [InlineData(1000, false)]
-    public void Only_a_short_default_is_repeated_in_the_key_of_each_applied_item(int length, bool isAccepted)
+    [InlineData(100, null)]
+    [InlineData(1000, "key field \"d\" (and the defaults of its omitted keys exceed 256 bytes)")]
+    public void Only_a_short_default_is_repeated_in_the_key_of_each_applied_item(int length, string? omitted)
     {
         var (obj, schema) = Items(length, """
             "x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["k","d"],
             "items":{"type":"object","properties":{"k":{"type":"integer"},"d":{"type":"string","default":"LONG"}}}
             """);
-        Assert.Equal(isAccepted ? null : typeof(FormatException), Record.Exception(() => FieldSetBuilder.Of(obj, schema))?.GetType());
+        var error = (FormatException?)Record.Exception(() => FieldSetBuilder.Of(obj, schema));
+        Assert.Equal(omitted, error?.Message.Split(" omits ")[^1]);
     }
 
     private static (JsonObject, SchemaNode) Items(int nameLength, string list)

@@ -120,11 +120,14 @@ public sealed partial class ValidatingPolicyTests
     public async Task The_texts_of_a_policy_are_not_copied_for_each_parameter(string validation)
     {
         for (var i = 0; i < 500; i++) _objects.With("", "configmaps", $$"""{"metadata":{"name":"p{{i}}","namespace":"default"} }""");
-        Policy($$""" "paramKind":{"apiVersion":"v1","kind":"ConfigMap"},"validations":[{{validation}}] """
+        Policy($$""" "paramKind":{"apiVersion":"v1","kind":"ConfigMap"},"validations":[{{validation}},{"expression":"1 > 2"}] """
             .Replace("LONG", new string('m', 90_000), StringComparison.Ordinal));
         Bind("""{"policyName":"p","paramRef":{"selector":{}},"validationActions":["Warn"]}""");
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        await Plugin().ValidateAsync(Write(1), default); // completes on this thread
+        var (write, before) = (Write(1), GC.GetAllocatedBytesForCurrentThread());
+        var validated = Plugin().ValidateAsync(write, default).AsTask();
+        Assert.True(validated.IsCompleted, "only this thread is measured");
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000_000);
+        await validated;
+        Assert.Contains(write.Context.Warnings, w => w.EndsWith("failed expression: 1 > 2", StringComparison.Ordinal));
     }
 }

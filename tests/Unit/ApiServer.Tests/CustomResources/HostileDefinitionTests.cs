@@ -48,6 +48,12 @@ public sealed class HostileDefinitionTests
          "items":{"type":"object"} }
         """));
 
+    [Fact]
+    public async Task The_keys_of_a_list_are_short() => AssertError("1024 characters in total", await ErrorsAsync(1, _ => $$"""
+        "l":{"type":"array","x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["{{new string('k', 1025)}}"],
+         "items":{"type":"object"} }
+        """));
+
     private static void AssertError(string expected, string errors)
     {
         if (expected.Length == 0)

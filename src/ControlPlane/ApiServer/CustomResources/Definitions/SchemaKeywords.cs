@@ -9,7 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors)
 {
     /// <summary>Each is looked up in every element of a list, several times for each write. Kubernetes has no limit.</summary>
-    private const int MostListKeys = 16;
+    private const int MostListKeys = 16, LongestListKeys = 1024;
 
     private static readonly string[] Types = ["array", "boolean", "integer", "number", "object", "string"];
 
@@ -102,6 +102,8 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
             errors.Add(FieldError.TooMany(keysPath, keys.Count, MostListKeys));
             return;
         }
+        if (keys.Sum(key => key.Length) > LongestListKeys)
+            errors.Invalid(keysPath, keys, $"must not have more than {LongestListKeys} characters in total");
         if (keys.Count == 0)
             errors.Required(keysPath, "must not be empty if x-kubernetes-list-type is map");
         if (keys.Distinct(StringComparer.Ordinal).Count() < keys.Count)

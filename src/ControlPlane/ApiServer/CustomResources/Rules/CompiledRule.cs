@@ -19,7 +19,7 @@ internal sealed record CompiledRule(ValidationRule Rule, CelProgram Program, Cel
     /// <summary>The message if the rule returns false and no message expression provides one.</summary>
     public string Failure { get; } = TextOf(Rule, "failed rule: ");
 
-    /// <summary>The way from the value to the field at which a failure is reported.</summary>
+    /// <summary>The path, relative to the value, at which a failure is reported.</summary>
     public IReadOnlyList<string> FieldSteps { get; } = RulePath.Parse(Rule.FieldPath ?? "");
 
     public bool HandlesNewValues => !ReadsOld || Rule.OptionalOldSelf == true;
