@@ -35,18 +35,44 @@ public sealed class ListReaderTests
         Assert.Equal(data, list.Items.Single().Name);
     }
 
-    [Fact]
-    public async Task An_object_cannot_be_much_larger_than_the_store_allows()
+    [Theory]
+    [InlineData(4097)]
+    [InlineData(int.MaxValue)]
+    public async Task An_object_that_is_much_larger_than_the_store_allows_is_skipped(int chunk)
     {
-        var text = $$$"""{"items":[{"metadata":{"name":"{{{new string('x', 9_000_000)}}}"}}]}""";
-        var failure = await Assert.ThrowsAsync<JsonException>(() => ReadAsync(text, int.MaxValue));
+        var text = new StringBuilder().Insert(0, """}\"{{\\""", 1_300_000);
+        var large = $$"""{"metadata":{"name":"large","labels":{"a":"{{text}}"} } }""";
+        var list = await ReadAsync($$"""{"items":[{{large}},{"metadata":{"name":"a"} }, {{large}}],"metadata":{"continue":"c"} }""", chunk);
+        Assert.Equal(("a", "c"), (Assert.Single(list.Items).Name, list.Continue));
+        Assert.Equal(["large", "large"], list.Unreadable.Select(u => u.Key));
+    }
+
+    [Theory]
+    [InlineData("""{"items":[{"a":"TEXT"}]}""", 70_000_000)]
+    [InlineData("""{"items":[{"a":"TEXT""", 9_000_000)]
+    [InlineData("""{"items":["TEXT"]}""", 9_000_000)]
+    [InlineData("""{"other":{"a":"TEXT"}}""", 9_000_000)]
+    public async Task Other_long_texts_are_refused(string text, int length)
+    {
+        var failure = await Assert.ThrowsAsync<JsonException>(
+            () => ReadAsync(text.Replace("TEXT", new string('x', length), StringComparison.Ordinal), int.MaxValue));
         Assert.Contains("is longer than", failure.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Scanning the item again after each read would take hours.</summary>
+    [Fact]
+    public async Task A_large_item_may_arrive_in_very_small_parts()
+    {
+        var text = $$"""{"items":[{"other":[{{new StringBuilder().Insert(0, "0,", 1_000_000)}}0]}]}""";
+        var list = await Task.Run(() => ReadAsync(text, 2)).WaitAsync(TimeSpan.FromMinutes(5));
+        Assert.Equal(1, list.Items.Count + list.Unreadable.Count);
     }
 
     [Theory]
     [InlineData("""{"items":null}""", 0)]
     [InlineData("""{"items":[]}""", 0)]
     [InlineData("{}", 0)]
+    [InlineData("""{"\ud800":1}""", 0)]
     public async Task A_list_may_be_empty(string text, int count) => Assert.Equal(count, (await ReadAsync(text, 3)).Items.Count);
 
     [Theory]

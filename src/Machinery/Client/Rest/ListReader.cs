@@ -6,16 +6,19 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.Machinery.Client.Rest;
 
 /// <summary>
-/// Decodes a list while it arrives, so that no more of its text is in memory than one object. An object that cannot be decoded is left out
-/// and reported.
+/// Decodes a list while it arrives, so that little more of its text is in memory than one object. An object that cannot be decoded, or is
+/// too long, is left out and reported.
 /// </summary>
 internal sealed class ListReader<T>(ObjectFormat<T> format)
     where T : class
 {
+    private const int LongestSkipped = 8 * WatchReader.LongestObject;
+
     private readonly List<T> _items = [];
     private readonly List<UnreadableObject> _unreadable = [];
     private Position _position;
     private ListMeta? _metadata;
+    private UnreadableObject? _skipped;
     private JsonReaderState _state = new(ApiJson.Reading);
 
     private enum Position
@@ -36,12 +39,14 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
             var length = 0;
             while (await read(buffer.AsMemory(length)) is > 0 and var count)
             {
-                length += count;
-                var consumed = Decode(buffer.AsSpan(0, length));
-                buffer.AsSpan(consumed, length - consumed).CopyTo(buffer);
-                length -= consumed;
-                if (length == buffer.Length) buffer = Grow(buffer);
+                // An unfinished item is scanned again from its start, so that must not happen after each small read.
+                if ((length += count) < buffer.Length) continue;
+                length = DecodeAndRemove(buffer.AsSpan());
+                if (length > buffer.Length / 2 && buffer.Length < WatchReader.LongestObject) buffer = Grow(buffer);
+                else if (length == buffer.Length) length = await SkipItemAsync(buffer, read);
             }
+
+            DecodeAndRemove(buffer.AsSpan(0, length));
         }
         finally
         {
@@ -58,23 +63,42 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 
     private static byte[] Grow(byte[] full)
     {
-        if (full.Length >= WatchReader.LongestObject)
-            throw new JsonException($"an item of the list is longer than {WatchReader.LongestObject} bytes");
         var larger = ArrayPool<byte>.Shared.Rent(full.Length * 2);
         full.CopyTo(larger, 0);
         ArrayPool<byte>.Shared.Return(full);
         return larger;
     }
 
-    /// <summary>Decodes whatever is complete, and returns the number of bytes that are done with.</summary>
-    private int Decode(ReadOnlySpan<byte> text)
+    /// <summary>Reads to the end of the item that fills the buffer, and replaces it with an empty one. A user of an aggregated API can
+    /// create such an item, because escaping makes some characters six times as long.</summary>
+    /// <returns>The length of the text in the buffer.</returns>
+    private async Task<int> SkipItemAsync(byte[] buffer, Func<Memory<byte>, Task<int>> read)
     {
-        if (_position == Position.End) return text.Length;
+        var reason = $"an item of the list is longer than {WatchReader.LongestObject} bytes";
+        var start = buffer.AsSpan(0, 1024).IndexOfAnyExcept(", \t\r\n"u8);
+        if (_position != Position.Items || start < 0 || buffer[start] != '{') throw new JsonException(reason);
+        _skipped = new UnreadableObject(ObjectHead.Of(buffer.AsSpan(start)).Key, reason);
+        var (scanner, rest) = (new JsonObjectScanner(), buffer.AsMemory(start + 1));
+        for (var (count, total) = (rest.Length, 0); count > 0 && (total += count) < LongestSkipped; count = await read(rest))
+        {
+            if (scanner.FindEnd(rest.Span[..count]) is not (>= 0 and var end)) continue;
+            rest[end..count].CopyTo(rest);
+            return DecodeAndRemove(buffer.AsSpan(0, start + 1 + count - end));
+        }
+
+        throw new JsonException(reason);
+    }
+
+    /// <summary>Decodes whatever is complete, moves the rest to the start, and returns its length.</summary>
+    private int DecodeAndRemove(Span<byte> text)
+    {
         var reader = new Utf8JsonReader(text, isFinalBlock: false, _state);
         var consumed = 0;
         while (_position != Position.End && TryDecodeNext(text, ref reader))
             (consumed, _state) = ((int)reader.BytesConsumed, reader.CurrentState);
-        return consumed;
+        if (_position == Position.End) return 0;
+        text[consumed..].CopyTo(text);
+        return text.Length - consumed;
     }
 
     /// <summary>Decodes one object of the list, or one member of the list itself; false if it is not complete yet.</summary>
@@ -105,7 +129,7 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 
     private bool TryDecodeMember(ReadOnlySpan<byte> text, ref Utf8JsonReader reader)
     {
-        var (isItems, isMetadata) = (reader.ValueTextEquals("items"u8), reader.ValueTextEquals("metadata"u8));
+        var (isItems, isMetadata) = (reader.ValueSpan.SequenceEqual("items"u8), reader.ValueSpan.SequenceEqual("metadata"u8));
         if (!reader.Read()) return false;
         if (isItems && reader.TokenType == JsonTokenType.StartArray)
         {
@@ -127,8 +151,10 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 
     private void Add(ReadOnlySpan<byte> json)
     {
-        var item = ObjectHead.TryRead(json, format, out var unreadable);
-        format.Listed?.Invoke(item, json.Length);
+        var (unreadable, length) = (_skipped, _skipped is null ? json.Length : WatchReader.LongestObject);
+        _skipped = null;
+        var item = unreadable is null ? ObjectHead.TryRead(json, format, out unreadable) : null;
+        format.Listed?.Invoke(item, length);
         if (item is not null && !format.DiscardsItems) _items.Add(item);
         if (item is null && (!format.DiscardsItems || _unreadable.Count == 0)) _unreadable.Add(unreadable!);
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.Machinery.Client.Rest;
@@ -30,7 +31,7 @@ internal sealed record ObjectHead(string Namespace, string Name, string Uid, str
         catch (Exception e)
         {
             // Whatever a converter throws on hostile content concerns this object alone.
-            unreadable = new UnreadableObject(Of(json).Key, e.Message);
+            unreadable = new UnreadableObject(Of(json).Key, LongText.Shorten(e.Message));
             return null;
         }
     }

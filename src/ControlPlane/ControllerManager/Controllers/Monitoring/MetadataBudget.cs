@@ -29,11 +29,14 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
 
     /// <summary>A client whose lists report the memory of each item while they arrive.</summary>
     public static ResourceClient<PartialObject> Measured(ResourceClient<PartialObject> client, Action<PartialObject?, long> listed) =>
-        client.Observing((item, length) => listed(item, item is null ? BytesOfRecord + (4L * length) : SizeOf(item)));
+        client.Observing((item, length) => listed(item, item is null ? SizeOfUnreadable(length) : SizeOf(item)));
 
     /// <summary>An estimate of the memory that an object uses, in bytes.</summary>
     public static long SizeOf(PartialObject item) => SizeOf(item.Namespace, item.Name, item.Uid, item.ResourceVersion)
         + item.Owners.Sum(o => SizeOf(o.ApiVersion, o.Kind, o.Name, o.Uid)) + item.Finalizers.Sum(f => 32 + (2L * f.Length));
+
+    /// <summary>Only the key of such an object and the shortened reason are kept.</summary>
+    private static long SizeOfUnreadable(int length) => BytesOfRecord + (4L * Math.Min(length, 32 * 1024));
 
     private static long SizeOf(params string?[] texts) => BytesOfRecord + texts.Sum(t => 2L * (t?.Length ?? 0));
 }
