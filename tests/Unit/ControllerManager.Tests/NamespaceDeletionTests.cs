@@ -62,6 +62,14 @@ public sealed class NamespaceDeletionTests
         Assert.Empty(api.All("resourcequotas"));
     }
 
+    [Theory]
+    [InlineData(-60, 2)]
+    [InlineData(10, 2)]
+    [InlineData(80, 10)]
+    [InlineData(86_400, 20)]
+    public void A_namespace_that_is_stuck_is_checked_less_often(int waited, int period) =>
+        Assert.Equal(period, NamespaceController.CheckPeriod(TimeSpan.FromSeconds(waited)).TotalSeconds);
+
     private sealed class Server(string list) : HttpMessageHandler
     {
         private int _lists;

@@ -65,7 +65,7 @@ public static class ReconcileLoop
         // Conflicts, connection errors and malformed responses are expected. Anything else is a bug, so its stack trace is logged.
         if (error is StatusException { IsConflict: true }) ClientLog.ReconcileRaced(log, key.ToString() ?? "", error.Message);
         else if (error is StatusException or HttpRequestException or JsonException)
-            ClientLog.ReconcileRefused(log, key.ToString() ?? "", error.Message);
+            ClientLog.ReconcileRefused(log, key.ToString() ?? "", LongText.Shorten(error.Message, 500));
         else ClientLog.ReconcileFailed(log, error, key.ToString() ?? "");
     }
 }

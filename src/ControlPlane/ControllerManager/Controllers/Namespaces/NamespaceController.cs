@@ -9,19 +9,20 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 /// <summary>Deletes the content of namespaces that are being deleted, and then removes their finalizer.</summary>
 public sealed class NamespaceController : KeyedController
 {
-    private const string Finalizer = "kubernetes";
-    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(2);
+    private const string Name = "namespace-controller", Finalizer = "kubernetes";
     private readonly ILister<Namespace> _namespaces;
     private readonly NamespaceContentDeleter _content;
 
     public NamespaceController(ControllerContext context)
-        : base(context, "namespace-controller", workers: 4)
+        : base(context, Name, workers: 4)
     {
         var namespaces = Watch<Namespace>();
         var pods = Watch<Pod>();
         _namespaces = namespaces.Lister;
-        _content = new NamespaceContentDeleter(Client);
-        namespaces.AddHandler(Enqueue, (_, now) => Enqueue(now));
+        // A pass takes a request for each resource.
+        _content = new NamespaceContentDeleter(context.ClientFor(Name, rateFactor: 10));
+        // A webhook can change the conditions in each pass, so they must not cause the next one.
+        namespaces.AddHandler(Enqueue, (old, now) => { if (!IsSameDeletion(old, now)) Enqueue(now); });
         pods.AddHandler(deleted: p => { if (_namespaces.Get(null, p.Namespace) is { } ns) Enqueue(ns); });
     }
 
@@ -36,8 +37,12 @@ public sealed class NamespaceController : KeyedController
             ns = await Client.Resource<Namespace>().UpdateStatusAsync(
                 ns with { Status = new NamespaceStatus { Phase = "Terminating", Conditions = conditions } }, cancellationToken);
         if (content.IsGone) await FinalizeAsync(ns, cancellationToken);
-        else Queue.AddAfter(key, CheckPeriod); // Finalizers and grace periods can delay the deletion, and nothing here watches them.
+        else Queue.AddAfter(key, CheckPeriod(Now - ns.Metadata!.DeletionTimestamp!.Value.Value));
     }
+
+    /// <summary>Finalizers can delay a deletion, and nothing here watches them. A namespace that is stuck is checked less often, so that
+    /// it leaves the rate limit to others.</summary>
+    internal static TimeSpan CheckPeriod(TimeSpan waited) => TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 8, 2, 20));
 
     protected override string NamespaceOf(string key) => key;
 
@@ -48,6 +53,9 @@ public sealed class NamespaceController : KeyedController
             "application/json", null, cancellationToken);
         if (answer.Status != System.Net.HttpStatusCode.NotFound) answer.EnsureSuccess();
     }
+
+    private static bool IsSameDeletion(Namespace old, Namespace now) =>
+        old.IsBeingDeleted && old.Uid == now.Uid && (old.Spec?.Finalizers ?? []).SequenceEqual(now.Spec?.Finalizers ?? []);
 
     private void Enqueue(Namespace ns)
     {
