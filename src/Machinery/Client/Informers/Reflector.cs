@@ -77,12 +77,9 @@ public sealed class Reflector<T>
         _version = scope.StartsCurrent ? "" : "0";
     }
 
-    /// <summary>Where the sink gets lists and events. The reflector waits for each call. Null calls the sink directly.</summary>
-    public TaskScheduler? SinkScheduler { get; init; }
-
     private string Kind => _client.Type.Kind;
 
-    /// <summary>Runs until cancelled, and then returns.</summary>
+    /// <summary>Runs until cancelled, and then returns. Decodes objects and calls the sink on the caller's task scheduler.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -142,7 +139,7 @@ public sealed class Reflector<T>
         _version = page.ResourceVersion;
         _presence.Seen();
         ClientLog.Listed(_log, Kind, items.Count, _version);
-        await DeliverAsync(() => _sink.Replace(items, unreadable), cancellationToken);
+        _sink.Replace(items, unreadable);
         _listed = true;
         _listedAt = _time.GetTimestamp();
     }
@@ -159,20 +156,13 @@ public sealed class Reflector<T>
         await foreach (var change in _client.WatchAsync(_scope.Namespace, options, cancellationToken))
         {
             if (change.Object.ResourceVersion is { Length: > 0 } version) _version = version;
-            if (change.Type != WatchEventType.Bookmark) await DeliverAsync(() => _sink.Apply(change), cancellationToken);
+            if (change.Type != WatchEventType.Bookmark) _sink.Apply(change);
             _pause = FirstPause;
             _presence.Seen();
         }
 
         ClientLog.WatchEnded(_log, Kind, _version);
         if (_time.GetElapsedTime(began) < SteadyWatch) await Task.Delay(Jittered(_pause), _time, cancellationToken);
-    }
-
-    private Task DeliverAsync(Action call, CancellationToken cancellationToken)
-    {
-        if (SinkScheduler is not null) return Task.Factory.StartNew(call, cancellationToken, TaskCreationOptions.None, SinkScheduler);
-        call();
-        return Task.CompletedTask;
     }
 
     private async Task PauseAsync(Exception error, CancellationToken cancellationToken)

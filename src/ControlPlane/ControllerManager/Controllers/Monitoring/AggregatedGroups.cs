@@ -22,8 +22,8 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>For the pages that all searches for dependents are reading. It is separate, so that they cannot pause a monitor.</summary>
     public MetadataBudget Searched { get; } = new();
 
-    /// <summary>Handles one event at a time, and returns the thread to the pool after each. Monitors that wait for a controller's lock
-    /// would otherwise occupy the threads of all controllers.</summary>
+    /// <summary>Runs one monitor at a time, and returns the thread to the pool whenever it waits for data. Monitors that decode large
+    /// responses or wait for a controller's lock would otherwise occupy the threads of all controllers.</summary>
     public TaskScheduler Events { get; } =
         new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, maxConcurrencyLevel: 1, maxItemsPerTask: 1).ExclusiveScheduler;
 

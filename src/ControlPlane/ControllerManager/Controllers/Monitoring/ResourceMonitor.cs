@@ -120,8 +120,9 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
             _pause = attempt.Cancel;
-            var reflector = new Reflector<PartialObject>(objects, Scope, this, time, _log) { SinkScheduler = _limits?.Events };
-            await reflector.RunAsync(attempt.Token);
+            var reflector = new Reflector<PartialObject>(objects, Scope, this, time, _log);
+            await Task.Factory.StartNew(() => reflector.RunAsync(attempt.Token), CancellationToken.None, TaskCreationOptions.None,
+                _limits?.Events ?? TaskScheduler.Default).Unwrap();
             await Task.Delay(Pause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
