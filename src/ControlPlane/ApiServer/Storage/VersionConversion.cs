@@ -41,6 +41,8 @@ public static class VersionConversion
     public static bool NeedsWebhook(this ResourceDescriptor resource, StoredObject obj) =>
         resource.StoredAs?.Converter is not null && !IsServed(resource, obj);
 
+    public static bool IsRemembered(StoredObject obj) => Converted.TryGetValue(obj, out var known) && known.IsCompletedSuccessfully;
+
     /// <summary>A cached object in the version of its resource.</summary>
     public static async ValueTask<StoredObject> ToServedAsync(this ResourceDescriptor resource, StoredObject obj,
         CancellationToken cancellationToken)
@@ -252,8 +254,7 @@ public static class VersionConversion
     }
 
     /// <summary>The store limits the memory for objects, but not for what a webhook makes of them.</summary>
-    private static bool MayKeep(StoredObject obj, StoredObject converted) =>
-        !StoredObject.HasGrownMuch(obj.Size, converted.Json.Length);
+    private static bool MayKeep(StoredObject obj, StoredObject converted) => !StoredObject.HasGrownMuch(obj.Size, converted.Json.Length);
 
     /// <summary>All watches that wait for an object share one conversion. It does not end with the request that was first.</summary>
     private static async Task<StoredObject> ConvertOnceAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject obj,

@@ -109,7 +109,7 @@ public sealed partial class ValidatingPolicyTests
     public async Task Selected_parameters_are_not_kept_parsed()
     {
         var found = await new PolicyParams(_objects, Served).FindAsync(
-            new ParamKind { ApiVersion = "v1", Kind = "ConfigMap" }, new ParamRef { Selector = new() }, Write(1), default);
+            new ParamKind { ApiVersion = "v1", Kind = "ConfigMap" }, new ParamRef { Selector = new() }, Write(1), false, default);
         Assert.NotSame(Assert.Single(found), Assert.Single(found));
     }
 

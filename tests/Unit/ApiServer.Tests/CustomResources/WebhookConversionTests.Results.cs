@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
@@ -38,14 +39,35 @@ public sealed partial class WebhookConversionTests
     public async Task Parameters_are_selected_after_the_conversion()
     {
         LabelOnConversion();
-        _objects.With(_v2, """
-            {"apiVersion":"example.com/v1","kind":"Peer","metadata":{"name":"a","namespace":"default"},"hostPort":"x:1"}
-            """);
+        AddParameter("a", "{}");
+        Assert.Single(await ParametersAsync(ignoresErrors: false));
+    }
+
+    [Theory]
+    [InlineData("{}", false)]
+    [InlineData("""{"keep":"yes"}""", true)]
+    public async Task An_object_that_cannot_be_converted_does_not_hide_the_other_parameters(string labels, bool wereUsedBefore)
+    {
+        _convert = (obj, version) =>
+            (string?)obj["metadata"]!["name"] == "bad" ? throw new InvalidOperationException("cannot") : Convert(obj, version);
+        AddParameter("a", """{"keep":"yes"}""");
+        if (wereUsedBefore) await ParametersAsync(ignoresErrors: true);
+        AddParameter("bad", labels);
+        Assert.Equal("x", (string?)Assert.Single(await ParametersAsync(ignoresErrors: true))!["host"]);
+        await Assert.ThrowsAsync<StatusException>(() => ParametersAsync(ignoresErrors: false));
+    }
+
+    private void AddParameter(string name, string labels) => _objects.With(_v2, $$"""
+        {"apiVersion":"example.com/v1","kind":"Peer","hostPort":"x:1",
+         "metadata":{"name":"{{name}}","namespace":"default","labels":{{labels}} } }
+        """);
+
+    private async Task<IEnumerable<JsonObject?>> ParametersAsync(bool ignoresErrors)
+    {
         var selector = new LabelSelector { MatchLabels = new Dictionary<string, string> { ["keep"] = "yes" } };
-        var found = await new PolicyParams(_objects, new ServedResources(null!, [_v1, _v2])).FindAsync(
+        return await new PolicyParams(_objects, new ServedResources(null!, [_v1, _v2])).FindAsync(
             new ParamKind { ApiVersion = "example.com/v2", Kind = "Peer" }, new ParamRef { Selector = selector },
-            new AdmissionAttributes { Context = Context(_v1), Operation = AdmissionOperation.Create }, default);
-        Assert.Single(found);
+            new AdmissionAttributes { Context = Context(_v1), Operation = AdmissionOperation.Create }, ignoresErrors, default);
     }
 
     [Fact]

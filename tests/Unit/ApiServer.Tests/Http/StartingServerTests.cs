@@ -61,7 +61,8 @@ public sealed class StartingServerTests
         };
 
         await Assert.ThrowsAsync<PolicyConfigurationException>(() => new PolicyParams(_objects, _served)
-            .FindAsync(new() { ApiVersion = apiVersion, Kind = "Thing" }, null, Requests.Write(_objects, "pods", null), default).AsTask());
+            .FindAsync(new() { ApiVersion = apiVersion, Kind = "Thing" }, null, Requests.Write(_objects, "pods", null), false, default)
+            .AsTask());
 
         Assert.Equal(expected, reads);
     }

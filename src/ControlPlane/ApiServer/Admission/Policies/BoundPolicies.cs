@@ -77,14 +77,12 @@ internal sealed class BoundPolicies(
     {
         try
         {
-            return (await _params.FindAsync(policy.ParamKind, binding.ParamRef, a, cancellationToken), null);
+            var ignoresErrors = policy.FailurePolicy == "Ignore";
+            return (await _params.FindAsync(policy.ParamKind, binding.ParamRef, a, ignoresErrors, cancellationToken), null);
         }
-        catch (Exception e) when (e is PolicyConfigurationException || IsFailedConversion(e))
+        catch (Exception e) when (e is PolicyConfigurationException || PolicyParams.IsFailedConversion(e))
         {
             return ([], $"failed to configure binding: {e.Message}");
         }
     }
-
-    private static bool IsFailedConversion(Exception e) =>
-        e is StatusException { Code: 500 } failure && !VersionConversion.ExceededLimit(failure);
 }

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
@@ -17,7 +18,7 @@ internal sealed class PolicyParams(IObjectReader objects, ServedResources served
     /// <exception cref="PolicyConfigurationException">The binding does not fit the kind, or demands parameters that do not
     /// exist.</exception>
     public async ValueTask<IEnumerable<JsonObject?>> FindAsync(
-        ParamKind? kind, ParamRef? reference, AdmissionAttributes a, CancellationToken cancellationToken)
+        ParamKind? kind, ParamRef? reference, AdmissionAttributes a, bool ignoresErrors, CancellationToken cancellationToken)
     {
         if (kind is null) return [null];
         var resource = await FindKindAsync(kind, cancellationToken)
@@ -38,7 +39,7 @@ internal sealed class PolicyParams(IObjectReader objects, ServedResources served
             var all = await objects.SnapshotAsync(resource, cancellationToken);
             StoredObject[] selected = [.. all.InNamespace(space).Where(o => selector.Matches(o.Labels) || resource.NeedsWebhook(o))];
             if (resource.StoredAs?.Converter is not null)
-                selected = [.. (await resource.ToServedAsync(selected, cancellationToken)).Where(o => selector.Matches(o.Labels))];
+                selected = await ConvertAsync(resource, selected, selector, ignoresErrors, cancellationToken);
             // Parsed one at a time: users may be able to create any number of them.
             if (selected.Length > 0) return selected.Select(Parse);
         }
@@ -49,6 +50,31 @@ internal sealed class PolicyParams(IObjectReader objects, ServedResources served
 
         JsonObject Parse(StoredObject stored) =>
             ExpensiveExpressions.Run(a.Context, stored.Json.Length, () => ParseAndHold(a.Context, stored));
+    }
+
+    public static bool IsFailedConversion(Exception e) =>
+        e is StatusException { Code: 500 } failure && !VersionConversion.ExceededLimit(failure);
+
+    /// <summary>Selects by the labels after conversion. One object that cannot be converted must not disable a policy that ignores errors,
+    /// so fewer objects are tried after a failure. They are not tried one by one, because each call may take until its timeout.</summary>
+    private static async ValueTask<StoredObject[]> ConvertAsync(
+        ResourceDescriptor resource, StoredObject[] objects, Selector selector, bool ignoresErrors, CancellationToken cancellationToken)
+    {
+        Func<StoredObject, bool>[] attempts = [_ => true, o => IsReady(o) || selector.Matches(o.Labels), IsReady];
+        for (var i = 0; ; i++)
+        {
+            try
+            {
+                var converted = await resource.ToServedAsync([.. objects.Where(attempts[i])], cancellationToken);
+                return [.. converted.Where(o => selector.Matches(o.Labels))];
+            }
+            catch (StatusException e) when (ignoresErrors && IsFailedConversion(e) && i < attempts.Length - 1)
+            {
+                // Try the next, smaller set.
+            }
+        }
+
+        bool IsReady(StoredObject o) => !resource.NeedsWebhook(o) || VersionConversion.IsRemembered(o);
     }
 
     /// <summary>A server that has just started may not have read the definition yet, and would skip a policy that ignores failures. Later,
