@@ -28,7 +28,7 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
 
     public async ValueTask ValidateAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        if (a.Resource.Group != Group || a.Object is not { } obj) return;
+        if (a.Resource is not { Group: Group, IsCustom: false } || a.Object is not { } obj) return;
         // A webhook can make the garbage collector write any object that it matches, and must not get its permissions that way.
         if (obj.BeforeMutation is { } sent && RequestShares.IsControlPlane(a.User)
             && await ChangedGrantAsync(a, sent, obj, cancellationToken) is { } changed)

@@ -44,7 +44,7 @@ internal sealed class BoundPolicies(
 
     public async ValueTask<IReadOnlyList<BoundPolicy>> FindAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        if (IsExempt(a.Resource)) return [];
+        if (!a.Resource.IsCustom && IsExempt(a.Resource)) return [];
         var bindings = await objects.SnapshotAsync(objects.Resource(Group, binding.Resource), cancellationToken);
         if (!bindings.Items.Range().Any()) return [];
         var policies = await objects.SnapshotAsync(objects.Resource(Group, policy.Resource), cancellationToken);

@@ -27,7 +27,7 @@ internal sealed class WebhookConfigurations(
     public async ValueTask<IReadOnlyList<AdmissionWebhook>> FindAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
         var all = await objects.SnapshotAsync(_resource.Value, cancellationToken);
-        if (a.Resource.Group == Group) return [];
+        if (a.Resource is { Group: Group, IsCustom: false }) return [];
         if (_known is { } known && known.LastChange == all.LastChange) return known.Webhooks;
         AdmissionWebhook[] webhooks = [.. all.Items.Range().SelectMany(o => _prepared.GetValue(o, Prepare))];
         _known = new Known(all.LastChange, webhooks);
