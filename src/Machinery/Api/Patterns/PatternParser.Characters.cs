@@ -73,7 +73,7 @@ internal sealed partial class PatternParser
     {
         var name = Skip("{") ? Braced() : Rest.IsEmpty ? [] : text.AsSpan(_at++, 1);
         var bits = CharacterSet.Categories(name is ['^', ..] ? name[1..] : name);
-        if (bits == 0) throw Error(InvalidRange, start);
+        if (bits == 0) throw Unsupported(InvalidRange, text[start.._at]); // it may be a script, such as Greek
         if (Has(Flags.IgnoreCase) && (bits & CharacterSet.CasedLetters) != 0) bits |= CharacterSet.CasedLetters;
         _categories |= isNegated == name is ['^', ..] ? bits : ~bits;
     }

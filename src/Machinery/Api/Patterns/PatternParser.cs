@@ -36,6 +36,7 @@ internal sealed partial class PatternParser(string text)
     private ReadOnlySpan<char> Rest => text.AsSpan(_at);
 
     /// <exception cref="FormatException">The pattern is malformed.</exception>
+    /// <exception cref="NotSupportedException">The pattern cannot be used here, but Go may accept it.</exception>
     public static PatternNode Parse(string text)
     {
         var parser = new PatternParser(text);
@@ -132,7 +133,7 @@ internal sealed partial class PatternParser(string text)
         var (start, outer) = (_at - 1, _flags);
         if (Skip("?P<") || Skip("?<")) SkipName(start);
         else if (Skip("?") && ReadFlags(start) == ')') return null;
-        if (++_depth > MostDepth) throw Error("expression nests too deeply", text);
+        if (++_depth > MostDepth) throw Unsupported("expression nests too deeply", text);
         RuntimeHelpers.EnsureSufficientExecutionStack();
         var node = Choice();
         (_flags, _depth) = (outer, _depth - 1);
@@ -177,4 +178,6 @@ internal sealed partial class PatternParser(string text)
     private FormatException Error(string problem, int start) => Error(problem, text[start.._at]);
 
     private static FormatException Error(string problem, string part) => new($"{problem}: `{part}`");
+
+    private static NotSupportedException Unsupported(string problem, string part) => new($"{problem}: `{part}`");
 }

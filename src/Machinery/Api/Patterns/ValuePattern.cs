@@ -21,16 +21,19 @@ public sealed class ValuePattern
         try
         {
             if (Size <= MostSize) Size += PatternParser.Parse(text).Size;
-            if (Size > MostSize) Complaint = "error parsing regexp: expression too large";
+            if (Size > MostSize) (Complaint, IsUnsupported) = ("error parsing regexp: expression too large", true);
         }
-        catch (FormatException e)
+        catch (Exception e) when (e is FormatException or NotSupportedException)
         {
-            Complaint = $"error parsing regexp: {e.Message}";
+            (Complaint, IsUnsupported) = ($"error parsing regexp: {e.Message}", e is NotSupportedException);
         }
     }
 
     /// <summary>Why the pattern cannot be used; null if it can.</summary>
     public string? Complaint { get; }
+
+    /// <summary>Whether the <see cref="Complaint"/> is about a limit that Go may not have.</summary>
+    internal bool IsUnsupported { get; }
 
     /// <summary>Its characters, plus its instructions with the repetitions written out. Each takes up to 1 µs and 50 bytes.</summary>
     internal long Size { get; }

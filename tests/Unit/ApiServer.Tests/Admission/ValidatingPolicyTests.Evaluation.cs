@@ -70,6 +70,17 @@ public sealed partial class ValidatingPolicyTests
         Assert.Equal(code, await RefusalAsync(Write(1)));
     }
 
+    [Theory]
+    [InlineData("a", 100, null)]
+    [InlineData("a", 101, 422)]
+    [InlineData(@"\\p{Greek}", 0, 422)]
+    [InlineData("(", 0, null)]
+    public async Task A_pattern_that_only_this_server_refuses_is_not_ignored(string pattern, int groups, int? code)
+    {
+        Chain(1, $"[r'{new string('(', groups)}{pattern}{new string(')', groups)}'].all(p, 'a'.matches(p))");
+        Assert.Equal(code, await RefusalAsync(Write(1)));
+    }
+
     [Fact]
     public async Task Comparing_checks_counts_their_arguments()
     {

@@ -73,6 +73,7 @@ internal static class RegexLibrary
         if (call.Budget.Patterns?.Find(call[1].AsString) is { Complaint: null } literal) return literal;
         var pattern = PatternCache.Get(call[1].AsString);
         if (!pattern.IsPrepared) call.Budget.Work(pattern.Size * WorkPerSize);
+        if (pattern.IsUnsupported) throw new CelLimitException(); // a failure policy could ignore an error value
         return pattern.Complaint is null ? pattern : null;
     }
 
