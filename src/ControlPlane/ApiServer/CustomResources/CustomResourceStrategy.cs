@@ -79,7 +79,11 @@ public sealed class CustomResourceStrategy(
         [.. CheckScale(c, obj), .. CheckRules(c, obj, old)];
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        [.. ExpensiveSchemas.Validate(obj.Document, old.Document, type.Schema!), .. CheckScale(c, obj), .. CheckRules(c, obj, old)];
+    [
+        .. ExpensiveSchemas.Validate(obj.Document, old.Document, type.Schema!, c.Cancellation),
+        .. CheckScale(c, obj),
+        .. CheckRules(c, obj, old),
+    ];
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => obj.Metadata.Finalizers
         .Where(name => !name.Contains('/') && name is not ("orphan" or "foregroundDeletion" or "kubernetes"))
@@ -121,7 +125,7 @@ public sealed class CustomResourceStrategy(
     {
         if (_rules.Value is not { } rules)
             return [];
-        IReadOnlyList<FieldError> errors = ExpensiveSchemas.Validate(obj.Document, old?.Document, type.Schema!);
+        IReadOnlyList<FieldError> errors = ExpensiveSchemas.Validate(obj.Document, old?.Document, type.Schema!, c.Cancellation);
         // Rules rely on the types, sizes and required members of the schema, but not on its other checks.
         return obj.Metadata.Name.Length == 0 || errors.Any(e => e.Type is not (FieldErrorType.Invalid or FieldErrorType.Duplicate))
             ? [Unchecked]

@@ -27,11 +27,19 @@ internal static class ExpensiveSchemas
     }
 
     /// <param name="old">Null for a new object.</param>
-    public static IReadOnlyList<FieldError> Validate(JsonObject document, JsonObject? old, SchemaNode schema)
+    /// <exception cref="OperationCanceledException">The request has ended before the turn of an expensive check.</exception>
+    public static IReadOnlyList<FieldError> Validate(
+        JsonObject document, JsonObject? old, SchemaNode schema, CancellationToken cancellationToken)
     {
         SchemaBudget? trial = schema.IsStructural ? new(ManySteps) : null;
         IReadOnlyList<FieldError> errors = Run(trial);
-        return trial is { IsExceeded: true } ? LongWork.Expressions.InTurn(NamespaceOf(document), () => Run(null)) : errors;
+        return trial is { IsExceeded: true } ? LongWork.Expressions.InTurn(NamespaceOf(document), RunInFull) : errors;
+
+        IReadOnlyList<FieldError> RunInFull()
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return Run(null);
+        }
 
         IReadOnlyList<FieldError> Run(SchemaBudget? budget) => old is null
             ? SchemaValidator.Validate(document, schema, budget)

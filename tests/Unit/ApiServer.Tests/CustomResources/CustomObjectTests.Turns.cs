@@ -21,6 +21,14 @@ public sealed partial class CustomObjectTests
         Assert.Equal(0, await ExpectTurnAsync(LongWork.Expressions, () => Errors(1), () => Errors(1900)));
     }
 
+    [Fact]
+    public void An_expensive_check_does_not_run_after_its_client_has_gone()
+    {
+        var schema = Describe("""{"spec":{"type":"string","pattern":"[a-z]{1,253}x$"} }""").Schema;
+        var document = Thing($"\"spec\":\"{new string('a', 1900)}x\"").Document;
+        Assert.Throws<OperationCanceledException>(() => ExpensiveSchemas.Validate(document, null, schema, new CancellationToken(true)));
+    }
+
     [Theory]
     [InlineData(10, 1)]
     [InlineData(5000, 4)]

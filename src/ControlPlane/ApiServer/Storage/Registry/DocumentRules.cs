@@ -120,7 +120,8 @@ public static class DocumentRules
     public static void ValidateCreate(RequestContext c, ApiObject obj)
     {
         List<FieldError> errors = Common(c, obj, name => c.Resource.Strategy.CheckName(name, prefix: false));
-        errors.AddRange(Join(c, ExpensiveSchemas.Validate(obj.Document, null, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
+        IReadOnlyList<FieldError> ofSchema = ExpensiveSchemas.Validate(obj.Document, null, c.Resource.Schema, c.Cancellation);
+        errors.AddRange(Join(c, ofSchema, c.Resource.Strategy.Validate(c, obj)));
         Throw(c, obj, errors);
         Warn(c, c.Resource.Strategy.WarnOfAdditions(obj, null));
         Warn(c, c.Resource.Strategy.Warn(c, obj));
@@ -173,7 +174,8 @@ public static class DocumentRules
         bool needsSchema = c.Resource.Schema.IsStructural
             ? c.Subresource.Length == 0
             : c.Subresource is not ("status" or "binding") && !obj.HasSameBody(old);
-        IReadOnlyList<FieldError> ofSchema = needsSchema ? ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema) : [];
+        IReadOnlyList<FieldError> ofSchema =
+            needsSchema ? ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema, c.Cancellation) : [];
         if (c.Subresource.Length == 0)
         {
             FieldError[] ofUpdate = [.. Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old))];
