@@ -17,7 +17,7 @@ internal static class ExpensiveExpressions
         string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent, CancellationToken cancellationToken) =>
         spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost, cancellationToken) is { Spent: < TrialCost } cheap
             ? cheap
-            : LongWork.HasTurn ? program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken) // without a closure
+            : LongWork.HasTurn ? program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken) // avoids allocating a closure
             : InTurn(ns, program, inputs, costLimit, cancellationToken);
 
     /// <summary>Parsing or changing an object for a policy.</summary>

@@ -70,7 +70,7 @@ internal sealed partial class PatternParser(string text)
             if (parts.Count == 0) throw Error("missing argument to repetition operator", start);
             parts[^1] = new RepeatNode(parts[^1], least, most, isGreedy);
             if (least > most || parts[^1].Repetitions > MostRepetitions) throw Error("invalid repeat count", start);
-            if (parts[^1].Height > MostHeight) throw Error("expression nests too deeply", text);
+            if (parts[^1].Height > MostHeight) throw Unsupported("expression nests too deeply", text);
             lastRepetition = start;
         }
 

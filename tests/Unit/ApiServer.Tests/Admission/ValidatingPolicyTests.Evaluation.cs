@@ -74,6 +74,7 @@ public sealed partial class ValidatingPolicyTests
     [InlineData("a", 100, null)]
     [InlineData("a", 101, 422)]
     [InlineData(@"\\p{Greek}", 0, 422)]
+    [InlineData("(?:(?:a{1000}){0}){2}b", 0, 422)] // valid, and does not match
     [InlineData("(", 0, null)]
     public async Task A_pattern_that_only_this_server_refuses_is_not_ignored(string pattern, int groups, int? code)
     {

@@ -60,12 +60,13 @@ internal sealed class PolicyParams(IObjectReader objects, ServedResources served
     private static async ValueTask<StoredObject[]> ConvertAsync(
         ResourceDescriptor resource, StoredObject[] objects, Selector selector, bool ignoresErrors, CancellationToken cancellationToken)
     {
-        Func<StoredObject, bool>[] attempts = [_ => true, o => IsReady(o) || selector.Matches(o.Labels), IsReady];
+        StoredObject[] ready = [.. objects.Where(IsReady)], likely = [.. objects.Where(o => IsReady(o) || selector.Matches(o.Labels))];
+        StoredObject[][] attempts = [.. new[] { objects, likely, ready }.DistinctBy(set => set.Length)];
         for (var i = 0; ; i++)
         {
             try
             {
-                var converted = await resource.ToServedAsync([.. objects.Where(attempts[i])], cancellationToken);
+                var converted = await resource.ToServedAsync(attempts[i], cancellationToken);
                 return [.. converted.Where(o => selector.Matches(o.Labels))];
             }
             catch (StatusException e) when (ignoresErrors && IsFailedConversion(e) && i < attempts.Length - 1)
