@@ -47,11 +47,13 @@ public sealed class PausedMonitorTests
     [Theory]
     [InlineData(1, 200)]
     [InlineData(3000, 100)]
-    public async Task The_owners_that_a_user_writes_do_not_pause_the_monitor(int owners, int length)
+    [InlineData(1, 3_000_000, 10)]
+    [InlineData(1, 9_000_000, 2)]
+    public async Task The_owners_that_a_user_writes_do_not_pause_the_monitor(int owners, int length, int objects = 40)
     {
         var owner = $$"""{"apiVersion":"example.com/v1","kind":"Thing","name":"a","uid":"{{new string('u', length)}}"}""";
         var large = $""" "ownerReferences":[{string.Join(',', Enumerable.Repeat(owner, owners))}]""";
-        using var server = new Things(_api, [.. Enumerable.Range(0, 40).Select(i => ($"large-{i}", large)), ("small", OwnedBy("a"))]);
+        using var server = new Things(_api, [.. Enumerable.Range(0, objects).Select(i => ($"{i}", large)), ("small", OwnedBy("a"))]);
         await using var client = InMemoryApi.Client("test", server);
         var things = new ResourceType { Group = "example.com", Version = "v1", Kind = "Thing", Plural = "things" };
         var seen = new List<PartialObject>();
@@ -61,7 +63,7 @@ public sealed class PausedMonitorTests
         await monitor.Synced.WaitAsync(Patience);
         await monitor.StopAsync();
 
-        Assert.Equal((41, "small"), (seen.Count, Assert.Single(seen, o => o.Owners.Count > 0).Name));
+        Assert.Equal((objects + 1, "small"), (seen.Count, Assert.Single(seen, o => o.Owners.Count > 0).Name));
     }
 
     [Fact]

@@ -14,11 +14,13 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 {
     private const int LongestSkipped = 8 * WatchReader.LongestObject;
 
+    private static readonly string TooLong = $"an item of the list is longer than {WatchReader.LongestObject} bytes";
+
     private readonly List<T> _items = [];
     private readonly List<UnreadableObject> _unreadable = [];
     private Position _position;
     private ListMeta? _metadata;
-    private UnreadableObject? _skipped;
+    private ObjectHead? _skipped;
     private JsonReaderState _state = new(ApiJson.Reading);
 
     private enum Position
@@ -74,10 +76,9 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
     /// <returns>The length of the text in the buffer.</returns>
     private async Task<int> SkipItemAsync(byte[] buffer, Func<Memory<byte>, Task<int>> read)
     {
-        var reason = $"an item of the list is longer than {WatchReader.LongestObject} bytes";
         var start = buffer.AsSpan(0, 1024).IndexOfAnyExcept(", \t\r\n"u8);
-        if (_position != Position.Items || start < 0 || buffer[start] != '{') throw new JsonException(reason);
-        _skipped = new UnreadableObject(ObjectHead.Of(buffer.AsSpan(start)).Key, reason);
+        if (_position != Position.Items || start < 0 || buffer[start] != '{') throw new JsonException(TooLong);
+        _skipped = ObjectHead.Of(buffer.AsSpan(start));
         var (scanner, rest) = (new JsonObjectScanner(), buffer.AsMemory(start + 1));
         for (var (count, total) = (rest.Length, 0); count > 0 && (total += count) < LongestSkipped; count = await read(rest))
         {
@@ -86,7 +87,7 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
             return DecodeAndRemove(buffer.AsSpan(0, start + 1 + count - end));
         }
 
-        throw new JsonException(reason);
+        throw new JsonException(TooLong);
     }
 
     /// <summary>Decodes whatever is complete, moves the rest to the start, and returns its length.</summary>
@@ -151,10 +152,11 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 
     private void Add(ReadOnlySpan<byte> json)
     {
-        var (unreadable, length) = (_skipped, _skipped is null ? json.Length : WatchReader.LongestObject);
+        var item = _skipped is null
+            ? ObjectHead.TryRead(json, format, out var unreadable)
+            : _skipped.Substitute(format, TooLong, out unreadable);
+        format.Listed?.Invoke(item, _skipped is null ? json.Length : WatchReader.LongestObject);
         _skipped = null;
-        var item = unreadable is null ? ObjectHead.TryRead(json, format, out unreadable) : null;
-        format.Listed?.Invoke(item, length);
         if (item is not null && !format.DiscardsItems) _items.Add(item);
         if (item is null && (!format.DiscardsItems || _unreadable.Count == 0)) _unreadable.Add(unreadable!);
     }

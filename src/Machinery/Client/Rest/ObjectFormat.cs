@@ -15,6 +15,9 @@ internal sealed record ObjectFormat<T>(Func<ReadOnlySpan<byte>, T> Decode, strin
     /// <summary>See <see cref="ResourceClient{T}.Discarding"/>.</summary>
     public bool DiscardsItems { get; init; }
 
+    /// <summary>See <see cref="ResourceClient{T}.KeepingUnreadable"/>.</summary>
+    public bool KeepsUnreadable { get; init; }
+
     public string? Accept => AcceptOf(Form);
 
     public string? AcceptList => AcceptOf(Form is null ? null : Form + "List");

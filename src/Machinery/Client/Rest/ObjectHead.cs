@@ -31,9 +31,16 @@ internal sealed record ObjectHead(string Namespace, string Name, string Uid, str
         catch (Exception e)
         {
             // Whatever a converter throws on hostile content concerns this object alone.
-            unreadable = new UnreadableObject(Of(json).Key, LongText.Shorten(e.Message));
-            return null;
+            return Of(json).Substitute(format, LongText.Shorten(e.Message), out unreadable);
         }
+    }
+
+    /// <summary>What takes the place of an object that cannot be decoded: its identity, or null and a report.</summary>
+    public T? Substitute<T>(ObjectFormat<T> format, string reason, out UnreadableObject? unreadable)
+        where T : class
+    {
+        unreadable = format.KeepsUnreadable && Uid.Length > 0 ? null : new UnreadableObject(Key, reason);
+        return unreadable is null ? As(format) : null;
     }
 
     public static ObjectHead Of(ReadOnlySpan<byte> json)

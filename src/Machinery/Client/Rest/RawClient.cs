@@ -145,6 +145,7 @@ public sealed class RawClient
     /// </summary>
     internal async Task<int> ReadAsync(RawStream stream, Memory<byte> buffer, CancellationToken cancellationToken)
     {
+        await SchedulerTurn.YieldAsync();
         using var limit = Limit(cancellationToken, out var timeout);
         try
         {

@@ -33,6 +33,9 @@ public sealed class ResourceClient<T>
     /// <summary>A client whose lists return no items and log only the first unreadable one. Use it with <see cref="Observing"/>.</summary>
     public ResourceClient<T> Discarding() => new(_raw, Type, _format with { DiscardsItems = true });
 
+    /// <summary>A client whose lists and watches return only the identity of an object that cannot be decoded, if it has a uid.</summary>
+    public ResourceClient<T> KeepingUnreadable() => new(_raw, Type, _format with { KeepsUnreadable = true });
+
     public Task<T> GetAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, cancellationToken);
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
@@ -30,6 +31,7 @@ internal static class WatchReader
         {
             while (true)
             {
+                await SchedulerTurn.YieldAsync();
                 var result = await reader.ReadAsync(cancellationToken);
                 var buffer = result.Buffer;
                 while (TakeLine(ref buffer, ref scanned, out var line))
@@ -92,18 +94,21 @@ internal static class WatchReader
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) throw new JsonException("a watch event must be an object");
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            var isType = reader.ValueTextEquals("type"u8);
-            var isObject = reader.ValueTextEquals("object"u8);
+            var member = ShortText(ref reader);
             reader.Read();
             var start = reader.TokenStartIndex;
-            if (isType && reader.TokenType == JsonTokenType.String && reader.BytesConsumed - start <= LongestType)
-                type = reader.GetString();
+            if (member == "type" && reader.TokenType == JsonTokenType.String) type = ShortText(ref reader);
             reader.Skip();
-            if (isObject) body = line.Slice(start, reader.BytesConsumed - start);
+            if (member == "object") body = line.Slice(start, reader.BytesConsumed - start);
         }
 
         return (type, body);
     }
+
+    /// <summary>Null if the text is long. Escapes are left as they are, because invalid ones would throw.</summary>
+    private static string? ShortText(ref Utf8JsonReader reader) => reader.HasValueSequence
+        ? reader.ValueSequence.Length <= LongestType ? Encoding.UTF8.GetString(reader.ValueSequence) : null
+        : reader.ValueSpan.Length <= LongestType ? Encoding.UTF8.GetString(reader.ValueSpan) : null;
 
     private static WatchEvent<T> Event<T>(WatchEventType type, ReadOnlySpan<byte> body, ObjectFormat<T> format,
         Action<UnreadableObject> report)

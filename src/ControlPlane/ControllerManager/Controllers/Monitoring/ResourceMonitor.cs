@@ -47,7 +47,8 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         Failures = new FailureStreak(time);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var objects = client.Metadata(resource);
-        _running = RunAsync(limits is null ? objects : MetadataBudget.Measured(objects.Keeping(GroupLimits.Reduce), Arrived), time);
+        if (limits is not null) objects = MetadataBudget.Measured(objects.Keeping(GroupLimits.Reduce).KeepingUnreadable(), Arrived);
+        _running = RunAsync(objects, time);
     }
 
     public ResourceType Resource { get; }
