@@ -20,6 +20,7 @@ public sealed class RawClient
     private readonly ILogger _log;
     private readonly int _maxValueBytes;
     private long _unreadable;
+    private long _loggedSecond;
 
     internal RawClient(KubeTransport transport, KubeClientOptions options, int maxValueBytes = int.MaxValue) =>
         (_transport, _options, _log, _maxValueBytes) = (transport, options, options.LoggerFactory.CreateLogger<RawClient>(), maxValueBytes);
@@ -165,10 +166,12 @@ public sealed class RawClient
         }
     }
 
+    /// <summary>After the first hundred objects, logs one each second, because a server can send any number of them.</summary>
     internal void Report(string kind, UnreadableObject unreadable)
     {
-        Interlocked.Increment(ref _unreadable);
-        ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
+        var second = _options.TimeProvider.GetUtcNow().ToUnixTimeSeconds();
+        if (Interlocked.Increment(ref _unreadable) <= 100 || Interlocked.Exchange(ref _loggedSecond, second) != second)
+            ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
     }
 
     private void LimitValueLength(byte[] body)

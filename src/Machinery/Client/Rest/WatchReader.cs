@@ -31,11 +31,12 @@ internal static class WatchReader
         {
             while (true)
             {
-                await SchedulerTurn.YieldAsync();
                 var result = await reader.ReadAsync(cancellationToken);
                 var buffer = result.Buffer;
                 while (TakeLine(ref buffer, ref scanned, out var line))
                 {
+                    await SchedulerTurn.YieldAsync();
+                    cancellationToken.ThrowIfCancellationRequested();
                     if (!line.IsEmpty) yield return Parse(line, format, report);
                 }
 

@@ -162,19 +162,20 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private async Task AdjustAsync(CancellationToken cancellationToken)
     {
         var wanted = Resources.Preferred.Where(IsCollected).GroupBy(r => r.Group).SelectMany(Limited).ToDictionary(r => r.GroupResource);
-        foreach (var (name, monitor) in _monitors.Where(m => !wanted.ContainsKey(m.Key)).ToList())
+        // They are stopped together, because each needs a turn among the other monitors of its group.
+        var stopped = _monitors.Where(m => !wanted.ContainsKey(m.Key) || !IsServed(m.Value.Resource))
+            .ToDictionary(m => m.Key, m => m.Value.StopAsync(wanted.ContainsKey(m.Key) ? _aggregated.LimitsOf(m.Key.Group) : null));
+        await Task.WhenAll(stopped.Values);
+        foreach (var name in stopped.Keys.Except(wanted.Keys))
         {
             _monitors.TryRemove(name, out _);
-            foreach (var (uid, _) in await monitor.StopAsync()) lost(monitor.Resource.GroupResource, uid);
+            foreach (var (uid, _) in await stopped[name]) lost(name, uid);
         }
 
         foreach (var (name, resource) in wanted)
         {
-            _monitors.TryGetValue(name, out var monitor);
-            if (monitor is not null && IsServed(monitor.Resource)) continue;
-            // If the resource is new, nothing is known. Otherwise what was monitored is no longer served.
-            var known = monitor is null ? [] : await monitor.StopAsync(_aggregated.LimitsOf(resource.Group));
-            _monitors[name] = Monitor(resource, known, cancellationToken);
+            if (stopped.TryGetValue(name, out var known)) _monitors[name] = Monitor(resource, await known, cancellationToken);
+            else if (!_monitors.ContainsKey(name)) _monitors[name] = Monitor(resource, [], cancellationToken);
         }
     }
 
