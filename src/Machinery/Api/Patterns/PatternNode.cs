@@ -19,5 +19,5 @@ internal sealed record ChoiceNode(List<PatternNode> Choices)
 
 /// <param name="Most">Null if there is no limit.</param>
 internal sealed record RepeatNode(PatternNode Part, int Least, int? Most, bool IsGreedy)
-    : PatternNode(((Part.Size + 1) * Math.Max(Most ?? Least, 1)) + 1, Most == 0 ? 1 : Part.Repetitions * Math.Max(Most ?? Least, 1),
-        Part.Height + 1);
+    : PatternNode(Most == 0 ? 1 : ((Part.Size + 1) * Math.Max(Most ?? Least, 1)) + 1,
+        Most == 0 ? 1 : Part.Repetitions * Math.Max(Most ?? Least, 1), Part.Height + 1);

@@ -37,6 +37,8 @@ public sealed class ValuePatternTests
     [InlineData("a{,2}b{01}{", "a{,2}b{01}{", "a{,2}b{01}{")]
     [InlineData("(|a)*", "aa", "")]
     [InlineData("(a*)+b{0}", "aab", "aa")]
+    [InlineData("((a{1000}){0}){1000}b", "ab", "b")]
+    [InlineData("((((((((((((a{1000}){0}){1000}){0}){1000}){0}){1000}){0}){1000}){0}){1000}){0}){5}b", "ab", "b")] // its size is small
     public void Patterns_are_those_of_go(string pattern, string text, string? match) => Assert.Equal(match, Find(pattern, text));
 
     [Theory]
