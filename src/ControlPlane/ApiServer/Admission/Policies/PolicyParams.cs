@@ -60,18 +60,18 @@ internal sealed class PolicyParams(IObjectReader objects, ServedResources served
     private static async ValueTask<StoredObject[]> ConvertAsync(
         ResourceDescriptor resource, StoredObject[] objects, Selector selector, bool ignoresErrors, CancellationToken cancellationToken)
     {
-        StoredObject[] ready = [.. objects.Where(IsReady)], likely = [.. objects.Where(o => IsReady(o) || selector.Matches(o.Labels))];
-        StoredObject[][] attempts = [.. new[] { objects, likely, ready }.DistinctBy(set => set.Length)];
-        for (var i = 0; ; i++)
+        while (true)
         {
             try
             {
-                var converted = await resource.ToServedAsync(attempts[i], cancellationToken);
+                var converted = await resource.ToServedAsync(objects, cancellationToken);
                 return [.. converted.Where(o => selector.Matches(o.Labels))];
             }
-            catch (StatusException e) when (ignoresErrors && IsFailedConversion(e) && i < attempts.Length - 1)
+            catch (StatusException e) when (ignoresErrors && IsFailedConversion(e) && objects.Length > 0)
             {
-                // Try the next, smaller set.
+                StoredObject[] likely = [.. objects.Where(o => IsReady(o) || selector.Matches(o.Labels))];
+                StoredObject[] fewer = likely.Length < objects.Length ? likely : [.. objects.Where(IsReady)];
+                objects = fewer.Length < objects.Length ? fewer : [];
             }
         }
 
