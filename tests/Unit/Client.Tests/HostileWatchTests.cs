@@ -19,7 +19,7 @@ public sealed class HostileWatchTests
             await foreach (var _ in Read(new StringBuilder().Insert(0, Event, 5000).ToString()))
                 if (++events == 1) before = tasks.StartNew(() => events);
         }).Unwrap();
-        Assert.InRange(await before, 1, 1000);
+        Assert.Equal(1, await before);
     }
 
     [Fact]

@@ -17,8 +17,9 @@ internal static class WatchReader
 
     private const int LongestType = 64;
 
-    /// <param name="report">Called for each object that cannot be decoded. Its deletion is reported nevertheless. Any other change of it
-    /// becomes a bookmark, so that its last known state stays valid and the watch resumes after it.</param>
+    /// <param name="report">Called for each object that cannot be decoded and that the format does not keep. Its deletion is reported
+    /// nevertheless. Any other change of it becomes a bookmark, so that its last known state stays valid and the watch resumes
+    /// after it.</param>
     /// <exception cref="StatusException">The server sent an ERROR event.</exception>
     /// <exception cref="JsonException">A line is not an event, or is too long.</exception>
     public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(Stream stream, ObjectFormat<T> format,

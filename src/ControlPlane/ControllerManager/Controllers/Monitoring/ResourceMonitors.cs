@@ -162,7 +162,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private async Task AdjustAsync(CancellationToken cancellationToken)
     {
         var wanted = Resources.Preferred.Where(IsCollected).GroupBy(r => r.Group).SelectMany(Limited).ToDictionary(r => r.GroupResource);
-        // They are stopped together, because each needs a turn among the other monitors of its group.
+        // Stop the monitors together, because each needs a turn among the others of its group.
         var stopped = _monitors.Where(m => !wanted.ContainsKey(m.Key) || !IsServed(m.Value.Resource))
             .ToDictionary(m => m.Key, m => m.Value.StopAsync(wanted.ContainsKey(m.Key) ? _aggregated.LimitsOf(m.Key.Group) : null));
         await Task.WhenAll(stopped.Values);
