@@ -117,6 +117,36 @@ public sealed class ResourceMonitorsTests
         Assert.InRange(seen, LargeObjects.Count + 1, (2 * LargeObjects.Count) - 1);
     }
 
+    [Fact]
+    public async Task A_new_resource_of_an_aggregated_server_is_found_within_half_a_minute()
+    {
+        var (server, time) = (new LargeObjects(new InMemoryApi()), new TimerLog());
+        await using var client = InMemoryApi.Client("test", server);
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, time,
+            NullLogger.Instance);
+        var running = monitors.RunAsync(stop.Token);
+        await monitors.Synced;
+
+        server.HasChanged = true;
+
+        for (; !server.IsSecondListed; await Task.Delay(10, stop.Token)) time.Advance(TimeSpan.FromSeconds(10));
+        await stop.CancelAsync();
+        await running;
+        Assert.DoesNotContain(TimeSpan.FromMinutes(5), time.Delays);
+    }
+
+    private sealed class TimerLog : FakeTimeProvider
+    {
+        public ConcurrentQueue<TimeSpan> Delays { get; } = new();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Delays.Enqueue(dueTime);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
+
     private sealed class FailingDiscovery(InMemoryApi api) : DelegatingHandler(api)
     {
         public bool Fails { get; set; }

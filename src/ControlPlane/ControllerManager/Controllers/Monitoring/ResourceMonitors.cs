@@ -14,7 +14,7 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
 /// <summary>Monitors every resource that can be listed, watched and deleted. Discovery is read again when a CustomResourceDefinition or an
-/// APIService has changed, and every few minutes, to find new resources and drop removed ones.</summary>
+/// APIService has changed, and periodically, to find new resources and drop removed ones.</summary>
 /// <param name="seen">An object exists, in this state.</param>
 /// <param name="gone">The object with this uid was deleted.</param>
 /// <param name="lost">The resource of the object with this uid is no longer served, so its deletion will not be reported.</param>
@@ -22,7 +22,6 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> seen, Action<GroupResource, string> gone,
     Action<GroupResource, string> lost, Func<ICollection<string>, CancellationToken, Task> aggregated, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan Refresh = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
     /// <summary>A definition changes a few times before its resource is served.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
@@ -55,7 +54,11 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// have no objects to monitor.</summary>
     public IEnumerable<(string Group, TimeSpan Outage)> Undescribed => Resources.Failed.Except(Resources.All.Select(r => r.ApiVersion))
         .Select(version => (Group: version.Split('/')[0], Outage: _staleVersions.GetValueOrDefault(version)?.Duration ?? TimeSpan.Zero))
-        .Where(version => !$".{version.Group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal));
+        .Where(version => !IsMetrics(version.Group));
+
+    /// <summary>An aggregated server can add a resource without a change of its APIService. Kubernetes always looks every 30 seconds.
+    /// </summary>
+    private TimeSpan Refresh => _aggregated.Names.All(IsMetrics) ? TimeSpan.FromMinutes(5) : TimeSpan.FromSeconds(30);
 
     /// <summary>How long the monitor of a resource has been failing, or its version has been stale. The watch of a frozen server does not
     /// fail.</summary>
@@ -207,6 +210,8 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// <summary>A definition can be created again with another kind or scope between two discoveries.</summary>
     private bool IsServed(ResourceType resource) => Resources.All.Any(r => r.GroupResource == resource.GroupResource
         && r.Version == resource.Version && r.Kind == resource.Kind && r.Namespaced == resource.Namespaced);
+
+    private static bool IsMetrics(string group) => $".{group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal);
 
     /// <summary>Events have no owners, and there are many of them.</summary>
     private static bool IsCollected(ResourceType resource) =>
