@@ -202,10 +202,13 @@ public sealed class DeploymentPlanTests
         var first = DeploymentPlan.For(world.Deployment, world.Sets, new Dictionary<string, int> { ["rs1"] = 2 }, Now);
         Assert.Null(first.Create);
         Assert.Equal(0, Assert.Single(first.Update).After);
-        var waiting = DeploymentPlan.For(world.Deployment, [first.Update[0].Set], new Dictionary<string, int> { ["rs1"] = 1 }, Now);
-        Assert.Null(waiting.Create);
-        var next = DeploymentPlan.For(world.Deployment, [first.Update[0].Set], new Dictionary<string, int> { ["rs1"] = 0 }, Now);
-        Assert.Equal(2, next.Create!.Spec!.Replicas);
+        Assert.Null(Created(inStatus: 0, pods: 1));
+        Assert.Null(Created(inStatus: 1, pods: 0));
+        Assert.Equal(2, Created(inStatus: 0, pods: 0)!.Spec!.Replicas);
+
+        ReplicaSet? Created(int inStatus, int pods) => DeploymentPlan.For(world.Deployment,
+            [first.Update[0].Set with { Status = new() { Replicas = inStatus } }],
+            new Dictionary<string, int> { ["rs1"] = pods }, Now).Create;
     }
 
     [Fact]

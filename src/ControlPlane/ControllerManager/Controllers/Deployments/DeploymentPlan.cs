@@ -110,6 +110,8 @@ public static class DeploymentPlan
         var stopped = false;
         foreach (var set in rollout.Old.Where(s => Rollout.SizeOf(s) > 0)) stopped |= rollout.Resize(set, 0);
         if (stopped || podsPerSet.Any(p => p.Key != (rollout.Current?.Uid ?? "") && p.Value > 0)) return;
+        // Otherwise the Deployment's status would show old and new pods at the same time.
+        if (rollout.Old.Any(s => s.Status?.Replicas > 0)) return;
         if (RefreshCurrent(rollout, create: true)) return;
         rollout.Resize(rollout.Current!, rollout.Bounds.Replicas);
     }
