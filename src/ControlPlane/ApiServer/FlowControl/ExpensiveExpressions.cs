@@ -23,7 +23,7 @@ internal static class ExpensiveExpressions
     /// <summary>Parsing or changing an object for a policy.</summary>
     public static T Run<T>(RequestContext c, int bytes, Func<T> work) => Run(c.Namespace, c.PolicyCost += bytes, work);
 
-    /// <summary>Evaluations within the work share its turn.</summary>
+    /// <summary>Runs the work in one turn, which all its evaluations share.</summary>
     public static T Run<T>(string ns, long spent, Func<T> work) => spent < HighCost ? work() : LongWork.Expressions.InTurn(ns, work);
 
     private static CelOutcome InTurn(

@@ -10,7 +10,7 @@ public sealed class FailedEvictions(TimeProvider time)
 {
     public static readonly TimeSpan Retention = TimeSpan.FromMinutes(5);
 
-    /// <summary>By namespace, and by the key of the pod.</summary>
+    /// <summary>The expiry times of failures, by namespace and by pod key.</summary>
     private readonly ConcurrentDictionary<string, DateTimeOffset> _expiries = new(StringComparer.Ordinal);
 
     public void Add(PodInfo victim)

@@ -77,7 +77,7 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
         }
     }
 
-    /// <summary>A store without a leader and a lost connection say nothing about the victim. A 429 can, because requests that wait for
+    /// <summary>Store outages and lost connections are unrelated to the victim. A 429 may be related, because requests that wait for
     /// a webhook use up the limits of their namespace.</summary>
     private static bool MayBeCausedByAdmission(Exception error) => error is StatusException { IsWebhookRefusal: true }
         or StatusException { Code: not (503 or 504) } or HttpRequestException { InnerException: TimeoutException };

@@ -35,7 +35,7 @@ internal sealed record ObjectHead(string Namespace, string Name, string Uid, str
         }
     }
 
-    /// <summary>What takes the place of an object that cannot be decoded: its identity, or null and a report.</summary>
+    /// <summary>Returns a placeholder for an object that cannot be decoded, or null if the object is to be reported instead.</summary>
     public T? Substitute<T>(ObjectFormat<T> format, string reason, out UnreadableObject? unreadable)
         where T : class
     {

@@ -9,7 +9,7 @@ namespace MiniKube.Machinery.Client.Rest;
 /// <summary>Sends requests by path, with bytes as body. Responses are returned whatever their status.</summary>
 public sealed class RawClient
 {
-    /// <summary>Of a stream that is refused, and of an ERROR event. Kubelets and aggregated API servers are not trusted.</summary>
+    /// <summary>The limit for an error response or an ERROR event. Kubelets and aggregated API servers are not trusted.</summary>
     internal const int MaxErrorBytes = 256 * 1024;
 
     /// <summary>Longer than any label selector that fits into a URL.</summary>

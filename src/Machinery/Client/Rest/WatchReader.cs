@@ -107,7 +107,7 @@ internal static class WatchReader
         return (type, body);
     }
 
-    /// <summary>Null if the text is long. Escapes are left as they are, because invalid ones would throw.</summary>
+    /// <summary>Returns null if the text is too long. Does not unescape it, because an invalid escape sequence would throw.</summary>
     private static string? ShortText(ref Utf8JsonReader reader) => reader.HasValueSequence
         ? reader.ValueSequence.Length <= LongestType ? Encoding.UTF8.GetString(reader.ValueSequence) : null
         : reader.ValueSpan.Length <= LongestType ? Encoding.UTF8.GetString(reader.ValueSpan) : null;

@@ -13,7 +13,7 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 /// <param name="ReadsOld">The rule compares with the value before an update.</param>
 internal sealed record CompiledRule(ValidationRule Rule, CelProgram Program, CelProgram? Message, bool ReadsOld)
 {
-    /// <summary>How an error refers to the rule.</summary>
+    /// <summary>The text that identifies the rule in error messages.</summary>
     public string Text { get; } = TextOf(Rule, "");
 
     /// <summary>The message if the rule returns false and no message expression provides one.</summary>

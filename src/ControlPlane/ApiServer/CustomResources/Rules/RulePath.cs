@@ -6,7 +6,7 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 /// <summary>The relative path of a rule: <c>.spec.name</c>, <c>['a.b'].c</c>.</summary>
 internal static class RulePath
 {
-    /// <summary>The steps as errors show them. Long ones are shortened, because each error that is printed reads them.</summary>
+    /// <summary>Returns the steps of the path for error messages. Long steps are shortened, because each error repeats them.</summary>
     /// <returns>Empty if the path is malformed.</returns>
     public static string[] Parse(string path) => [.. (Steps(path) ?? []).Select(step => LongText.Shorten(step))];
 

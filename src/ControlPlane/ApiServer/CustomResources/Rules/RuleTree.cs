@@ -21,10 +21,10 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
     /// <summary>Whether a rule here or below compares with the value before an update.</summary>
     public bool ReadsOld { get; } = Rules.Any(r => r.ReadsOld) || Fields.Values.Any(f => f.ReadsOld) || Element?.ReadsOld == true;
 
-    /// <summary>The rules that apply to a value that did not exist before.</summary>
+    /// <summary>The rules that apply to a new value.</summary>
     public IReadOnlyList<CompiledRule> RulesOfNew { get; } = [.. Rules.Where(r => r.HandlesNewValues)];
 
-    /// <summary>The rules that apply to a value that an update does not change.</summary>
+    /// <summary>The rules that apply when an update leaves the value unchanged.</summary>
     public IReadOnlyList<CompiledRule> RulesOfUnchanged { get; } = [.. Rules.Where(r => r.ReadsOld)];
 
     /// <returns>Null if there are no rules.</returns>

@@ -16,13 +16,13 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
-    /// <summary>In bytes of memory. It is enough for about 80 owners.</summary>
+    /// <summary>The maximum memory for one object, in bytes. This allows about 80 owners.</summary>
     private const int LargestObject = 64 * 1024;
 
     /// <summary>For the pages that all searches for dependents are reading. It is separate, so that they cannot pause a monitor.</summary>
     public MetadataBudget Searched { get; } = new();
 
-    /// <summary>Runs one monitor at a time, and returns the thread to the pool whenever it waits for data. Monitors that decode large
+    /// <summary>Runs one monitor at a time, and returns the thread to the pool after each event or read. Monitors that decode large
     /// responses or wait for a controller's lock would otherwise occupy the threads of all controllers.</summary>
     public TaskScheduler Events { get; } =
         new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, maxConcurrencyLevel: 1, maxItemsPerTask: 1).ExclusiveScheduler;

@@ -35,7 +35,7 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
     public static long SizeOf(PartialObject item) => SizeOf(item.Namespace, item.Name, item.Uid, item.ResourceVersion)
         + item.Owners.Sum(o => SizeOf(o.ApiVersion, o.Kind, o.Name, o.Uid)) + item.Finalizers.Sum(f => 32 + (2L * f.Length));
 
-    /// <summary>Only the key of such an object and the shortened reason are kept.</summary>
+    /// <summary>For an unreadable object, only its key and a shortened error message are kept.</summary>
     private static long SizeOfUnreadable(int length) => BytesOfRecord + (4L * Math.Min(length, 32 * 1024));
 
     private static long SizeOf(params string?[] texts) => BytesOfRecord + texts.Sum(t => 2L * (t?.Length ?? 0));

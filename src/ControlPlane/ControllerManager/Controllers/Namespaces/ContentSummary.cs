@@ -4,7 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 
-/// <summary>What is kept of the list of one resource in a namespace. Its size is limited, because each worker holds one.</summary>
+/// <summary>Summarizes the objects of one resource in a namespace. Its size is limited, because each worker holds one.</summary>
 internal sealed class ContentSummary
 {
     public const int MostFinalizers = 100;
@@ -20,7 +20,7 @@ internal sealed class ContentSummary
     /// <summary>Whether any object is not being deleted yet.</summary>
     public bool NeedsDeletion { get; private set; }
 
-    /// <summary>The first objects that are not being deleted yet.</summary>
+    /// <summary>Up to <see cref="MostNames"/> objects that are not being deleted yet.</summary>
     public List<(string Name, string Uid)> Names { get; } = [];
 
     /// <summary>The number of objects by finalizer.</summary>

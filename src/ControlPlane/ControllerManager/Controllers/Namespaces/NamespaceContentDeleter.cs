@@ -85,7 +85,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         }
     }
 
-    /// <summary>Deletes all objects in one request if the server can do that, or else the first ones, one by one.</summary>
+    /// <summary>Deletes all objects in one request if the server supports it. Otherwise, deletes the listed names individually.</summary>
     private static async Task DeleteAllAsync(ResourceClient<PartialObject> objects, string ns, ContentSummary listed,
         CancellationToken cancellationToken)
     {
@@ -116,7 +116,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         /// <summary>Group versions that are skipped for the rest of the pass, because each resource could take another timeout.</summary>
         public HashSet<string> TimedOut { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>The resources whose list was refused with 404 or 405, with the version that was requested.</summary>
+        /// <summary>The resources whose list request failed with 404 or 405, and the version that was requested.</summary>
         public Dictionary<GroupResource, (string Version, int Code)> Unserved { get; } = [];
 
         public Dictionary<string, int> Remaining { get; } = new(StringComparer.Ordinal);

@@ -19,7 +19,7 @@ public sealed class NamespaceController : KeyedController
         var namespaces = Watch<Namespace>();
         var pods = Watch<Pod>();
         _namespaces = namespaces.Lister;
-        // A pass takes a request for each resource.
+        // Each pass sends one request per resource, so it needs a higher rate limit.
         _content = new NamespaceContentDeleter(context.ClientFor(Name, rateFactor: 10));
         // A webhook can change the conditions in each pass, so they must not cause the next one.
         namespaces.AddHandler(Enqueue, (old, now) => { if (!IsSameDeletion(old, now)) Enqueue(now); });

@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 /// <summary>The number of objects of one resource in each namespace.</summary>
 internal sealed class CountedResource
 {
-    /// <summary>Short, because the rest of the quota's status, and other quotas of the namespace, wait too.</summary>
+    /// <summary>The wait is short, because it also delays the rest of the status and the namespace's other quotas.</summary>
     private static readonly TimeSpan LongestSync = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -31,7 +31,7 @@ internal sealed class CountedResource
         _monitor = new ResourceMonitor(client, resource, limits, [], Add, Remove, time, log, cancellationToken, unserved, resumed);
     }
 
-    /// <summary>Waits until the objects that existed in the beginning are counted, but only for the first second.</summary>
+    /// <summary>Waits for the initial list, but only during the first second after the monitor has started.</summary>
     /// <returns>Null if they are not counted yet, or are too many to count.</returns>
     public async Task<int?> CountInAsync(string ns, CancellationToken cancellationToken)
     {
@@ -52,7 +52,7 @@ internal sealed class CountedResource
 
     public Task StopAsync() => _monitor.StopAsync();
 
-    /// <summary>A late 404 is not reported: the quotas would start another monitor, and so on without end.</summary>
+    /// <summary>Does not report a late 404, because the quotas would then start new monitors in an endless loop.</summary>
     private void ReportLateList(Task synced)
     {
         if (_monitor.IsListed) _resumed();
