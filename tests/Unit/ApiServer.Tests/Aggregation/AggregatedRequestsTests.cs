@@ -69,6 +69,16 @@ public sealed class AggregatedRequestsTests : IDisposable
         Assert.Equal(400, refusal.Code);
     }
 
+    [Fact]
+    public async Task A_write_whose_client_has_disconnected_does_not_end_like_a_refused_one()
+    {
+        await using var services = new ServiceCollection().AddLogging().AddHttpForwarder().BuildServiceProvider();
+        using var client = new HttpMessageInvoker(new SocketsHttpHandler());
+        var http = new DefaultHttpContext { Request = { Method = "DELETE" }, RequestAborted = new CancellationToken(canceled: true) };
+        await Assert.ThrowsAsync<OperationCanceledException>(() => ReverseProxy.SendAsync(services.GetRequiredService<IHttpForwarder>(),
+            http, "http://127.0.0.1:1", client, new AggregatedTransformer(Root, Alice, isStream: false), default));
+    }
+
     [Theory]
     [InlineData("https://evil.example/")]
     [InlineData("https://a$b.evil.example/")]

@@ -54,8 +54,10 @@ internal static class ReverseProxy
         if (http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.AsSpan().ContainsAnyExceptInRange('!', '~'))
             throw ApiErrors.BadRequest("spaces, control and non-ASCII characters in the URL of a proxied request must be escaped");
         ForwarderError error = await forwarder.SendAsync(http, backend, client, Config, transformer, cancellationToken);
-        if (error != ForwarderError.None && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
-            throw Refusal(http.GetForwarderErrorFeature()?.Exception, transformer);
+        if (error == ForwarderError.None || http.Response.HasStarted)
+            return;
+        http.RequestAborted.ThrowIfCancellationRequested(); // the forwarder's status would be audited as a refusal
+        throw Refusal(http.GetForwarderErrorFeature()?.Exception, transformer);
     }
 
     private static StatusException Refusal(Exception? fault, BackendTransformer transformer)

@@ -42,8 +42,6 @@ internal static class RequestDeadline
         try
         {
             await handle();
-            if (!http.Response.HasStarted)
-                deadline.Token.ThrowIfCancellationRequested(); // a proxy returns silently when it is cancelled
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException
             && deadline.IsCancellationRequested && !disconnected.IsCancellationRequested)
