@@ -28,6 +28,12 @@ public sealed class BrokenScaleTests
         Spec = new() { Selector = new() { MatchLabels = App }, MaxUnavailable = 1 },
     };
 
+    private static readonly HorizontalPodAutoscaler Autoscaler = new()
+    {
+        Metadata = Budget.Metadata,
+        Spec = new() { MaxReplicas = 2, ScaleTargetRef = new() { ApiVersion = "apps/v1", Kind = "StatefulSet", Name = "web" } },
+    };
+
     [Theory]
     [InlineData("{")]
     [InlineData("""{"metadata":{"uid":"owner"},"spec":{"replicas":-1}}""")]
@@ -106,13 +112,16 @@ public sealed class BrokenScaleTests
     [InlineData("""{"spec":{"replicas":1},"status":{"selector":"a in ("}}""", "InvalidSelector")]
     public async Task An_autoscaler_reports_the_problem(string scale, string reason)
     {
-        var autoscaler = new HorizontalPodAutoscaler
-        {
-            Metadata = Budget.Metadata,
-            Spec = new() { MaxReplicas = 2, ScaleTargetRef = new() { ApiVersion = "apps/v1", Kind = "StatefulSet", Name = "web" } },
-        };
-        var status = await StatusAsync(autoscaler, c => new PodAutoscalerController(c, new()), scale);
+        var status = await StatusAsync(Autoscaler, c => new PodAutoscalerController(c, new()), scale);
         Assert.Contains(status["conditions"]!.AsArray(), c => (string?)c!["reason"] == reason);
+    }
+
+    [Fact]
+    public async Task An_autoscaler_reports_a_response_that_breaks_off()
+    {
+        var status = await StatusAsync(Autoscaler, c => new PodAutoscalerController(c, new()), new FakeTimeProvider(),
+            _ => throw new HttpRequestException(HttpRequestError.ResponseEnded));
+        Assert.Contains(status["conditions"]!.AsArray(), c => (string?)c!["reason"] == "FailedGetScale");
     }
 
     /// <param name="scale">Null causes an exception that no client expects.</param>

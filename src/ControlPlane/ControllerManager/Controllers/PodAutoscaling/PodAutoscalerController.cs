@@ -73,8 +73,7 @@ public sealed class PodAutoscalerController : KeyedController
         {
             scale = await _scales.GetAsync(round.Autoscaler.Namespace, round.Spec.ScaleTargetRef!, cancellationToken);
         }
-        catch (Exception e) when (e is StatusException or JsonException
-            or HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded })
+        catch (Exception e) when (e is StatusException or HttpRequestException or JsonException)
         {
             _selectors.TryRemove(key, out _);
             Warn(round, "FailedGetScale", e.Message);
@@ -201,8 +200,7 @@ public sealed class PodAutoscalerController : KeyedController
         {
             await _scales.UpdateAsync(round.Autoscaler.Namespace, round.Spec.ScaleTargetRef!, scale, replicas, cancellationToken);
         }
-        catch (Exception e)
-            when (e is StatusException or HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded })
+        catch (Exception e) when (e is StatusException or HttpRequestException)
         {
             Warn(round, "FailedRescale", $"New size: {replicas}; reason: {reason}; error: {e.Message}");
             return status.With(AutoscalerStatus.AbleToScale, false,
