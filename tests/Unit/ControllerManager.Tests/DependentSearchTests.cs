@@ -14,6 +14,7 @@ public sealed class DependentSearchTests
 {
     private const string Group = "example.com";
     private readonly FakeTimeProvider _time = new();
+    private readonly OwnershipGraph _graph = new();
 
     [Theory]
     [InlineData(0, true)]
@@ -52,6 +53,13 @@ public sealed class DependentSearchTests
     }
 
     [Fact]
+    public async Task No_result_is_kept_for_an_owner_that_is_deleted_during_the_search() => Assert.Null(await SearchAsync(_ =>
+    {
+        _graph.Remove(BuiltInResources.Of<ConfigMap>().GroupResource, "owner");
+        return HttpStatusCode.OK;
+    }));
+
+    [Fact]
     public void Failures_that_are_far_apart_are_not_one_outage()
     {
         var failures = new FailureStreak(_time);
@@ -72,13 +80,16 @@ public sealed class DependentSearchTests
         await monitors.Synced.WaitAsync(stop.Token);
         prepare?.Invoke(monitors.LimitsOf(Group)!);
 
-        var (graph, finished) = (new OwnershipGraph(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        graph.Upsert(PartialObject.Read(BuiltInResources.Of<ConfigMap>(), """
-            {"metadata":{"namespace":"default","name":"a","uid":"owner","deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"]}}
-            """u8));
-        var search = new DependentSearch(client, monitors, graph, _ => finished.TrySetResult(), _time, NullLogger.Instance);
+        var finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        foreach (var uid in (string[])["owner", "other"])
+        {
+            _graph.Upsert(new PartialObject(BuiltInResources.Of<ConfigMap>(),
+                new() { Namespace = "default", Name = uid, Uid = uid, DeletionTimestamp = _time.GetUtcNow(), Finalizers = ["orphan"] }));
+        }
+
+        var search = new DependentSearch(client, monitors, _graph, _ => finished.TrySetResult(), _time, NullLogger.Instance);
         var searching = search.RunAsync(stop.Token);
-        search.Request(graph.Find("owner")!, TimeSpan.Zero);
+        search.Request(_graph.Find("owner")!, TimeSpan.Zero);
         await finished.Task.WaitAsync(stop.Token);
         await stop.CancelAsync();
         await Task.WhenAll(monitoring, searching);

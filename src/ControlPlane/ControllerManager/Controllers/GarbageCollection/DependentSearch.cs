@@ -39,7 +39,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
     private readonly ConcurrentDictionary<string, SearchResult> _results = new(StringComparer.Ordinal);
 
     /// <summary>The owners in an aggregated group share one worker, because its server can report any number of namespaces.</summary>
-    private readonly WorkQueue<Scope> _queue = new(time, groupOf: s => s.Group is null ? s.Namespace : $"/{s.Group}");
+    private readonly WorkQueue<SearchScope> _queue = new(time, groupOf: s => s.Group is null ? s.Namespace : $"/{s.Group}");
 
     public Task RunAsync(CancellationToken cancellationToken) =>
         ReconcileLoop.RunAsync(_queue, ReconcileLoop.OnePerGroup, SearchAsync, log, cancellationToken);
@@ -48,17 +48,14 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
 
     public void Forget(string uid) => _results.TryRemove(uid, out _);
 
-    public void Request(GraphNode owner, TimeSpan delay) => _queue.AddAfter(ScopeOf(owner), delay);
+    /// <param name="owner">Must be waiting for orphaning.</param>
+    public void Request(GraphNode owner, TimeSpan delay) => _queue.AddAfter(owner.OrphaningScope!, delay);
 
-    private static Scope ScopeOf(GraphNode owner) => new(owner.Object!.Namespace, owner.IsAggregated ? owner.Group : null);
-
-    private async Task SearchAsync(Scope scope, CancellationToken cancellationToken)
+    private async Task SearchAsync(SearchScope scope, CancellationToken cancellationToken)
     {
-        var waiting = graph.WaitingForOrphaning();
-        foreach (var uid in _results.Keys.Except(waiting.Select(o => o.Uid))) Forget(uid);
         HashSet<string> unlisted = [];
-        var results = waiting.Where(o => ScopeOf(o) == scope && !_results.ContainsKey(o.Uid))
-            .ToDictionary(o => o.Uid, _ => new SearchResult([], [], unlisted, time.GetUtcNow()));
+        var results = graph.WaitingForOrphaning(scope).Where(uid => !_results.ContainsKey(uid))
+            .ToDictionary(uid => uid, _ => new SearchResult([], [], unlisted, time.GetUtcNow()));
         if (results.Count == 0) return;
         await monitors.Discovered.WaitAsync(cancellationToken);
         var outages = monitors.Undescribed.ToList();
@@ -71,7 +68,9 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
         foreach (var (uid, result) in results)
         {
             _results[uid] = result with { HasNewOutage = outages.Any(o => o.Outage < LongestWaitForGroup) };
-            finished(uid);
+            // Check after storing the result, because the owner can stop waiting at any time.
+            if (graph.Find(uid)?.OrphaningScope == scope) finished(uid);
+            else Forget(uid);
         }
     }
 
@@ -145,7 +144,4 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
             budget?.Take(-taken);
         }
     }
-
-    /// <param name="Group">The group of the owners, if it is aggregated.</param>
-    private sealed record Scope(string Namespace, string? Group);
 }

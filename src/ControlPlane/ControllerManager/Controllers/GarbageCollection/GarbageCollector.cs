@@ -255,6 +255,7 @@ public sealed partial class GarbageCollector : KeyedController
     {
         _objects.Set(_graph.Count);
         foreach (var node in work.Check.Select(_graph.Find).OfType<GraphNode>()) QueueOf(node).Add(node.Uid);
+        foreach (var uid in work.StopOrphaning) _search.Forget(uid);
         foreach (var uid in work.Orphan) EnqueueOrphaning(uid);
         if (work.MayHaveCircles) _circles.AddAfter("circles", CircleSearchDelay);
     }

@@ -3,44 +3,15 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
-/// <summary>An object in the graph. A virtual node is only known from the owner references of its dependents.</summary>
-public sealed record GraphNode
-{
-    public required string Uid { get; init; }
-
-    /// <summary>Null if the node is virtual.</summary>
-    public PartialObject? Object { get; init; }
-
-    /// <summary>The owner reference of a dependent, if the node is virtual.</summary>
-    public OwnerReference? Reference { get; init; }
-
-    public string ReferenceNamespace { get; init; } = "";
-
-    /// <summary>The API group of the object or, if the node is virtual, of the dependent that has named it.</summary>
-    public string Group { get; init; } = "";
-
-    /// <summary>Whether an aggregated API server has reported the object.</summary>
-    public bool IsAggregated { get; init; }
-
-    public bool IsVirtual => Object is null;
-
-    public bool HasOwnerIn(string group) => (Object?.Owners ?? [Reference!]).Any(o => OwnerIdentity.Of(o, "").Group == group);
-
-    /// <summary>Whether it takes many requests to find out if the owners exist.</summary>
-    public bool IsSlow => Object is null or { Owners.Count: > 4 };
-
-    /// <summary>Whether the object is being deleted in the foreground, so that it waits until its dependents are gone.</summary>
-    public bool WaitsForDependents => Object is { IsBeingDeleted: true } && Object.Finalizers.Contains(OwnershipGraph.ForegroundFinalizer);
-
-    public bool WaitsForOrphaning => Object is { IsBeingDeleted: true } && Object.Finalizers.Contains(OwnershipGraph.OrphanFinalizer);
-}
-
 /// <summary>The work that follows from a change of the graph: objects to check, and owners whose dependents are to be orphaned.</summary>
 public sealed record GraphWork
 {
     public List<string> Check { get; } = [];
 
     public List<string> Orphan { get; } = [];
+
+    /// <summary>Owners that no longer wait for orphaning, or now wait in another scope.</summary>
+    public List<string> StopOrphaning { get; } = [];
 
     /// <summary>Whether <see cref="OwnershipGraph.BreakCircles"/> must be called.</summary>
     public bool MayHaveCircles { get; set; }
@@ -56,6 +27,7 @@ public sealed class OwnershipGraph
     private readonly Lock _gate = new();
     private readonly Dictionary<string, GraphNode> _nodes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, HashSet<string>> _dependents = new(StringComparer.Ordinal);
+    private readonly Dictionary<SearchScope, HashSet<string>> _orphaning = [];
     private readonly WaitingOwners _waiting = new();
 
     public GraphNode? Find(string uid)
@@ -101,9 +73,9 @@ public sealed class OwnershipGraph
         }
     }
 
-    public List<GraphNode> WaitingForOrphaning()
+    public List<string> WaitingForOrphaning(SearchScope scope)
     {
-        lock (_gate) return [.. _nodes.Values.Where(n => n.WaitsForOrphaning)];
+        lock (_gate) return [.. _orphaning.GetValueOrDefault(scope) ?? []];
     }
 
     /// <summary>The uids of the virtual nodes of some kinds.</summary>
@@ -122,7 +94,7 @@ public sealed class OwnershipGraph
         lock (_gate)
         {
             work.Check.AddRange(_nodes.Values.Where(n => n.Group == group || n.HasOwnerIn(group)).Select(n => n.Uid));
-            work.Orphan.AddRange(_nodes.Values.Where(n => n.WaitsForOrphaning).Select(n => n.Uid));
+            work.Orphan.AddRange(_orphaning.Values.SelectMany(uids => uids));
         }
         return work;
     }
@@ -143,7 +115,7 @@ public sealed class OwnershipGraph
             _nodes[now.Uid] = node;
             Relink(before?.Object?.Owners ?? [], now, work);
             if (before is { IsVirtual: true }) work.Check.AddRange(NamingAnother(now));
-            if (node.WaitsForOrphaning && before is not { WaitsForOrphaning: true }) work.Orphan.Add(node.Uid);
+            UpdateOrphaning(node.Uid, before?.OrphaningScope, node.OrphaningScope, work);
             UpdateBlocked(before?.Object, now, work);
             if (!node.WaitsForDependents) _waiting.Remove(node.Uid);
             else if (_waiting.Add(node.Uid)) StartWaiting(node.Uid, work);
@@ -180,9 +152,25 @@ public sealed class OwnershipGraph
     {
         if (!_nodes.Remove(uid, out var node)) return;
         _waiting.Remove(uid);
+        UpdateOrphaning(uid, node.OrphaningScope, null, work);
         foreach (var owner in node.Object?.Owners ?? []) Unlink(owner.Uid, uid, work);
         // The dependents still refer to the object and remain linked to it until each of them is processed.
         work.Check.AddRange(_dependents.GetValueOrDefault(uid) ?? []);
+    }
+
+    private void UpdateOrphaning(string uid, SearchScope? before, SearchScope? now, GraphWork work)
+    {
+        if (before == now) return;
+        if (before is not null)
+        {
+            _orphaning[before].RemoveAndShrink(uid);
+            if (_orphaning[before].Count == 0) _orphaning.Remove(before);
+            work.StopOrphaning.Add(uid);
+        }
+        if (now is null) return;
+        if (!_orphaning.TryGetValue(now, out var owners)) _orphaning[now] = owners = [];
+        owners.Add(uid);
+        work.Orphan.Add(uid);
     }
 
     /// <summary>An aggregated API server can report any uid, including that of an object in another group.</summary>
