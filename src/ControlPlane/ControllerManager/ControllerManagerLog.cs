@@ -18,6 +18,9 @@ internal static partial class ControllerManagerLog
         Message = "Not watching {Resource} for {Pause}, because its aggregated API server sends too much: {Reason}")]
     public static partial void MonitorPaused(this ILogger log, string resource, TimeSpan pause, string reason);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Resource} {Key} is counted, but will not be garbage-collected: {Reason}")]
+    public static partial void ObjectReduced(this ILogger log, string resource, string key, string reason);
+
     [LoggerMessage(Level = LogLevel.Warning,
         Message = "Garbage collector: watching only the first {Most} resources of the aggregated API group {Group}")]
     public static partial void TooManyResources(this ILogger log, string group, int most);

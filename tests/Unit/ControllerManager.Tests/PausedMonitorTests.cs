@@ -46,6 +46,7 @@ public sealed class PausedMonitorTests
 
     [Theory]
     [InlineData(1, 200)]
+    [InlineData(1, 200, 300)]
     [InlineData(3000, 100)]
     [InlineData(1, 3_000_000, 10)]
     [InlineData(1, 9_000_000, 2)]
@@ -56,14 +57,18 @@ public sealed class PausedMonitorTests
         using var server = new Things(_api, [.. Enumerable.Range(0, objects).Select(i => ($"{i}", large)), ("small", OwnedBy("a"))]);
         await using var client = InMemoryApi.Client("test", server);
         var things = new ResourceType { Group = "example.com", Version = "v1", Kind = "Thing", Plural = "things" };
-        var seen = new List<PartialObject>();
+        var (seen, logged) = (new List<PartialObject>(), new ConcurrentQueue<string>());
+        using var log = new ListLog(logged);
         var monitor = new ResourceMonitor(client, things, new GroupLimits(new MetadataBudget(), new MetadataBudget()), [], seen.Add,
-            _ => { }, _time, NullLogger.Instance, default);
+            _ => { }, _time, log, default);
 
         await monitor.Synced.WaitAsync(Patience);
         await monitor.StopAsync();
 
         Assert.Equal((objects + 1, "small"), (seen.Count, Assert.Single(seen, o => o.Owners.Count > 0).Name));
+        var warnings = logged.Where(line => line.Contains("will not be garbage-collected", StringComparison.Ordinal)).ToList();
+        Assert.Equal(Math.Min(objects, 101), warnings.Count);
+        Assert.StartsWith("things.example.com default/0 ", warnings[0], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Client.Rest;
 
 /// <summary>
 /// Decodes a list while it arrives, so that little more of its text is in memory than one object. An object that cannot be decoded, or is
-/// too long, is left out and reported, unless <see cref="ObjectFormat{T}.KeepsUnreadable"/> is set.
+/// too long, is left out and reported, unless <see cref="ObjectFormat{T}.KeptUnreadable"/> is set.
 /// </summary>
 internal sealed class ListReader<T>(ObjectFormat<T> format)
     where T : class

@@ -16,7 +16,7 @@ internal sealed record ObjectFormat<T>(Func<ReadOnlySpan<byte>, T> Decode, strin
     public bool DiscardsItems { get; init; }
 
     /// <summary>See <see cref="ResourceClient{T}.KeepingUnreadable"/>.</summary>
-    public bool KeepsUnreadable { get; init; }
+    public Action<UnreadableObject>? KeptUnreadable { get; init; }
 
     public string? Accept => AcceptOf(Form);
 

@@ -39,8 +39,11 @@ internal sealed record ObjectHead(string Namespace, string Name, string Uid, str
     public T? Substitute<T>(ObjectFormat<T> format, string reason, out UnreadableObject? unreadable)
         where T : class
     {
-        unreadable = format.KeepsUnreadable && Uid.Length > 0 ? null : new UnreadableObject(Key, reason);
-        return unreadable is null ? As(format) : null;
+        unreadable = new UnreadableObject(Key, reason);
+        if (format.KeptUnreadable is null || Uid.Length == 0) return null;
+        format.KeptUnreadable(unreadable);
+        unreadable = null;
+        return As(format);
     }
 
     public static ObjectHead Of(ReadOnlySpan<byte> json)

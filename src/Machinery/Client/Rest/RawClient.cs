@@ -19,14 +19,13 @@ public sealed class RawClient
     private readonly KubeClientOptions _options;
     private readonly ILogger _log;
     private readonly int _maxValueBytes;
-    private long _unreadable;
-    private long _loggedSecond;
+    private readonly LogRate _unreadable = new();
 
     internal RawClient(KubeTransport transport, KubeClientOptions options, int maxValueBytes = int.MaxValue) =>
         (_transport, _options, _log, _maxValueBytes) = (transport, options, options.LoggerFactory.CreateLogger<RawClient>(), maxValueBytes);
 
     /// <summary>How many objects in lists and watches could not be decoded.</summary>
-    public long UnreadableObjects => Interlocked.Read(ref _unreadable);
+    public long UnreadableObjects => _unreadable.Count;
 
     /// <summary>A client on the same connections that refuses whole responses, including errors, with a JSON value of over 32 KiB.
     /// Text from an untrusted server takes many times its size when it is decoded, escaped and quoted.</summary>
@@ -166,12 +165,9 @@ public sealed class RawClient
         }
     }
 
-    /// <summary>After the first hundred objects, logs one each second, because a server can send any number of them.</summary>
     internal void Report(string kind, UnreadableObject unreadable)
     {
-        var second = _options.TimeProvider.GetUtcNow().ToUnixTimeSeconds();
-        if (Interlocked.Increment(ref _unreadable) <= 100 || Interlocked.Exchange(ref _loggedSecond, second) != second)
-            ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
+        if (_unreadable.Allows(_options.TimeProvider)) ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
     }
 
     private void LimitValueLength(byte[] body)

@@ -34,7 +34,8 @@ public sealed class ResourceClient<T>
     public ResourceClient<T> Discarding() => new(_raw, Type, _format with { DiscardsItems = true });
 
     /// <summary>A client whose lists and watches return only the identity of an object that cannot be decoded, if it has a uid.</summary>
-    public ResourceClient<T> KeepingUnreadable() => new(_raw, Type, _format with { KeepsUnreadable = true });
+    /// <param name="kept">Called for each such object. The client does not log it.</param>
+    public ResourceClient<T> KeepingUnreadable(Action<UnreadableObject> kept) => new(_raw, Type, _format with { KeptUnreadable = kept });
 
     public Task<T> GetAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, cancellationToken);

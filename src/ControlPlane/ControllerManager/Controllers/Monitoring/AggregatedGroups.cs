@@ -22,6 +22,9 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>For the pages that all searches for dependents are reading. It is separate, so that they cannot pause a monitor.</summary>
     public MetadataBudget Searched { get; } = new();
 
+    /// <summary>For the log messages about objects whose owners are not kept.</summary>
+    public LogRate Messages { get; } = new();
+
     /// <summary>Runs one monitor at a time, and returns the thread to the pool after each event or read. Monitors that decode large
     /// responses or wait for a controller's lock would otherwise occupy the threads of all controllers.</summary>
     public TaskScheduler Events { get; } =

@@ -21,6 +21,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     private readonly Action<string> _gone;
     private readonly Action? _unserved;
     private readonly Action? _resumed;
+    private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -42,13 +43,14 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         Action<PartialObject> seen, Action<string> gone, TimeProvider time, ILogger log, CancellationToken cancellationToken,
         Action? unserved = null, Action? resumed = null)
     {
-        (Resource, _limits, _seen, _gone, _unserved, _resumed, _log) = (resource, limits, seen, gone, unserved, resumed, log);
+        (Resource, _limits, _seen, _gone, _unserved, _resumed, _time, _log) = (resource, limits, seen, gone, unserved, resumed, time, log);
         _known = new Dictionary<string, int>(known, StringComparer.Ordinal);
         Failures = new FailureStreak(time);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var objects = client.Metadata(resource);
-        if (limits is not null) objects = MetadataBudget.Measured(objects.Keeping(GroupLimits.Reduce).KeepingUnreadable(), Arrived);
-        _running = RunAsync(objects, time);
+        if (limits is not null)
+            objects = MetadataBudget.Measured(objects.Keeping(Reduce).KeepingUnreadable(o => LogReduced(o.Key, o.Reason)), Arrived);
+        _running = RunAsync(objects);
     }
 
     public ResourceType Resource { get; }
@@ -115,17 +117,30 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         if (error is StatusException { Code: 404 }) _unserved?.Invoke();
     }
 
-    private async Task RunAsync(ResourceClient<PartialObject> objects, TimeProvider time)
+    private async Task RunAsync(ResourceClient<PartialObject> objects)
     {
         while (!_stop.IsCancellationRequested)
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
             _pause = attempt.Cancel;
-            var reflector = new Reflector<PartialObject>(objects, Scope, this, time, _log);
+            var reflector = new Reflector<PartialObject>(objects, Scope, this, _time, _log);
             await Task.Factory.StartNew(() => reflector.RunAsync(attempt.Token), CancellationToken.None, TaskCreationOptions.None,
                 _limits?.Events ?? TaskScheduler.Default).Unwrap();
-            await Task.Delay(Pause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Pause, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private PartialObject Reduce(PartialObject item)
+    {
+        var kept = GroupLimits.Reduce(item);
+        if (!ReferenceEquals(kept, item)) LogReduced(item.Key, "its name, owner references or finalizers are too long");
+        return kept;
+    }
+
+    private void LogReduced(string key, string reason)
+    {
+        if (_limits!.Messages.Allows(_time))
+            _log.ObjectReduced(Resource.GroupResource.ToString(), LongText.Shorten(key, 200), LongText.Shorten(reason, 200));
     }
 
     private void Arrived(PartialObject? item, long bytes)
