@@ -4,15 +4,16 @@ using MiniKube.Machinery.Api;
 namespace MiniKube.Machinery.Client.Rest;
 
 /// <summary>Counts the objects, lists and scalars in a text. Decoding takes memory for each, however short it is.</summary>
-internal static class JsonValues
+public static class JsonValues
 {
     /// <summary>The limit for a part of an object or list that normally has fewer than ten values.</summary>
-    public const int Few = 1000;
+    internal const int Few = 1000;
 
-    /// <summary>An invalid text is counted up to its first error, where decoding stops too.</summary>
-    public static bool Exceed(ReadOnlySpan<byte> json, int limit)
+    public static bool Exceed(ReadOnlySpan<byte> json, int limit) => json.Length > limit && Count(json, limit) > limit;
+
+    /// <summary>Stops as soon as the limit is exceeded.</summary>
+    public static int Count(ReadOnlySpan<byte> json, int limit = int.MaxValue)
     {
-        if (json.Length <= limit) return false;
         var reader = new Utf8JsonReader(json, ApiJson.Reading);
         var values = 0;
         try
@@ -24,15 +25,15 @@ internal static class JsonValues
         }
         catch (JsonException)
         {
-            return false;
+            // An invalid text is counted up to its first error, where decoding stops too.
         }
 
-        return values > limit;
+        return values;
     }
 
     /// <summary>Whether the text can be read in pieces of this size, so that none of its values is longer. An error before the last
     /// piece also makes it false, because the message of the decoder can quote all that follows.</summary>
-    public static bool AreShort(ReadOnlySpan<byte> json, int bytes)
+    internal static bool AreShort(ReadOnlySpan<byte> json, int bytes)
     {
         var state = new JsonReaderState(ApiJson.Reading);
         try

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Ownership;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
@@ -40,17 +41,9 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
     /// more values than the template. The margin is for the zero values that other writers include.</summary>
     private static ControllerRevision? LastWith(PodTemplateSpec template, List<ControllerRevision> revisions)
     {
-        var most = (2 * CountTokens(ApiJson.Serialize(template), int.MaxValue)) + 2000;
+        var most = (2 * JsonValues.Count(ApiJson.Serialize(template))) + 1000;
         return revisions.FindLast(r => r.Data is { ValueKind: JsonValueKind.Object } data
-            && CountTokens(JsonMarshal.GetRawUtf8Value(data), most) < most && TemplateFingerprint.Holds(r, template));
-    }
-
-    private static int CountTokens(ReadOnlySpan<byte> json, int most)
-    {
-        var reader = new Utf8JsonReader(json, ApiJson.Reading);
-        var count = 0;
-        while (count < most && reader.Read()) count++;
-        return count;
+            && !JsonValues.Exceed(JsonMarshal.GetRawUtf8Value(data), most) && TemplateFingerprint.Holds(r, template));
     }
 
     private static ControllerRevision New(IKubeObject owner, string kind, PodTemplateSpec template, string hashLabel, long number,
