@@ -132,6 +132,23 @@ public sealed partial class GroupWorkerTests
         Assert.Contains($"GET {Secrets}", server.Requests.SkipWhile(r => r != server.UnknownOnce));
     }
 
+    [Fact]
+    public async Task A_search_is_not_repeated_at_once_after_a_404_for_a_dependent()
+    {
+        const string Things = "/apis/b.io/v1/namespaces/default/things";
+        using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner")]))
+        {
+            UnknownOnce = $"PATCH {Things}/dependent",
+        };
+        var earliest = _time.GetUtcNow().AddSeconds(1);
+        await RunAsync(server, async () =>
+        {
+            await Groups.UntilAsync(() => server.Requests.Contains(server.UnknownOnce));
+            await AdvanceUntilAsync(() => server.Requests.SkipWhile(r => r != server.UnknownOnce).Contains($"GET {Things}"), 5);
+        });
+        Assert.InRange(_time.GetUtcNow(), earliest, DateTimeOffset.MaxValue);
+    }
+
     private bool Exists(string name) => _api.All("configmaps").Any(o => (string?)o["metadata"]!["name"] == name);
 
     /// <summary>The second one is deleted after all earlier owners were checked.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
@@ -76,6 +77,74 @@ public sealed class QuotaFlowTests
         await counted.Task.WaitAsync(TimeSpan.FromMinutes(2));
         Assert.Equal(0, await resource.CountInAsync("default", default));
         await resource.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_late_404_is_not_reported_as_a_list()
+    {
+        var (time, resumed) = (new FakeTimeProvider(), false);
+        var unserved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var server = new RemovedThings(new InMemoryApi(), time);
+        await using var client = InMemoryApi.Client("test", server);
+        var things = new ResourceType { Group = "example.com", Version = "v1", Kind = "Thing", Plural = "things" };
+        var resource = new CountedResource(client, things, null, _ => { }, () => resumed = true, () => unserved.TrySetResult(), time,
+            NullLogger.Instance, default);
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Null(await resource.CountInAsync("default", default));
+
+        await AdvanceUntilAsync(time, () => unserved.Task.IsCompleted);
+
+        await resource.StopAsync();
+        Assert.False(resumed);
+    }
+
+    [Fact]
+    public async Task A_resource_that_could_not_be_counted_is_counted_again_without_an_event()
+    {
+        const string Constraint = "count/things.example.com";
+        var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
+        using var server = new RemovedThings(api, time);
+        await using var client = api.Client("test");
+        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
+            new MetricRegistry(), time, logs);
+        var (quotas, hard) = (client.Resource<ResourceQuota>(), new Dictionary<string, Quantity> { [Constraint] = new("5") });
+        var quota = await quotas.CreateAsync(
+            new ResourceQuota { Metadata = new() { Namespace = "default", Name = "q" }, Spec = new() { Hard = hard } }, default);
+        await quotas.UpdateStatusAsync(quota with { Status = new() { Hard = hard, Used = hard } }, default);
+        using var stop = new CancellationTokenSource();
+        var running = context.RunAsync([new ControllerEntry("quota", c => new ResourceQuotaController(c))], stop.Token);
+
+        await AdvanceUntilAsync(time, () => (string?)api.All("resourcequotas")[0]["status"]!["used"]![Constraint] == "0");
+
+        await stop.CancelAsync();
+        await running;
+    }
+
+    private static async Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> condition)
+    {
+        using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        for (; !condition(); await Task.Delay(1, late.Token)) time.Advance(TimeSpan.FromSeconds(1));
+    }
+
+    /// <summary>Adds a resource that is removed while its first list hangs.</summary>
+    private sealed class RemovedThings(InMemoryApi api, TimeProvider time) : DelegatingHandler(api)
+    {
+        private const string Groups = """
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
+              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["list","watch"]}]}]}]}
+            """;
+
+        private bool _isRemoved;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var name = request.RequestUri!.Segments[^1];
+            if (name == "apis" && !_isRemoved) return new() { Content = new StringContent(Groups) };
+            if (name != "things") return await base.SendAsync(request, cancellationToken);
+            await Task.Delay(TimeSpan.FromSeconds(30), time, cancellationToken);
+            _isRemoved = true;
+            return new HttpResponseMessage(HttpStatusCode.NotFound);
+        }
     }
 
     private sealed class HeldRequests(InMemoryApi api) : DelegatingHandler(api)

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControllerManager.Tests;
 
@@ -134,6 +135,54 @@ public sealed class ResourceMonitorsTests
         await stop.CancelAsync();
         await running;
         Assert.DoesNotContain(TimeSpan.FromMinutes(5), time.Delays);
+    }
+
+    [Fact]
+    public async Task The_monitors_of_removed_resources_are_stopped_together()
+    {
+        var (server, time) = (new LinkedWatches(new InMemoryApi()), new FakeTimeProvider());
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
+            new KubeClientOptions { Handler = server, UserAgent = "test", TimeProvider = new FakeTimeProvider() });
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, time,
+            NullLogger.Instance);
+        var running = monitors.RunAsync(stop.Token);
+        await monitors.Synced;
+
+        for (; monitors.Monitored.Any(r => r.Group == "example.com"); await Task.Delay(1, stop.Token))
+            time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.False(stop.IsCancellationRequested);
+        await stop.CancelAsync();
+        await running;
+    }
+
+    /// <summary>Adds two resources, and removes them when both are watched. Neither watch ends until both are cancelled.</summary>
+    private sealed class LinkedWatches(InMemoryApi api) : DelegatingHandler(api)
+    {
+        private const string Groups = """
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
+              {"resource":"first","responseKind":{"kind":"First"},"verbs":["list","watch","delete"]},
+              {"resource":"second","responseKind":{"kind":"Second"},"verbs":["list","watch","delete"]}]}]}]}
+            """;
+
+        private readonly ConcurrentQueue<Task> _watches = new();
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var name = request.RequestUri!.Segments[^1];
+            if (name == "apis" && _watches.Count < 2) return new() { Content = new StringContent(Groups) };
+            if (name is not ("first" or "second")) return await base.SendAsync(request, cancellationToken);
+            if (request.RequestUri.Query.Contains("watch", StringComparison.Ordinal))
+            {
+                var cancelled = Task.Delay(Timeout.Infinite, cancellationToken);
+                _watches.Enqueue(cancelled);
+                await Task.WhenAny(cancelled);
+                await Task.WhenAll(_watches);
+            }
+
+            return new() { Content = new StringContent("""{"items":[]}""") };
+        }
     }
 
     private sealed class TimerLog : FakeTimeProvider
