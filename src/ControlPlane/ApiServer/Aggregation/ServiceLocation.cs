@@ -12,6 +12,19 @@ internal sealed record ServiceLocation(IReadOnlyList<DnsEndPoint> Endpoints, Ava
 {
     public static ServiceLocation Of(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices)
     {
+        try
+        {
+            return Find(reference, services, slices);
+        }
+        catch (Exception e)
+        {
+            // Any exception: the objects of one Service must not prevent other servers from being found.
+            return None("ServiceAccessError", $"service/{reference.Name} in \"{reference.Namespace}\" cannot be checked: {e.Message}");
+        }
+    }
+
+    private static ServiceLocation Find(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices)
+    {
         (string ns, string name) = (reference.Namespace ?? "", reference.Name ?? "");
         int number = reference.Port ?? 0;
         if (services.Find(ns, name)?.As<Service>().Spec is not { } service)

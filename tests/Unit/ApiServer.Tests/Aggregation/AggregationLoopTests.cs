@@ -55,6 +55,26 @@ public sealed class AggregationLoopTests
         Assert.Equal(["FailedDiscoveryCheck", "ServiceNotFound"], apis.Current.Select(a => a.Availability.Reason));
     }
 
+    [Theory]
+    [InlineData("10.0.0.1", 70000, "MissingEndpoints")]
+    [InlineData("10.0.0.1", -1, "MissingEndpoints")]
+    [InlineData("", 443, "ServiceAccessError")]
+    public async Task An_invalid_endpoint_affects_only_its_own_server(string address, int port, string reason)
+    {
+        _objects.With("", "services", """{"metadata":{"namespace":"default","name":"bad"},"spec":{"ports":[{"port":443}]}}""");
+        _objects.With("discovery.k8s.io", "endpointslices", $$"""
+            {"metadata":{"namespace":"default","name":"bad","labels":{"kubernetes.io/service-name":"bad"} },
+             "addressType":"IPv4","endpoints":[{"addresses":["{{address}}"]}],"ports":[{"port":{{port}} }]}
+            """);
+        Register("a.example.com", "bad", 443);
+        Register("example.com", "api", 443);
+        var apis = new AggregatedApis();
+
+        await new AggregationLoop(apis, null!, _objects, _objects, null, _ => true, _time, NullLogger.Instance).SyncAsync(false, default);
+
+        Assert.Equal([reason, "ServiceNotFound"], apis.Current.Select(a => a.Availability.Reason));
+    }
+
     private void Register(string group, string service, int port) => _objects.With("apiregistration.k8s.io", "apiservices", new APIService
     {
         Metadata = new ObjectMeta { Name = $"v1.{group}", Uid = group },

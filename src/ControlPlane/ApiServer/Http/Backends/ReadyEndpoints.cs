@@ -33,7 +33,8 @@ public static class ReadyEndpoints
     private static IEnumerable<DnsEndPoint> Of(EndpointSlice slice, string portName)
     {
         EndpointPort? port = slice.Ports?.FirstOrDefault(p => (p.Name ?? "") == portName);
-        return port?.Port is not { } number ? [] : (slice.Endpoints ?? [])
+        // As in Kubernetes, validation accepts any number.
+        return port?.Port is not (> 0 and <= IPEndPoint.MaxPort and var number) ? [] : (slice.Endpoints ?? [])
             .Where(e => e.Conditions?.Ready != false && e.Addresses.Count > 0)
             .Select(e => new DnsEndPoint(e.Addresses[0], number));
     }
