@@ -61,6 +61,7 @@ public sealed class AggregatedRequestsTests : IDisposable
     [Theory]
     [InlineData("?a=\u00e9")]
     [InlineData("?a= HTTP/1.1")]
+    [InlineData("/a#/status")]
     public async Task A_target_that_is_not_escaped_is_refused(string query)
     {
         var http = new DefaultHttpContext();

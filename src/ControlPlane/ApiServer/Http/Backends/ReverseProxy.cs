@@ -51,8 +51,10 @@ internal static class ReverseProxy
         BackendTransformer transformer, CancellationToken cancellationToken)
     {
         // HTTP/2 allows other characters. In their place, HttpClient would send what an earlier request has left in its buffer.
-        if (http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.AsSpan().ContainsAnyExceptInRange('!', '~'))
-            throw ApiErrors.BadRequest("spaces, control and non-ASCII characters in the URL of a proxied request must be escaped");
+        // Some servers drop everything after a "#", although the request was authorized with it.
+        string target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        if (target.AsSpan().ContainsAnyExceptInRange('!', '~') || target.Contains('#'))
+            throw ApiErrors.BadRequest("spaces, \"#\", control and non-ASCII characters in the URL of a proxied request must be escaped");
         ForwarderError error = await forwarder.SendAsync(http, backend, client, Config, transformer, cancellationToken);
         if (error == ForwarderError.None || http.Response.HasStarted)
             return;
