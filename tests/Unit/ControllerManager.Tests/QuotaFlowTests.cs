@@ -120,6 +120,18 @@ public sealed class QuotaFlowTests
         await running;
     }
 
+    [Theory]
+    [InlineData("things.example.com", null)]
+    [InlineData("things.a.example.com", 0)]
+    [InlineData("things", 0)]
+    public async Task The_count_of_an_unavailable_group_is_unknown(string resource, int? expected)
+    {
+        using var server = new UnavailableGroup(new InMemoryApi());
+        await using var client = InMemoryApi.Client("test", server);
+        var counts = new ObjectCounts(client, _ => { }, () => { }, new FakeTimeProvider(), NullLogger.Instance);
+        Assert.Equal(expected, await counts.CountAsync(resource, "default", default));
+    }
+
     private static async Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> condition)
     {
         using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
@@ -145,6 +157,18 @@ public sealed class QuotaFlowTests
             _isRemoved = true;
             return new HttpResponseMessage(HttpStatusCode.NotFound);
         }
+    }
+
+    private sealed class UnavailableGroup(InMemoryApi api) : DelegatingHandler(api)
+    {
+        private const string Groups = """
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","freshness":"Stale"}]}]}
+            """;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath == "/apis"
+                ? Task.FromResult(new HttpResponseMessage { Content = new StringContent(Groups) })
+                : base.SendAsync(request, cancellationToken);
     }
 
     private sealed class HeldRequests(InMemoryApi api) : DelegatingHandler(api)

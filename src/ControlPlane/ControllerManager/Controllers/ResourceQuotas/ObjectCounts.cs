@@ -21,6 +21,9 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
     private readonly Channel<string> _unserved = Channel.CreateUnbounded<string>();
     private readonly SemaphoreSlim _starting = new(1);
 
+    /// <summary>The group versions that the latest discovery could not describe.</summary>
+    private volatile IReadOnlyList<string> _unavailable = [];
+
     /// <summary>Ends the watches on resources that are no longer served, and all watches when the controller is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -36,10 +39,14 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
 
     /// <summary>Safe for concurrent use.</summary>
     /// <param name="resource">As <c>deployments.apps</c>. One that is not served has no objects.</param>
-    /// <returns>Null if the objects cannot be listed.</returns>
+    /// <returns>Null if the objects cannot be listed, or if their group is unavailable.</returns>
     /// <exception cref="StatusException">The server refused to say what it serves.</exception>
-    public async Task<int?> CountAsync(string resource, string ns, CancellationToken cancellationToken) =>
-        await FindAsync(resource, cancellationToken) is { } counted ? await counted.CountInAsync(ns, cancellationToken) : 0;
+    public async Task<int?> CountAsync(string resource, string ns, CancellationToken cancellationToken)
+    {
+        if (await FindAsync(resource, cancellationToken) is { } counted) return await counted.CountInAsync(ns, cancellationToken);
+        var group = resource.Split('.', 2).ElementAtOrDefault(1);
+        return _unavailable.Any(version => version.StartsWith($"{group}/", StringComparison.Ordinal)) ? null : 0;
+    }
 
     private async Task StopAsync(string name)
     {
@@ -64,6 +71,7 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
     {
         if (_resources.TryGetValue(name, out var known)) return known;
         var served = await _discovery.ReadAsync(cancellationToken);
+        _unavailable = served.Failed;
         // With a dot in its plural, an aggregated resource could have the same name as a resource of another group.
         var resource = served.Preferred.FirstOrDefault(r =>
             r.GroupResource.ToString() == name && !r.Plural.Contains('.', StringComparison.Ordinal) && r.Can("list", "watch"));
