@@ -65,6 +65,18 @@ public sealed partial class GroupWorkerTests
     }
 
     [Fact]
+    public async Task An_owner_waits_for_a_dependent_whose_uid_another_group_has_claimed()
+    {
+        var owner = await CreateOrphaningAsync("owner");
+        using var server = new Groups(_api, new Thing("a", "same", [owner]), new Thing("b", "same", [owner]));
+        await RunAsync(server, async () =>
+        {
+            await AdvanceUntilAsync(() => server.Writes.Count > 1 || !Exists("owner"));
+            Assert.True(Exists("owner"));
+        });
+    }
+
+    [Fact]
     public async Task A_failed_search_is_repeated_even_if_orphaning_has_taken_longer_than_the_wait()
     {
         using var server = new Groups(_api, new Thing("a", "hanging", [await CreateOrphaningAsync("owner")]));

@@ -135,7 +135,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
             {
                 if (!results.TryGetValue(owner, out var result)) continue;
                 if (budget is null) result.Stored.Add(item);
-                else if (!graph.IsDependent(item.Uid, owner)) result.Unreported.Add(resource.Group);
+                else if (!graph.IsDependent(item, owner)) result.Unreported.Add(resource.Group);
             }
             return page.Continue;
         }

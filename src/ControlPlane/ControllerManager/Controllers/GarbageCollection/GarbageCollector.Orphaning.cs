@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
@@ -10,7 +11,7 @@ public sealed partial class GarbageCollector
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
-        var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], d => d.Uid).ToList();
+        var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf).ToList();
         await RecordGroupsAsync(owner, dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []), client, cancellationToken);
         if (found is null)
         {
@@ -36,7 +37,7 @@ public sealed partial class GarbageCollector
         if (await LatestAsync(owner, client, cancellationToken) is not { } latest
             || !latest.Finalizers.Contains(OwnershipGraph.OrphanFinalizer)) return;
         if (await MustWaitAsync(node, found, client, cancellationToken)
-            || DependentsOf(owner).ExceptBy(dependents.Select(d => d.Uid), d => d.Uid).Any())
+            || DependentsOf(owner).ExceptBy(dependents.Select(KeyOf), KeyOf).Any())
         {
             SearchAgain(node);
             return;
@@ -75,6 +76,9 @@ public sealed partial class GarbageCollector
         if (keys.Count > 0 && await LatestAsync(owner, client, cancellationToken) is { } latest)
             await client.TryAnnotateAsync(latest, keys, cancellationToken);
     }
+
+    /// <summary>The uid alone is not enough, because an aggregated server can claim that of another object.</summary>
+    private static (GroupResource Resource, string Uid) KeyOf(PartialObject item) => (item.Resource.GroupResource, item.Uid);
 
     private static string AnnotationOf(string group) => $"{group}/has-dependents";
 

@@ -45,9 +45,11 @@ public sealed class OwnershipGraph
         lock (_gate) return _dependents.ContainsKey(uid);
     }
 
-    public bool IsDependent(string uid, string owner)
+    /// <summary>False if the graph has an object of another resource with this uid.</summary>
+    public bool IsDependent(PartialObject item, string owner)
     {
-        lock (_gate) return _dependents.GetValueOrDefault(owner)?.Contains(uid) == true;
+        lock (_gate)
+            return _dependents.GetValueOrDefault(owner)?.Contains(item.Uid) == true && !IsOfAnother(item.Resource.GroupResource, item.Uid);
     }
 
     /// <summary>Whether this owner is being deleted in the foreground and no dependent blocks it.</summary>
