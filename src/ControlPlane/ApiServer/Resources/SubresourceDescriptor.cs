@@ -45,6 +45,9 @@ public sealed record ScalePaths
 /// admission; may throw <c>StatusException</c>.</summary>
 public interface ISubresourceHandler
 {
+    /// <summary>Whether the body asks for a dry run. It is checked before admission, so that a webhook cannot undo it.</summary>
+    bool IsDryRun(ApiObject body) => false;
+
     /// <summary>Fills in what the handler would assume, so that validating admission sees it.</summary>
     void Prepare(RequestContext context, ApiObject body)
     {

@@ -91,6 +91,25 @@ public sealed class AdmissionViewTests
             new HandledSubresource(Gate()).HandleAsync(request, context.Resource.Subresource("eviction")!, new WriteQuery()));
     }
 
+    [Theory]
+    [InlineData("[\"All\"]", "[]")]
+    [InlineData("[]", "['All']")]
+    public async Task An_eviction_is_a_dry_run_if_its_client_or_a_mutation_says_so(string sent, string mutated)
+    {
+        Policy("mutating", $$$"""
+            "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":
+              "[JSONPatch{op: 'add', path: '/deleteOptions', value: {'dryRun': {{{mutated}}} } }]"}}]
+            """);
+        _objects.With("", "pods", """{"metadata":{"name":"a","namespace":"default"},"status":{"phase":"Pending"}}""");
+        var context = Requests.Context(_objects, "", "pods", name: "a", subresource: "eviction");
+        var request = new ApiRequest(new DefaultHttpContext(), default, context,
+            Encoding.UTF8.GetBytes($$"""{"deleteOptions":{"dryRun":{{sent}} } }"""));
+
+        await new HandledSubresource(Gate()).HandleAsync(request, context.Resource.Subresource("eviction")!, new WriteQuery());
+
+        Assert.NotNull(await _objects.GetFreshAsync(context.Resource, "default", "a", default));
+    }
+
     [Fact]
     public void A_patch_has_the_options_of_an_update()
     {

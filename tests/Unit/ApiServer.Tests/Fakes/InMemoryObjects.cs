@@ -92,6 +92,8 @@ internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
         ApiObject? found = await GetFreshAsync(resource, ns, name, cancellationToken);
         if (options?.Preconditions?.Uid is { } uid && found is not null && found.Metadata.Uid != uid)
             throw ApiErrors.Conflict(new GroupResource(resource.Group, resource.Resource), name, "another uid");
+        if (cause is { DryRun: true })
+            return;
         LastDeleted = found;
         Remove(resource, ns, name);
     }

@@ -19,6 +19,8 @@ public sealed class HandledSubresource(IAdmissionGate admission)
         ApiObject? body = null;
         if (query is { } write && subresource.Type is { Schema: { } schema, Connects: false })
             body = Body(request, schema, write);
+        if (body is not null && subresource.Handler!.IsDryRun(body))
+            request = request with { Context = request.Context.AsDryRun() };
         AdmissionOperation operation = subresource.Type.Connects ? AdmissionOperation.Connect : AdmissionOperation.Create;
         ApiObject? admitted = subresource.Type.Connects ? ConnectOptions.Of(request.Http.Request, subresource) : body;
         if (admitted is not null)
