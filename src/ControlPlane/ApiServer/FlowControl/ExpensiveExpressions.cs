@@ -28,5 +28,5 @@ internal static class ExpensiveExpressions
 
     private static CelOutcome InTurn(
         string ns, CelProgram program, CelValue[] inputs, long costLimit, CancellationToken cancellationToken) =>
-        LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken));
+        LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken), cancellationToken);
 }

@@ -16,14 +16,16 @@ internal static class ExpensiveSchemas
 
     /// <param name="hold">Counts a large object toward the user's memory limit before it is queued.</param>
     /// <returns>Whether anything was written.</returns>
-    public static bool Default(JsonObject document, SchemaNode schema, Action<long>? hold = null)
+    /// <exception cref="OperationCanceledException">The request has ended before its turn.</exception>
+    public static bool Default(
+        JsonObject document, SchemaNode schema, Action<long>? hold = null, CancellationToken cancellationToken = default)
     {
         var budget = new SchemaBudget(ManySteps);
         bool filled = Defaulter.Apply(document, schema, budget);
         if (!budget.IsExceeded)
             return filled;
         hold?.Invoke(ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0));
-        return LongWork.Decoding.InTurn(NamespaceOf(document), () => Defaulter.Apply(document, schema)) || filled;
+        return LongWork.Decoding.InTurn(NamespaceOf(document), () => Defaulter.Apply(document, schema), cancellationToken) || filled;
     }
 
     /// <param name="old">Null for a new object.</param>
@@ -33,13 +35,9 @@ internal static class ExpensiveSchemas
     {
         SchemaBudget? trial = schema.IsStructural ? new(ManySteps) : null;
         IReadOnlyList<FieldError> errors = Run(trial);
-        return trial is { IsExceeded: true } ? LongWork.Expressions.InTurn(NamespaceOf(document), RunInFull) : errors;
-
-        IReadOnlyList<FieldError> RunInFull()
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return Run(null);
-        }
+        return trial is { IsExceeded: true }
+            ? LongWork.Expressions.InTurn(NamespaceOf(document), () => Run(null), cancellationToken)
+            : errors;
 
         IReadOnlyList<FieldError> Run(SchemaBudget? budget) => old is null
             ? SchemaValidator.Validate(document, schema, budget)

@@ -62,24 +62,30 @@ internal sealed class LongWork(SemaphoreSlim turns)
     /// <summary>The pool has one more thread until the work is done.</summary>
     /// <param name="owner">Usually a namespace. Work first waits for other work of its owner, so that one with many requests delays only
     /// itself. Null can use all turns.</param>
-    public T InTurn<T>(string? owner, Func<T> work)
+    /// <exception cref="OperationCanceledException">The token was cancelled before the work began.</exception>
+    public T InTurn<T>(string? owner, Func<T> work, CancellationToken cancellationToken = default)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         if (_hasTurn)
             return work();
         SemaphoreSlim? share = owner is null ? null : _shares[(uint)owner.GetHashCode(StringComparison.Ordinal) % _shares.Length];
+        bool hasShare = false;
         SpareThreads.Change(1);
-        share?.Wait();
-        turns.Wait();
-        _hasTurn = true;
         try
         {
+            share?.Wait(cancellationToken);
+            hasShare = true;
+            turns.Wait(cancellationToken);
+            _hasTurn = true;
             return work();
         }
         finally
         {
+            if (_hasTurn)
+                turns.Release();
+            if (hasShare)
+                share?.Release();
             _hasTurn = false;
-            turns.Release();
-            share?.Release();
             SpareThreads.Change(-1);
         }
     }

@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
@@ -19,6 +21,25 @@ public sealed partial class CustomObjectTests
             c, "status", Thing($"\"spec\":\"{new string('a', length)}x\""), Thing("\"status\":1")).Count();
 
         Assert.Equal(0, await ExpectTurnAsync(LongWork.Expressions, () => Errors(1), () => Errors(1900)));
+    }
+
+    [Fact]
+    public void Many_defaults_are_not_applied_after_the_client_has_gone()
+    {
+        var things = Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}""");
+        var context = new RequestContext
+        {
+            User = Requests.User("alice"),
+            Verb = "create",
+            Resource = things,
+            Time = TimeProvider.System,
+            Objects = null!,
+            Writer = null!,
+            Services = null!,
+            Cancellation = new CancellationToken(true),
+        };
+        var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", 5000))}]");
+        Assert.Throws<OperationCanceledException>(() => DocumentRules.Receive(context, obj, null));
     }
 
     [Fact]

@@ -27,6 +27,30 @@ public sealed class LongWorkTests
         }
     }
 
+    [Theory]
+    [InlineData("a")]
+    [InlineData(null)]
+    public void Cancelled_work_leaves_the_queue(string? owner)
+    {
+        using var turns = new SemaphoreSlim(1);
+        using var client = new CancellationTokenSource();
+        var work = new LongWork(turns);
+        Exception? failure = null;
+        var second = new Thread(() => failure = Record.Exception(() => work.InTurn(owner, () => true, client.Token)));
+
+        Assert.True(work.InTurn("a", () =>
+        {
+            second.Start();
+            SpinWait.SpinUntil(() => (second.ThreadState & (ThreadState.WaitSleepJoin | ThreadState.Stopped)) != 0);
+            client.Cancel();
+            return second.Join(TimeSpan.FromMinutes(1));
+        }));
+
+        Assert.IsType<OperationCanceledException>(failure);
+        Assert.Equal(1, turns.CurrentCount);
+        Assert.True(work.InTurn("a", () => true));
+    }
+
     [Fact]
     public void A_namespace_cannot_take_all_turns()
     {

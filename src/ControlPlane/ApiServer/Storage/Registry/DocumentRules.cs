@@ -31,7 +31,7 @@ public static class DocumentRules
     /// <exception cref="StatusException">413, 422, 429.</exception>
     public static void Receive(RequestContext c, ApiObject obj, ApiObject? old, string when = "")
     {
-        JsonExtent extent = Default(c.Resource, obj, old, c.Hold);
+        JsonExtent extent = Default(c.Resource, obj, old, c.Hold, c.Cancellation);
         if (c.Resource.IsCustom)
             c.Hold?.Invoke(ObjectWeight.Of(extent));
         RemoveRepeatedOwners(c, obj, when);
@@ -58,10 +58,11 @@ public static class DocumentRules
     /// <exception cref="StatusException">413, 422.</exception>
     /// <param name="old">Null for a new object. An update is not too large if it is no larger than this.</param>
     /// <returns>The extent of the object with the defaults of its schema.</returns>
-    public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null, Action<long>? hold = null)
+    public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null, Action<long>? hold = null,
+        CancellationToken cancellationToken = default)
     {
         obj.Normalize(resource.Schema);
-        if (ExpensiveSchemas.Default(obj.Document, resource.Schema, hold))
+        if (ExpensiveSchemas.Default(obj.Document, resource.Schema, hold, cancellationToken))
             obj.Edit();
         JsonExtent extent = obj.Extent;
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && (old is null || bytes > old.Extent.Bytes))
