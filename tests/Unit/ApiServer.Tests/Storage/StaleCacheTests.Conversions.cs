@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
@@ -73,6 +74,47 @@ public sealed partial class StaleCacheTests
         await Assert.ThrowsAsync<IOException>(() => v2.ToServedAfreshAsync(cached, sharesGrown: true, default).AsTask());
 
         Assert.Same(remembered, Assert.Single(await v2.ToServedPrefixAsync([cached], default)));
+    }
+
+    [Theory]
+    [InlineData("create")]
+    [InlineData("update")]
+    [InlineData("delete")]
+    public async Task A_dry_run_is_converted_to_the_stored_version_and_back(string verb)
+    {
+        string version = Version(await HoldAsync("cached", "example.com/a"));
+        var converter = new Converter { OnConversion = InStoredVersion(obj => obj["data"]!["x"] = "converted") };
+        var (v2, _) = await ServeAsync(converter);
+
+        ApiObject answer = await DryRunAsync(v2, verb);
+
+        Assert.Equal(("v2", "converted"), ((string?)answer.Document["apiVersion"], Value(answer.Document)));
+        Assert.Equal(verb == "create" ? "" : version, answer.Metadata.ResourceVersion);
+        Assert.Equal(version, Version(await StoredAsync("cached")));
+        Assert.Null(await _storage.Registry.GetAsync(v2, "default", "new", default));
+
+        converter.OnConversion = InStoredVersion(_ => throw new IOException("the webhook refuses the object"));
+        await Assert.ThrowsAsync<IOException>(() => DryRunAsync(v2, verb));
+    }
+
+    private static Action<JsonObject> InStoredVersion(Action<JsonObject> convert) => obj =>
+    {
+        if ((string?)obj["apiVersion"] == "v1") convert(obj);
+    };
+
+    private async Task<ApiObject> DryRunAsync(ResourceDescriptor v2, string verb)
+    {
+        var (registry, c) = (_storage.Registry, Context(v2, verb).AsDryRun());
+        var obj = new ApiObject(Requests.Json($$$"""
+            {"apiVersion":"v2","kind":"ConfigMap","metadata":{"name":"{{{(verb == "create" ? "new" : "cached")}}}"},"data":{"x":"on"}}
+            """));
+        var update = new UpdateRequest { Namespace = "default", Name = "cached", KeepsVersion = true, Change = _ => new(obj) };
+        return verb switch
+        {
+            "create" => await registry.CreateAsync(c, obj, NoAdmission.Instance, default),
+            "update" => (await registry.UpdateAsync(c, update, NoAdmission.Instance, default)).Object,
+            _ => (await registry.DeleteAsync(c, "default", "cached", new(), NoAdmission.Instance, default)).Object,
+        };
     }
 
     private async Task<ResourceDescriptor> ConvertWronglyOnceAsync()

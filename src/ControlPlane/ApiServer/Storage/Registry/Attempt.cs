@@ -2,8 +2,8 @@ namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
 /// <summary>The result of one attempt to write an object.</summary>
 /// <param name="Answer">Null if the object was changed meanwhile.</param>
-/// <param name="IsWritten">Whether a guarded transaction wrote the object. Otherwise there was nothing to write, and the answer may be
-/// based on an outdated object.</param>
+/// <param name="IsWritten">Whether a guarded transaction wrote the object, or would have in a dry run. Otherwise there was nothing to
+/// write, and the answer may be based on an outdated object.</param>
 internal readonly record struct Attempt<T>(T? Answer, bool IsWritten)
     where T : struct
 {

@@ -104,22 +104,16 @@ public sealed partial class ObjectRegistry
             metadata.Remove("resourceVersion");
         for (int attempt = 1; ; attempt++)
         {
-            if (c.DryRun)
-            {
-                if (await ReadAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is null)
-                    return;
-            }
-            else if (await PutAsync(c, obj, 0, cancellationToken))
-            {
+            bool isTaken = c.DryRun && await ReadAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is not null;
+            if (!isTaken && await PutAsync(c, obj, 0, cancellationToken))
                 return;
-            }
             if (!generated)
                 throw c.Verb == "create" ? await ExplainTakenNameAsync(c, metadata) : NameIsTaken(c, metadata.Name);
             if (attempt == GenerateAttempts)
                 throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), metadata.GenerateName);
             metadata.Name = GeneratedNames.From(metadata.GenerateName);
             c.Name = metadata.Name;
-            DocumentRules.Default(c.Resource, obj); // a namespace has its name in a label
+            DocumentRules.Default(c.Resource, obj, cancellationToken: cancellationToken); // a namespace has its name in a label
         }
     }
 

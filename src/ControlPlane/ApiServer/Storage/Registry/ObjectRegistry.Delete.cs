@@ -59,7 +59,7 @@ public sealed partial class ObjectRegistry
         ApiObject obj = old.Copy();
         DeleteStep step = DeleteSteps.Plan(c, obj, options, time.GetUtcNow());
         var result = new DeleteResult(obj, step == DeleteStep.Remove);
-        if (c.DryRun || (step == DeleteStep.Mark && obj.HasSameContent(old)))
+        if (step == DeleteStep.Mark && obj.HasSameContent(old))
             return Attempt<DeleteResult>.Unwritten(result);
         bool written = step == DeleteStep.Remove
             ? await RemoveAsync(c, obj, expected, cancellationToken)
@@ -67,11 +67,14 @@ public sealed partial class ObjectRegistry
         return written ? Attempt<DeleteResult>.Written(result) : Attempt<DeleteResult>.Overtaken;
     }
 
-    /// <summary>Removes the object and releases what it held, even if the request is cancelled in the meantime.</summary>
+    /// <summary>Removes the object and releases what it held, even if the request is cancelled in the meantime. A dry run does
+    /// nothing.</summary>
     /// <returns>False if the object was changed meanwhile.</returns>
     private async Task<bool> RemoveAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (c.DryRun)
+            return true;
         ObjectMetadata metadata = obj.Metadata;
         WriteResult result;
         try

@@ -57,7 +57,7 @@ public sealed partial class ObjectRegistry
             CheckSize(c, obj, old);
             written = null; // unknown until the store responds
             Attempt<UpdateResult> made = await WriteChangeAsync(c, obj, old, expected, cancellationToken);
-            written = made.IsWritten;
+            written = made.IsWritten && !c.DryRun;
             return made;
         }
         catch (Exception e) when (e is StatusException { Code: < 500 or 503 } or OperationCanceledException)
@@ -150,7 +150,7 @@ public sealed partial class ObjectRegistry
         CancellationToken cancellationToken)
     {
         var result = new UpdateResult(obj, false);
-        if (c.DryRun || (obj.HasSameContent(old) && !old.NeedsRewrite))
+        if (obj.HasSameContent(old) && !old.NeedsRewrite)
             return Attempt<UpdateResult>.Unwritten(result);
         ObjectMetadata metadata = obj.Metadata;
         bool finished = metadata.IsBeingDeleted && metadata.DeletionGracePeriodSeconds is null or 0

@@ -77,7 +77,8 @@ public sealed partial class ObjectRegistry(
 
     /// <summary>
     /// Writes the object if the store has it at the expected revision (0: not at all). A written object has its new resourceVersion. Once
-    /// the write has been sent, it is completed even if the request is cancelled: what is released depends on its result.
+    /// the write has been sent, it is completed even if the request is cancelled: what is released depends on its result. A dry run
+    /// only converts the object to its stored version and back, and returns true.
     /// </summary>
     private async Task<bool> PutAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken)
     {
@@ -87,6 +88,8 @@ public sealed partial class ObjectRegistry(
         var (ns, name, uid) = (obj.Metadata.Namespace, obj.Metadata.Name, obj.Metadata.Uid);
         string key = keys.Key(resource, ns, name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Hold));
+        if (c.DryRun)
+            return await FinishDryRunAsync(c, obj, bytes, cancellationToken);
         CreationParent? parent = expected == 0 ? await resource.Strategy.ConfirmCreateAsync(c, cancellationToken) : null;
         space.Take(c.User, bytes.Length);
         if (resource.StoredAs is null)
@@ -100,9 +103,7 @@ public sealed partial class ObjectRegistry(
             WriteResult result = expected == 0
                 ? await PutNewAsync(c, key, value, lease, parent, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid))
                 : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
-            if (result.Written && resource.StoredAs?.Converter is null)
-                obj.Set(ObjectCodec.ReadEncoded(resource, bytes, result.Revision));
-            else if (result.Written)
+            if (result.Written)
                 await ConvertBackAsync(c, obj, bytes, result.Revision, cancellationToken);
             return result.Written;
         }
@@ -119,11 +120,30 @@ public sealed partial class ObjectRegistry(
         }
     }
 
+    /// <summary>Makes the object what would have been stored, but keeps its resourceVersion. Always returns true.</summary>
+    private static async Task<bool> FinishDryRunAsync(RequestContext c, ApiObject obj, byte[] stored, CancellationToken cancellationToken)
+    {
+        if (c.Resource.StoredAs is null)
+            return true;
+        string version = obj.Metadata.ResourceVersion;
+        await ConvertBackAsync(c, obj, stored, obj.Metadata.Revision, cancellationToken);
+        if (version.Length == 0)
+            obj.Metadata.Remove("resourceVersion");
+        else
+            obj.Metadata.ResourceVersion = version;
+        return true;
+    }
+
     /// <summary>A conversion can add or drop fields, and the response must show what was stored. The write has succeeded even if this
     /// conversion fails; the object then stays as it was sent.</summary>
     private static async Task ConvertBackAsync(RequestContext c, ApiObject obj, byte[] stored, long revision,
         CancellationToken cancellationToken)
     {
+        if (c.Resource.StoredAs?.Converter is null)
+        {
+            obj.Set(ObjectCodec.ReadEncoded(c.Resource, stored, revision));
+            return;
+        }
         try
         {
             ApiObject written = ObjectCodec.Read(c.Resource, stored, revision);
