@@ -212,9 +212,9 @@ internal sealed class LocalProvisioner
             return;
         }
 
-        await client.UpdateAsync(
+        await client.UpdateFinalizerAsync(
             volume with { Metadata = volume.Metadata! with { Finalizers = [.. finalizers.Where(f => f != VolumePlan.Finalizer)] } },
-            cancellationToken);
+            VolumePlan.Finalizer, cancellationToken);
         if (deletes) _log.Deleted(volume.Name);
     }
 }

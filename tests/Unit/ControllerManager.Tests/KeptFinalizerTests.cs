@@ -42,6 +42,14 @@ public sealed class KeptFinalizerTests
         await claims.DeleteAsync("default", "kept", null, default);
     });
 
+    [Fact]
+    public Task Volumes() => IsRepeatedAsync(c => new VolumeProtectionController(c), async client =>
+    {
+        var volumes = client.Resource<PersistentVolume>();
+        await volumes.CreateAsync(new() { Metadata = new() { Name = "kept", Finalizers = [ProtectionFinalizers.Volume] } }, default);
+        await volumes.DeleteAsync(null, "kept", null, default);
+    });
+
     [Theory]
     [InlineData("orphan")]
     [InlineData("foregroundDeletion")]

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers;
 
@@ -101,7 +102,8 @@ public sealed class ServiceController : KeyedController
         if (wasKnown) EnqueueWaiting();
         // The Service may no longer count toward a quota, so a webhook that refuses to remove the condition must not delay the release.
         if (!HasAddress(service)) await ClearStatusAsync();
-        await _writer.RemoveFinalizerAsync(service, cancellationToken);
+        if (await Client.Resource<Service>().TryRemoveFinalizerAsync(service, ServiceWriter.Finalizer, cancellationToken) is { } error)
+            throw error;
         Events.Event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
         if (!wasKnown) EnqueueWaiting();
 

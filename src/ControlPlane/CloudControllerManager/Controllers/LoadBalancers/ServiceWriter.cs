@@ -22,11 +22,13 @@ internal sealed class ServiceWriter(KubeClient client)
     public static bool HasFinalizer(Service service) => service.Metadata?.Finalizers?.Contains(Finalizer) == true;
 
     /// <returns>The version to write addresses to.</returns>
-    public Task<Service> AddFinalizerAsync(Service service, CancellationToken cancellationToken) =>
-        HasFinalizer(service) ? Task.FromResult(service) : PatchMetadataAsync(service, "finalizers", sameVersion: true, cancellationToken);
-
-    public Task RemoveFinalizerAsync(Service service, CancellationToken cancellationToken) =>
-        PatchMetadataAsync(service, "$deleteFromPrimitiveList/finalizers", sameVersion: false, cancellationToken);
+    public async Task<Service> AddFinalizerAsync(Service service, CancellationToken cancellationToken)
+    {
+        if (HasFinalizer(service)) return service;
+        var metadata = Preconditions(service, sameVersion: true);
+        metadata["finalizers"] = new JsonArray(Finalizer);
+        return await PatchAsync(service, new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
+    }
 
     /// <param name="hasFailed">Whether there may be a condition that <paramref name="service"/> does not show yet.</param>
     public Task WriteAddressesAsync(Service service, IReadOnlyList<LoadBalancerIngress> ingress, bool hasFailed,
@@ -66,13 +68,6 @@ internal sealed class ServiceWriter(KubeClient client)
         if (status.Count == 0) return Task.CompletedTask;
         var patch = new JsonObject { ["metadata"] = Preconditions(service, sameVersion), ["status"] = status };
         return PatchAsync(service, patch, "status", cancellationToken);
-    }
-
-    private Task<Service> PatchMetadataAsync(Service service, string field, bool sameVersion, CancellationToken cancellationToken)
-    {
-        var metadata = Preconditions(service, sameVersion);
-        metadata[field] = new JsonArray(Finalizer);
-        return PatchAsync(service, new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
     }
 
     private static JsonObject Preconditions(Service service, bool sameVersion) => sameVersion

@@ -54,7 +54,7 @@ internal sealed class MetadataClient(KubeClient client, Action<string> beforeReq
         var patched = await PatchAsync(target,
             new JsonObject { ["finalizers"] = new JsonArray([.. target.Finalizers.Where(f => f != finalizer).Select(f => (JsonNode?)f)]) },
             cancellationToken);
-        if (patched is not null && KeptFinalizer.ErrorOf(patched, finalizer) is { } error) throw error;
+        if (FinalizerWrites.ErrorIfKept(patched, finalizer) is { } error) throw error;
     }
 
     /// <summary>Removes all owner references but these.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -73,28 +72,8 @@ public sealed class JobController : KeyedController
     }
 
     /// <returns>The error to throw if the pod has kept its finalizer.</returns>
-    private async Task<StatusException?> ReleaseAsync(Pod pod, CancellationToken cancellationToken)
-    {
-        var patch = new JsonObject
-        {
-            ["metadata"] = new JsonObject
-            {
-                ["uid"] = pod.Uid,
-                ["$deleteFromPrimitiveList/finalizers"] = new JsonArray(JobPods.TrackingFinalizer),
-            },
-        };
-        try
-        {
-            var written = await Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, null,
-                cancellationToken);
-            return KeptFinalizer.ErrorOf(written, JobPods.TrackingFinalizer);
-        }
-        catch (StatusException e) when (e.IsNotFound || e.IsConflict)
-        {
-            // It was deleted, or replaced by another object of the same name.
-            return null;
-        }
-    }
+    private Task<StatusException?> ReleaseAsync(Pod pod, CancellationToken cancellationToken) =>
+        Client.Resource<Pod>().TryRemoveFinalizerAsync(pod, JobPods.TrackingFinalizer, cancellationToken);
 
     /// <summary>Enqueues the pods of a deleted Job, including those that it had not adopted yet.</summary>
     private void EnqueueOrphans(Job deleted)

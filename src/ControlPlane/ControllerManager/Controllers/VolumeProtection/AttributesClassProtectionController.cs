@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
@@ -30,7 +31,8 @@ public sealed class AttributesClassProtectionController : KeyedController
         if (_classes.Get(key) is not { } attributes) return;
         var inUse = _claims.ByIndex(ByClass, key).Count > 0 || _volumes.ByIndex(ByClass, key).Count > 0;
         if (FinalizerPlan.For(attributes, ProtectionFinalizers.AttributesClass, inUse) is { } metadata)
-            await Client.Resource<VolumeAttributesClass>().UpdateAsync(attributes with { Metadata = metadata }, cancellationToken);
+            await Client.Resource<VolumeAttributesClass>()
+                .UpdateFinalizerAsync(attributes with { Metadata = metadata }, ProtectionFinalizers.AttributesClass, cancellationToken);
     }
 
     private static IEnumerable<string> ClassesOf(PersistentVolumeClaim claim) => Names(claim.Spec?.VolumeAttributesClassName,

@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Pods;
 
@@ -28,8 +29,8 @@ public sealed class ClaimProtectionController : KeyedController
         var inUse = _pods.UsersOf(claim).Any(p => Protects(p, claim));
         if (FinalizerPlan.For(claim, ProtectionFinalizers.Claim, inUse) is not { } metadata) return;
         if (claim.IsBeingDeleted && await IsInUseAsync(claim, cancellationToken)) return;
-        var written = await Client.Resource<PersistentVolumeClaim>().UpdateAsync(claim with { Metadata = metadata }, cancellationToken);
-        if (claim.IsBeingDeleted && KeptFinalizer.ErrorOf(written, ProtectionFinalizers.Claim) is { } error) throw error;
+        await Client.Resource<PersistentVolumeClaim>()
+            .UpdateFinalizerAsync(claim with { Metadata = metadata }, ProtectionFinalizers.Claim, cancellationToken);
     }
 
     /// <summary>A pod that is deleted in the foreground waits for its ephemeral claims, so these must not wait for it.</summary>

@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
@@ -23,7 +24,8 @@ public sealed class VolumeProtectionController : KeyedController
     {
         if (_volumes.Get(key) is not { } volume) return;
         if (FinalizerPlan.For(volume, ProtectionFinalizers.Volume, inUse: volume.Status?.Phase == "Bound") is { } metadata)
-            await Client.Resource<PersistentVolume>().UpdateAsync(volume with { Metadata = metadata }, cancellationToken);
+            await Client.Resource<PersistentVolume>()
+                .UpdateFinalizerAsync(volume with { Metadata = metadata }, ProtectionFinalizers.Volume, cancellationToken);
     }
 
     protected override string NamespaceOf(string key) => _volumes.GroupOf(key);
