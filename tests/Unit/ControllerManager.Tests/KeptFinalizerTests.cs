@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -50,6 +51,14 @@ public sealed class KeptFinalizerTests
         await volumes.DeleteAsync(null, "kept", null, default);
     });
 
+    [Fact]
+    public Task Namespaces() => IsRepeatedAsync(c => new NamespaceController(c), async client =>
+    {
+        var kept = new Namespace { Metadata = new() { Name = "kept", Finalizers = ["a/b"] }, Spec = new() { Finalizers = ["kubernetes"] } };
+        await client.Resource<Namespace>().CreateAsync(kept, default);
+        await client.Resource<Namespace>().DeleteAsync(null, "kept", null, default);
+    });
+
     [Theory]
     [InlineData("orphan")]
     [InlineData("foregroundDeletion")]
@@ -86,10 +95,11 @@ public sealed class KeptFinalizerTests
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            if (request.Method != HttpMethod.Get && request.RequestUri!.Segments[^1] == "kept")
+            if (request.Method != HttpMethod.Get && request.RequestUri!.Segments[^1] is "kept" or "finalize")
             {
                 Interlocked.Increment(ref _writes);
                 request.Method = HttpMethod.Get;
+                request.RequestUri = new Uri(request.RequestUri.AbsoluteUri.Replace("/finalize", "", StringComparison.Ordinal));
             }
 
             return base.SendAsync(request, cancellationToken);

@@ -37,7 +37,8 @@ public static class FinalizerWrites
 
     /// <param name="written">The response to a write that removes the finalizer.</param>
     public static StatusException? ErrorIfKept(IKubeObject? written, string finalizer) =>
-        written?.Metadata?.Finalizers?.Contains(finalizer) == true
-            ? ApiErrors.InternalError($"admission keeps the finalizer {finalizer} of {written.Kind} {written.Name}")
-            : null;
+        written?.Metadata?.Finalizers?.Contains(finalizer) == true ? Kept(written, finalizer) : null;
+
+    public static StatusException Kept(IKubeObject obj, string finalizer) =>
+        ApiErrors.InternalError($"admission keeps the finalizer {finalizer} of {obj.Kind} {obj.Name}");
 }

@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
@@ -51,7 +52,9 @@ public sealed class NamespaceController : KeyedController
         var finalized = ns with { Spec = ns.Spec! with { Finalizers = [.. ns.Spec.Finalizers!.Where(f => f != Finalizer)] } };
         var answer = await Client.Raw.SendAsync(HttpMethod.Put, $"/api/v1/namespaces/{ns.Name}/finalize", ApiJson.Serialize(finalized),
             "application/json", null, cancellationToken);
-        if (answer.Status != System.Net.HttpStatusCode.NotFound) answer.EnsureSuccess();
+        if (answer.Status == System.Net.HttpStatusCode.NotFound) return;
+        if (ApiJson.Deserialize<Namespace>(answer.EnsureSuccess().Body).Spec?.Finalizers?.Contains(Finalizer) == true)
+            throw FinalizerWrites.Kept(ns, Finalizer);
     }
 
     private static bool IsSameDeletion(Namespace old, Namespace now) =>
