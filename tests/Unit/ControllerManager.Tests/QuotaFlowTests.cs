@@ -96,6 +96,7 @@ public sealed class QuotaFlowTests
 
         await resource.StopAsync();
         Assert.False(resumed);
+        Assert.Null(await resource.CountInAsync("default", default));
     }
 
     [Fact]

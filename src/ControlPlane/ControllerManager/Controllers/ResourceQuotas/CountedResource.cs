@@ -46,7 +46,7 @@ internal sealed class CountedResource
             return null;
         }
 
-        if (_monitor.IsPaused) return null;
+        if (_monitor.IsPaused || !_monitor.IsListed) return null;
         lock (_gate) return _counts.GetValueOrDefault(ns);
     }
 

@@ -21,9 +21,6 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
     private readonly Channel<string> _unserved = Channel.CreateUnbounded<string>();
     private readonly SemaphoreSlim _starting = new(1);
 
-    /// <summary>The group versions that the latest discovery could not describe.</summary>
-    private volatile IReadOnlyList<string> _unavailable = [];
-
     /// <summary>Ends the watches on resources that are no longer served, and all watches when the controller is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -43,9 +40,8 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
     /// <exception cref="StatusException">The server refused to say what it serves.</exception>
     public async Task<int?> CountAsync(string resource, string ns, CancellationToken cancellationToken)
     {
-        if (await FindAsync(resource, cancellationToken) is { } counted) return await counted.CountInAsync(ns, cancellationToken);
-        var group = resource.Split('.', 2).ElementAtOrDefault(1);
-        return _unavailable.Any(version => version.StartsWith($"{group}/", StringComparison.Ordinal)) ? null : 0;
+        var (counted, isUnavailable) = await FindAsync(resource, cancellationToken);
+        return counted is not null ? await counted.CountInAsync(ns, cancellationToken) : isUnavailable ? null : 0;
     }
 
     private async Task StopAsync(string name)
@@ -53,9 +49,9 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
         if (_resources.TryRemove(name, out var resource)) await resource.StopAsync();
     }
 
-    private async Task<CountedResource?> FindAsync(string name, CancellationToken cancellationToken)
+    private async Task<Lookup> FindAsync(string name, CancellationToken cancellationToken)
     {
-        if (_resources.TryGetValue(name, out var known)) return known;
+        if (_resources.TryGetValue(name, out var known)) return new(known);
         await _starting.WaitAsync(cancellationToken);
         try
         {
@@ -67,17 +63,20 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
         }
     }
 
-    private async Task<CountedResource?> StartOnceAsync(string name, CancellationToken cancellationToken)
+    private async Task<Lookup> StartOnceAsync(string name, CancellationToken cancellationToken)
     {
-        if (_resources.TryGetValue(name, out var known)) return known;
+        if (_resources.TryGetValue(name, out var known)) return new(known);
         var served = await _discovery.ReadAsync(cancellationToken);
-        _unavailable = served.Failed;
         // With a dot in its plural, an aggregated resource could have the same name as a resource of another group.
         var resource = served.Preferred.FirstOrDefault(r =>
             r.GroupResource.ToString() == name && !r.Plural.Contains('.', StringComparison.Ordinal) && r.Can("list", "watch"));
-        if (resource is null) return null;
+        var group = name.Split('.', 2).ElementAtOrDefault(1);
+        if (resource is null) return new(null, IsUnavailable: served.Failed.Any(version => version.Split('/')[0] == group));
         await _aggregated.ReadAsync(cancellationToken);
-        return _resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed, resumed,
-            () => _unserved.Writer.TryWrite(name), time, log, cancellationToken);
+        return new(_resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed, resumed,
+            () => _unserved.Writer.TryWrite(name), time, log, cancellationToken));
     }
+
+    /// <param name="Counted">Null if the resource is not in discovery.</param>
+    private sealed record Lookup(CountedResource? Counted, bool IsUnavailable = false);
 }
