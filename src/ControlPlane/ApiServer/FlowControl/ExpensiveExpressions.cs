@@ -21,10 +21,11 @@ internal static class ExpensiveExpressions
             : InTurn(ns, program, inputs, costLimit, cancellationToken);
 
     /// <summary>Parsing or changing an object for a policy.</summary>
-    public static T Run<T>(RequestContext c, int bytes, Func<T> work) => Run(c.Namespace, c.PolicyCost += bytes, work);
+    public static T Run<T>(RequestContext c, int bytes, Func<T> work) => Run(c.Namespace, c.PolicyCost += bytes, work, c.Cancellation);
 
     /// <summary>Runs the work in one turn, which all its evaluations share.</summary>
-    public static T Run<T>(string ns, long spent, Func<T> work) => spent < HighCost ? work() : LongWork.Expressions.InTurn(ns, work);
+    public static T Run<T>(string ns, long spent, Func<T> work, CancellationToken cancellationToken) =>
+        spent < HighCost ? work() : LongWork.Expressions.InTurn(ns, work, cancellationToken);
 
     private static CelOutcome InTurn(
         string ns, CelProgram program, CelValue[] inputs, long costLimit, CancellationToken cancellationToken) =>

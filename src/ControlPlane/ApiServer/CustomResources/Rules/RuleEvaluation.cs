@@ -92,7 +92,7 @@ internal sealed class RuleEvaluation(string ns, CancellationToken cancellationTo
             return;
         CelValue[] self = [CelDocument.Of(value, schema)];
         for (int next = 0; next < rules.Count && !HasEnded;)
-            next = ExpensiveExpressions.Run(ns, Spent, () => EvaluateFrom(next));
+            next = ExpensiveExpressions.Run(ns, Spent, () => EvaluateFrom(next), cancellationToken);
 
         // Taking a turn takes much longer than a cheap rule, so several rules share one.
         int EvaluateFrom(int i)

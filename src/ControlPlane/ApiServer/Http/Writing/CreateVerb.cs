@@ -26,7 +26,7 @@ public sealed class CreateVerb(ObjectRegistry registry, IAdmissionGate admission
     private async ValueTask<ApiObject> AnswerAsync(ApiRequest request, ApiObject obj)
     {
         obj.Metadata.RemoveTimestamps();
-        DocumentRules.Default(request.Resource, obj);
+        DocumentRules.Default(request.Resource, obj, cancellationToken: request.Aborted);
         FieldManager.Store(obj.Edit(), registry.Fields.Owners(request.Context, obj, null));
         IReadOnlyList<FieldError> errors = SchemaValidator.Validate(obj.Document, request.Resource.Schema);
         if (errors.Count > 0)

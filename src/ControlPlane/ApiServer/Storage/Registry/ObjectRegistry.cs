@@ -89,7 +89,10 @@ public sealed partial class ObjectRegistry(
         string key = keys.Key(resource, ns, name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Hold));
         if (c.DryRun)
-            return await FinishDryRunAsync(c, obj, bytes, cancellationToken);
+        {
+            await FinishDryRunAsync(c, obj, bytes, cancellationToken);
+            return true;
+        }
         CreationParent? parent = expected == 0 ? await resource.Strategy.ConfirmCreateAsync(c, cancellationToken) : null;
         space.Take(c.User, bytes.Length);
         if (resource.StoredAs is null)
@@ -120,18 +123,17 @@ public sealed partial class ObjectRegistry(
         }
     }
 
-    /// <summary>Makes the object what would have been stored, but keeps its resourceVersion. Always returns true.</summary>
-    private static async Task<bool> FinishDryRunAsync(RequestContext c, ApiObject obj, byte[] stored, CancellationToken cancellationToken)
+    /// <summary>Makes the object what would have been stored, but keeps its resourceVersion.</summary>
+    private static async Task FinishDryRunAsync(RequestContext c, ApiObject obj, byte[] stored, CancellationToken cancellationToken)
     {
         if (c.Resource.StoredAs is null)
-            return true;
+            return;
         string version = obj.Metadata.ResourceVersion;
         await ConvertBackAsync(c, obj, stored, obj.Metadata.Revision, cancellationToken);
         if (version.Length == 0)
             obj.Metadata.Remove("resourceVersion");
         else
             obj.Metadata.ResourceVersion = version;
-        return true;
     }
 
     /// <summary>A conversion can add or drop fields, and the response must show what was stored. The write has succeeded even if this
@@ -176,7 +178,7 @@ public sealed partial class ObjectRegistry(
     }
 
     /// <summary>Repeats a write until it is decided. The first attempt starts from the cached object: it is nearly always current, and the
-    /// transaction detects when it is not. An attempt that ends without a transaction (nothing to change, a dry run, a refusal) is repeated
+    /// transaction detects when it is not. An attempt that ends without a transaction (nothing to change, a refusal) is repeated
     /// on the store's own object if that is another one, or has to be rewritten.</summary>
     /// <param name="attempt">Gets the old object, or null if there is none.</param>
     private async Task<T> DecideAsync<T>(RequestContext c, string ns, string name, Func<ApiObject?, Task<Attempt<T>>> attempt,
