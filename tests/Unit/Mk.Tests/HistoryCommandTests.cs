@@ -45,6 +45,7 @@ public sealed class HistoryCommandTests : ApiCommandTests
     [InlineData("diff gadgets --from 5", "doesn't have a resource type")]
     [InlineData("diff --from 5 --bogus", "unknown flag")]
     [InlineData("diff", "--from")]
+    [InlineData("diff --from 7 --to 5", "--from must not be later than --to: revision 7 is after revision 5")]
     public Task Errors_of_diff_have_their_own_exit_code(string line, string text) => AssertSaysAsync(line, 2, text);
 
     [Fact]
@@ -64,13 +65,41 @@ public sealed class HistoryCommandTests : ApiCommandTests
 
     [Theory]
     [InlineData("get gadgets --at 5", 1, "\"gadgets\"\nTo read the earlier objects")]
-    [InlineData("diff --from 5 -n default", 1, "gadgets.example.com are not served, so they are not compared. To read")]
+    [InlineData("diff --from 5 -n default", 2, "gadgets.example.com are not served, so they are not compared. To read")]
     public async Task A_deleted_definition_is_explained(string line, int exitCode, string text)
     {
         _responses["customresourcedefinitions"] = http => FakeApi.JsonAsync(http,
-            """{"items": [{"metadata": {"name": "gadgets.example.com"}}, {"metadata": {"name": "widgets.example.com"}}]}""");
+            $$"""{"items": [{{Definition("gadgets")}}, {{Definition("widgets")}}]}""");
         Assert.DoesNotContain("widgets", await AssertSaysAsync(line, exitCode, text), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("-n shop", "Namespaced", true, 2)]
+    [InlineData("-n shop", "Namespaced", false, 0)]
+    [InlineData("-n shop", "Cluster", true, 0)]
+    [InlineData("-A", "Cluster", true, 2)]
+    public async Task A_deleted_definition_matters_if_it_would_have_been_compared(string options, string scope, bool served, int exitCode)
+    {
+        _responses["customresourcedefinitions"] = http => FakeApi.JsonAsync(http,
+            $$"""{"items": [{{(http.Request.Query.ContainsKey("resourceVersion") ? Definition("gadgets", scope, served) : "")}}]}""");
+        await AssertSaysAsync($"diff --from 5 -l app=other {options}", exitCode, exitCode == 0 ? "No changes" : "is incomplete");
+    }
+
+    [Fact]
+    public async Task An_incomplete_comparison_does_not_claim_that_nothing_has_changed()
+    {
+        _responses["widgets"] = http => FakeApi.StatusAsync(http, 500, "InternalError", "conversion failed");
+        var text = await AssertSaysAsync("diff --from 5 -l app=other", 2, "The comparison is incomplete");
+        Assert.DoesNotContain("No changes", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("-n typo", "No changes in typo namespace from")]
+    [InlineData("configmaps", "No changes in default namespace from")]
+    [InlineData("nodes", "No changes from")]
+    [InlineData("-A", "No changes from")]
+    public Task The_compared_namespace_is_named(string words, string text) =>
+        AssertSaysAsync($"diff --from 5 -l app=other {words}", 0, text);
 
     [Theory]
     [InlineData("diff --from 5", true)]
@@ -101,8 +130,14 @@ public sealed class HistoryCommandTests : ApiCommandTests
     [Theory]
     [InlineData("diff --from 5 --summary -l app=old", 1, "changed")]
     [InlineData("diff --from 5 --summary -l app=new", 1, "changed")]
-    [InlineData("diff --from 5 --summary -l app=other", 0, "No changes from revision 5 to now")]
+    [InlineData("diff --from 5 --summary -l app=other", 0,
+        "No changes in default namespace or in cluster-scoped objects from revision 5 to now")]
     public Task Labels_may_match_at_either_moment(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
+
+    private static string Definition(string plural, string scope = "Namespaced", bool served = true) => $$"""
+        {"metadata": {"name": "{{plural}}.example.com"},
+         "spec": {"scope": "{{scope}}", "versions": [{"name": "v1", "served": {{(served ? "true" : "false")}} }]} }
+        """;
 
     /// <summary>The ConfigMap and the Node have had another label at every earlier revision.</summary>
     private static Task ChangedAsync(HttpContext http)

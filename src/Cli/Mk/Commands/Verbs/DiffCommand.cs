@@ -2,7 +2,9 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.History;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -48,6 +50,7 @@ public sealed class DiffCommand(TimeProvider time)
         var to = arguments.GetValue(_to) is { } text
             ? await Moment.FindAsync(session, text, time, cancellationToken)
             : await Moment.NowAsync(session, cancellationToken);
+        if (from.Revision > to.Revision) throw new CommandException($"--from must not be later than --to: {from} is after {to}");
         var ns = arguments.GetValue(_everywhere) ? null : session.Namespace;
         List<(string Name, ObjectDiff Diff)> changes = [];
         foreach (var target in targets)
@@ -55,9 +58,12 @@ public sealed class DiffCommand(TimeProvider time)
                 .Where(diff => diff.Matches(selector))
                 .Select(diff => (target.Type.Named(diff.Name), diff)));
 
-        if (isOfAllTypes) await WarnAboutDeletedTypesAsync(session, catalog, from, cancellationToken);
         if (_failures > 0 && _failures == targets.Count) return Failure;
-        await Console.Error.WriteLineAsync(changes.Count == 0 ? $"No changes from {from} to {to}." : $"From {from} to {to}:");
+        if (isOfAllTypes)
+            await SkipDeletedTypesAsync(session, catalog, [from, to], targets.All(t => t.Type.Namespaced), cancellationToken);
+        await Console.Error.WriteLineAsync(changes.Count > 0 ? $"From {from} to {to}:"
+            : _failures > 0 ? $"The comparison is incomplete. Apart from the errors above, nothing differs{Scope(targets, ns)}."
+            : $"No changes{Scope(targets, ns)} from {from} to {to}.");
         if (changes.Count == 0) return _failures > 0 ? Failure : 0;
         await Console.Out.WriteAsync(arguments.GetValue(_summary)
             ? TextTable.Format(["NAMESPACE", "NAME", "CHANGE"], changes.Select(c => new[] { c.Diff.Namespace, c.Name, c.Diff.Change }))
@@ -65,23 +71,29 @@ public sealed class DiffCommand(TimeProvider time)
         return _failures > 0 ? Failure : 1;
     }
 
-    private static async Task WarnAboutDeletedTypesAsync(ApiSession session, ResourceCatalog catalog, Moment from,
+    private static string Scope(List<ResourceTarget> targets, string? ns) => ns is null || !targets.Any(t => t.Type.Namespaced) ? ""
+        : $" in {ns} namespace{(targets.All(t => t.Type.Namespaced) ? "" : " or in cluster-scoped objects")}";
+
+    /// <summary>The objects of a type that was served at one of the moments, but is not served now, cannot be read.</summary>
+    private async Task SkipDeletedTypesAsync(ApiSession session, ResourceCatalog catalog, Moment[] moments, bool isOnlyNamespaced,
         CancellationToken cancellationToken)
     {
+        List<CustomResourceDefinition> definitions = [];
         try
         {
-            var definitions = await from.ListAsync(session, ApiPath.Of<CustomResourceDefinition>(), cancellationToken,
-                "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io,application/json");
-            foreach (var name in OutputOption.Items(definitions).Select(d => (string)d["metadata"]!["name"]!))
-            {
-                if (catalog.Find(name) is not null) continue;
-                await Console.Error.WriteLineAsync($"Warning: {name} are not served, so they are not compared. {Moment.DeletedTypeHint}");
-            }
+            foreach (var moment in moments)
+                definitions.AddRange(ApiJson.FromDocument<CustomResourceDefinitionList>(
+                    await moment.ListAsync(session, ApiPath.Of<CustomResourceDefinition>(), cancellationToken)).Items);
         }
-        catch (StatusException)
+        catch (StatusException e) when (e.IsForbidden)
         {
             // Tenants cannot list definitions, but can still compare their own objects.
         }
+
+        var served = definitions
+            .Where(d => d.Spec?.Versions.Any(v => v.Served) == true && !(isOnlyNamespaced && d.Spec.Scope == "Cluster"));
+        foreach (var name in served.Select(d => d.Name).Distinct().Where(n => catalog.Find(n) is null))
+            await SkipAsync($"error: {name} are not served, so they are not compared. {Moment.DeletedTypeHint}");
     }
 
     private static Selector SelectorOf(string? text)
