@@ -18,6 +18,10 @@ public sealed class HistoryTests
     public void Moments_are_read(string text, string time) =>
         Assert.Equal(DateTimeOffset.Parse(time, CultureInfo.InvariantCulture), Moment.TimeOf(text, Now));
 
+    [Fact]
+    public void A_printed_time_is_read() =>
+        Assert.Equal(Now, Moment.TimeOf(new Moment(5, Now).ToString().Split(" (")[0], Now));
+
     [Theory]
     [InlineData("yesterday", "it must be an age")]
     [InlineData("2026-02-01T00:00:00Z", "is in the future")]

@@ -13,7 +13,8 @@ namespace MiniKube.Cli.Mk.Resources.History;
 /// <param name="Time">The last renewal up to this revision; null if it is not known.</param>
 public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 {
-    public const string Forms = "an age (5m), a time (14:03:20 or 2026-01-31T14:03:20Z) or a resource version";
+    public const string Forms =
+        "an age (5m), a time (14:03:20, \"2026-01-31 14:03:20\" or 2026-01-31T14:03:20Z) or a resource version";
 
     public const string Help = Forms + "; times are accurate to about 3 seconds";
 
@@ -56,13 +57,14 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         return found;
     }
 
-    /// <summary>A time without a date is the last one that has passed.</summary>
+    /// <summary>A time without a date is the last one that has passed. A time without a zone is local, as mk prints it.</summary>
     public static DateTimeOffset TimeOf(string text, DateTimeOffset now)
     {
         if (ShortDuration.TryParse(text) is { } age) return age < now - DateTimeOffset.UnixEpoch ? now - age : DateTimeOffset.UnixEpoch;
         if (TimeOnly.TryParseExact(text, ["H:mm", "H:mm:ss"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var clock))
             return now - (TimeOnly.FromDateTime(now.DateTime) - clock);
-        if (!text.Contains('T', StringComparison.Ordinal) || !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var given))
+        var hasDate = text is [_, _, _, _, '-', _, _, '-', _, _, 'T' or ' ', ..];
+        if (!hasDate || !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var given))
             throw new CommandException($"invalid moment \"{text}\": it must be {Forms}");
         return given <= now ? given : throw new CommandException($"{text} is in the future");
     }
