@@ -27,6 +27,8 @@ public sealed class CommandLineTests
     [Theory]
     [InlineData("get pods --bogus", "Error: unknown flag: --bogus\nSee 'mk get --help' for usage.")]
     [InlineData("get pods -Z", "Error: unknown shorthand flag: 'Z' in -Z\nSee 'mk get --help' for usage.")]
+    [InlineData("diff -f crd.yaml", "Error: unknown shorthand flag: 'f' in -f\n"
+        + "Use 'kubectl diff' to compare a file with the cluster. 'mk diff' compares two moments.")]
     [InlineData("get pods -o", "Error: flag needs an argument: -o")]
     [InlineData("auth can-i get pods --nope=x", "Error: unknown flag: --nope\nSee 'mk auth can-i --help' for usage.")]
     [InlineData("nonsense", "Error: unknown command \"nonsense\" for \"mk\"\nRun 'mk --help' for usage.")]

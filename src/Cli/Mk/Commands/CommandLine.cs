@@ -94,7 +94,7 @@ public static class CommandLine
     {
         var equals = word.IndexOf('=');
         var flag = equals < 0 ? word : word[..equals];
-        var option = Find(options, flag) ?? throw new CommandLineException($"Error: unknown flag: {flag}\nSee '{name} --help' for usage.");
+        var option = Find(options, flag) ?? throw new CommandLineException($"Error: unknown flag: {flag}\n{Advice(name, flag)}");
         Add(option, flag, equals < 0 ? null : word[(equals + 1)..], rest, ref i, result);
     }
 
@@ -104,7 +104,7 @@ public static class CommandLine
         {
             var flag = "-" + word[at];
             var option = Find(options, flag)
-                ?? throw new CommandLineException($"Error: unknown shorthand flag: '{word[at]}' in {word}\nSee '{name} --help' for usage.");
+                ?? throw new CommandLineException($"Error: unknown shorthand flag: '{word[at]}' in {word}\n{Advice(name, flag)}");
             var tail = word[(at + 1)..];
             if (!TakesValue(option) && !tail.StartsWith('='))
             {
@@ -116,6 +116,10 @@ public static class CommandLine
             return;
         }
     }
+
+    private static string Advice(string name, string unknownFlag) => (name, unknownFlag) is ("mk diff", "-f" or "--filename")
+        ? "Use 'kubectl diff' to compare a file with the cluster. 'mk diff' compares two moments."
+        : $"See '{name} --help' for usage.";
 
     private static void Add(Option option, string flag, string? value, List<string> rest, ref int i, List<string> result)
     {
