@@ -179,6 +179,10 @@ groups:
   # No component has a metric for these. They need `mk doctor -o prometheus`.
   - name: doctor
     rules:
+      - alert: WebhookUnreachable
+        expr: mk_doctor_findings{check="WebhookUnreachable"} > 0
+        labels: { severity: critical }
+        annotations: { summary: Requests fail because a webhook is unreachable., fix: mk doctor }
       - alert: ControlPlaneCPULimited
         expr: mk_doctor_findings{check="ControlPlaneCPULimited"} > 0
         labels: { severity: warning }

@@ -10,6 +10,7 @@ public static class Examination
         new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges),
         new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds, f => HasApi(f) || f.ApiFailure.Length > 0),
         new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy),
+        new("required webhooks are reachable", "WebhookUnreachable", ControlPlaneChecks.WebhooksAreReachable, HasApi),
         new("no pod is crashing or stuck", "PodNotRunning", WorkloadChecks.PodsRun, HasApi),
         new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated),
         new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby),

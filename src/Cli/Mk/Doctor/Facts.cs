@@ -61,4 +61,6 @@ public sealed record ApiFacts
     public IReadOnlyList<Deployment> Deployments { get; init; } = [];
 
     public IReadOnlyList<HorizontalPodAutoscaler> Autoscalers { get; init; } = [];
+
+    public IReadOnlyList<UnreachableWebhook> UnreachableWebhooks { get; init; } = [];
 }

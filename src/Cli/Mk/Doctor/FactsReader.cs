@@ -2,9 +2,12 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.AdmissionRegistration;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
@@ -66,6 +69,10 @@ internal static class FactsReader
                 Nodes = await ListAsync<Node>(),
                 Deployments = await ListAsync<Deployment>(),
                 Autoscalers = await ListAsync<HorizontalPodAutoscaler>(),
+                UnreachableWebhooks = await WebhookProbe.FindUnreachableAsync(
+                    WebhookProbe.Required(await ListAsync<MutatingWebhookConfiguration>(),
+                        await ListAsync<ValidatingWebhookConfiguration>(), await ListAsync<CustomResourceDefinition>()),
+                    await ListAsync<Service>(), await ListAsync<EndpointSlice>(), deadline),
             }, "");
         }
         catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)

@@ -24,6 +24,10 @@ internal static partial class ControlPlaneChecks
         .Select(p => new Finding(Severity.Error, $"{p.Process.Name} is not healthy", p.Reason,
             CommandIn(p.Reason) ?? $"mk logs {p.Process.Name}"));
 
+    public static IEnumerable<Finding> WebhooksAreReachable(Facts facts) => facts.Api!.UnreachableWebhooks.Select(u =>
+        new Finding(Severity.Error, $"{u.Webhook.Title} is unreachable: {u.Reason}", "The requests that need this webhook fail.",
+            $"start its server, or change or remove the webhook with `kubectl edit {u.Webhook.Owner}`"));
+
     public static IEnumerable<Finding> StoreIsReplicated(Facts facts)
     {
         if (facts.Processes.Count(p => p.Process.Kind == ProcessKind.Store) > 1) yield break;
