@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Patch;
@@ -17,9 +18,19 @@ public static class JsonPatch
         if (patch is not JsonArray operations) throw new PatchException("a JSON patch is an array of operations", isMalformed: true);
         JsonNode? root = document.DeepClone();
         var work = default(Work);
-        foreach (var operation in operations)
-            root = Step(root, ref work,
-                operation as JsonObject ?? throw new PatchException("a JSON patch operation must be an object", isMalformed: true));
+        foreach (var item in operations)
+        {
+            var operation = item as JsonObject ?? throw new PatchException("a JSON patch operation must be an object", isMalformed: true);
+            try
+            {
+                root = Step(root, ref work, operation);
+            }
+            catch (PatchException e) when (e.IsMissing)
+            {
+                throw DoesNotApply(operation, "path", e);
+            }
+        }
+
         return root as JsonObject ?? throw new PatchException("the patch does not leave an object", isMalformed: false);
     }
 
@@ -31,9 +42,9 @@ public static class JsonPatch
             case "add": return Add(root, path, Value(operation));
             case "remove": return Remove(root, path, ref work);
             case "replace": return Replace(root, path, Value(operation));
-            case "move": return Move(root, JsonPointer.Parse(Text(operation, "from")), path, ref work);
+            case "move": return Move(root, operation, path, ref work);
             case "copy":
-                var value = JsonPointer.Get(root, JsonPointer.Parse(Text(operation, "from")));
+                var value = Source(root, operation);
                 Count(value, ref work);
                 return Add(root, path, value?.DeepClone());
             case "test": return Test(root, path, operation);
@@ -41,11 +52,24 @@ public static class JsonPatch
         }
     }
 
-    private static JsonNode? Move(JsonNode? root, string[] source, string[] path, ref Work work)
+    private static JsonNode? Source(JsonNode? root, JsonObject operation)
     {
+        try
+        {
+            return JsonPointer.Get(root, JsonPointer.Parse(Text(operation, "from")));
+        }
+        catch (PatchException e) when (e.IsMissing)
+        {
+            throw DoesNotApply(operation, "from", e);
+        }
+    }
+
+    private static JsonNode? Move(JsonNode? root, JsonObject operation, string[] path, ref Work work)
+    {
+        var source = JsonPointer.Parse(Text(operation, "from"));
         if (path.Length > source.Length && path.AsSpan(0, source.Length).SequenceEqual(source))
             throw new PatchException("a value cannot be moved into itself", isMalformed: false);
-        var value = JsonPointer.Get(root, source);
+        var value = Source(root, operation);
         root = Remove(root, source, ref work);
         if (path.Length <= source.Length) return Insert(root, path, value);
         Count(value, ref work);
@@ -80,7 +104,7 @@ public static class JsonPatch
         {
             case JsonObject obj: obj[path[^1]] = value; break;
             case JsonArray list: list.Insert(JsonPointer.Index(list, path[^1], forInsert: true), value); break;
-            default: throw NoParent("add", path);
+            default: throw JsonPointer.Unresolved("missing value: the parent is not an object or an array");
         }
 
         return root;
@@ -129,8 +153,10 @@ public static class JsonPatch
 
     private static PatchException TooLarge(string message) => new(message, isMalformed: false) { IsTooLarge = true };
 
-    private static PatchException NoParent(string op, string[] path) =>
-        new($"{op} operation does not apply: doc is missing path: \"/{string.Join('/', path)}\": missing value", isMalformed: false);
+    /// <param name="member">The member of the operation whose pointer leads nowhere.</param>
+    private static PatchException DoesNotApply(JsonObject operation, string member, PatchException cause) => new(
+        $"{Text(operation, "op")} operation does not apply: doc is missing {(member == "from" ? "from path" : "path")}: "
+        + $"\"{LongText.Cut(Text(operation, member))}\": {cause.Message}", isMalformed: false);
 
     /// <param name="Copied">In bytes.</param>
     /// <param name="Shifted">Each removal moves the other members of its object.</param>

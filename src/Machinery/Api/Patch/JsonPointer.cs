@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Machinery.Api.Patch;
 
@@ -41,9 +42,11 @@ internal static class JsonPointer
             throw Missing(step);
         var places = forInsert ? list.Count + 1 : list.Count;
         if (index < -places || index >= places)
-            throw new PatchException($"Unable to access invalid index: {index}: invalid index referenced", isMalformed: false);
+            throw Unresolved($"Unable to access invalid index: {index}: invalid index referenced");
         return index < 0 ? index + places : index;
     }
 
-    private static PatchException Missing(string step) => new($"Unable to find key: {step}: missing value", isMalformed: false);
+    public static PatchException Unresolved(string reason) => new(reason, isMalformed: false) { IsMissing = true };
+
+    private static PatchException Missing(string step) => Unresolved($"missing value: \"{LongText.Cut(step)}\" does not exist");
 }

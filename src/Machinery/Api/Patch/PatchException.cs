@@ -9,6 +9,9 @@ public sealed class PatchException(string message, bool isMalformed) : Exception
     /// <summary>A test operation found another value.</summary>
     public bool IsFailedTest { get; init; }
 
+    /// <summary>A pointer leads nowhere, and the message does not name the operation yet.</summary>
+    internal bool IsMissing { get; init; }
+
     /// <summary>The patch is correct, but exceeds a limit.</summary>
     public bool IsTooLarge { get; init; }
 }

@@ -35,6 +35,20 @@ public class PatchTests
         Assert.Equal(code, Assert.Throws<StatusException>(() => Patched(PatchMediaTypes.Json, """{"a":1}""", patch)).Code);
 
     [Theory]
+    [InlineData("add", "/a", "/labels/a", "path: \"/labels/a\": missing value: \"labels\" does not exist")]
+    [InlineData("add", "/a", "/a/0/b", "path: \"/a/0/b\": missing value: the parent is not an object or an array")]
+    [InlineData("remove", "/a", "/a.io~1b", "path: \"/a.io~1b\": missing value: \"a.io/b\" does not exist")]
+    [InlineData("replace", "/a", "/a/1", "path: \"/a/1\": Unable to access invalid index: 1: invalid index referenced")]
+    [InlineData("move", "/x", "/b", "from path: \"/x\": missing value: \"x\" does not exist")]
+    [InlineData("copy", "/a", "/x/b", "path: \"/x/b\": missing value: \"x\" does not exist")]
+    public void The_error_of_a_json_patch_names_the_operation_and_the_path(string op, string from, string path, string reason)
+    {
+        var patch = new JsonArray(new JsonObject { ["op"] = op, ["from"] = from, ["path"] = path });
+        var error = Assert.Throws<PatchException>(() => JsonPatch.Apply(new JsonObject { ["a"] = new JsonArray(1) }, patch));
+        Assert.Equal($"{op} operation does not apply: doc is missing {reason}", error.Message);
+    }
+
+    [Theory]
     [InlineData("""{"a":"b"}""", """{"a":"c"}""", """{"a":"c"}""")]
     [InlineData("""{"a":"b","b":"c"}""", """{"a":null}""", """{"b":"c"}""")]
     [InlineData("""{"a":{"b":"c"}}""", """{"a":{"b":"d","c":null}}""", """{"a":{"b":"d"}}""")]
