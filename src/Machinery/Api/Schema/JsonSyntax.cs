@@ -4,7 +4,7 @@ namespace MiniKube.Machinery.Api.Schema;
 
 /// <summary>Says what is wrong with a text that is not JSON, in the words of Kubernetes. It runs only
 /// after a reader has refused the text, so it is written for clarity, not speed.</summary>
-internal static class JsonSyntax
+public static class JsonSyntax
 {
     public static readonly string TooDeep = $"exceeded max depth of {ApiLimits.ObjectDepth}";
 

@@ -6,6 +6,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
+using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Errors;
@@ -20,6 +21,25 @@ public sealed class WebhookResponseTests
     [InlineData("<html>", false)]
     public void A_malformed_refusal_is_not_ignored(string response, bool isRefusal) => Assert.Equal(isRefusal,
         Assert.Throws<WebhookException>(() => AdmissionReviews.Read(Encoding.UTF8.GetBytes(response), "v1", "", false)).MayBeRefusal);
+
+    [Theory]
+    [InlineData("""{"patch":[{}]}""", "json: cannot unmarshal response.patch: it must be a string with the JSON patch encoded in base64")]
+    [InlineData("""{"patch":"[{}]"}""", "illegal base64 data in response.patch: it must be a string with the JSON patch encoded in base64")]
+    [InlineData("""{"patchType":0}""", "json: cannot unmarshal response.patchType: it must be the string \"JSONPatch\"")]
+    [InlineData("""{"warnings":[1]}""", "json: cannot unmarshal response.warnings: it must be an array of strings")]
+    [InlineData("""{"auditAnnotations":{"a":1}}""", "response.auditAnnotations: it must be an object whose values are strings")]
+    [InlineData("true", "json: cannot unmarshal response: it must be an object")]
+    [InlineData("<", "json parse error: invalid character '<' looking for beginning of value")]
+    public void An_admission_review_that_cannot_be_decoded_is_explained(string response, string reason) => Assert.EndsWith(reason,
+        Assert.Throws<WebhookException>(() => AdmissionReviews.Read(Review(response), "v1", "", true)).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("""{"result":"Success"}""", "response.result: it must be an object")]
+    [InlineData("""{"result":{"status":200}}""", "response.result.status: it must be a string")]
+    [InlineData("""{"result":{"status":"Success"},"convertedObjects":{}}""", "response.convertedObjects: it must be an array of objects")]
+    public void A_conversion_review_that_cannot_be_decoded_is_explained(string response, string reason) => Assert.Equal(
+        $"json: cannot unmarshal {reason}",
+        Assert.Throws<WebhookException>(() => ConversionReviews.Read(Review(response), "v1beta1", "")).Message);
 
     [Theory]
     [InlineData("{}", true, true)]
@@ -64,4 +84,6 @@ public sealed class WebhookResponseTests
 
         Assert.Equal(expected, error is null ? (int?)null : Assert.IsType<StatusException>(error).Code);
     }
+
+    private static byte[] Review(string response) => Encoding.UTF8.GetBytes($$"""{"response":{{response}} }""");
 }

@@ -56,7 +56,7 @@ internal static partial class AdmissionReviews
         }
         catch (JsonException e)
         {
-            throw new WebhookException($"{InvalidResponse}: couldn't get version/kind; json parse error: {e.Message}", e)
+            throw new WebhookException($"{InvalidResponse}: {ReviewErrors.Describe(json, e)}", e)
             {
                 MayBeRefusal = NotAllowed().IsMatch(Encoding.UTF8.GetString(json)),
             };

@@ -48,7 +48,7 @@ internal static class ConversionReviews
         }
         catch (JsonException e)
         {
-            throw new WebhookException($"couldn't get version/kind; json parse error: {e.Message}", e);
+            throw new WebhookException(ReviewErrors.Describe(json, e), e);
         }
         if (version == "v1" && review is not { ApiVersion: "apiextensions.k8s.io/v1", Kind: Kind })
             throw new WebhookException(
@@ -60,7 +60,12 @@ internal static class ConversionReviews
             throw new WebhookException(response.Result?.Message is { Length: > 0 } why
                 ? why
                 : $"response.result.status was '{response.Result?.Status}', not 'Success'");
-        return response.ConvertedObjects is { ValueKind: JsonValueKind.Array } objects ? objects : JsonElement.Parse("[]");
+        return response.ConvertedObjects switch
+        {
+            null or { ValueKind: JsonValueKind.Null } => JsonElement.Parse("[]"),
+            { ValueKind: JsonValueKind.Array } objects => objects,
+            _ => throw new WebhookException(ReviewErrors.WrongType("response.convertedObjects")),
+        };
     }
 
     /// <summary>A converted object with the metadata of the original. A webhook may change labels and annotations only.</summary>
