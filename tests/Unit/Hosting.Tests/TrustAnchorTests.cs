@@ -78,7 +78,7 @@ public sealed class TrustAnchorTests
         Issue("CN=root", "CN=root", [new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true)]), Issue("CN=s", "CN=root", [])));
 
     private static bool Accepts(X509Certificate2 authority, X509Certificate2 server, string host = Host) =>
-        ClientTls.IsTrusted(host, server, null, [authority]);
+        ServerVerification.Problem(host, server, null, default, [authority]) is null;
 
     /// <summary>Valid for two days. An authority gets the key of its signer, and a server a new one.</summary>
     private static X509Certificate2 Issue(string subject, string issuer, X509Extension[] extensions, X509SignatureGenerator? signer = null,

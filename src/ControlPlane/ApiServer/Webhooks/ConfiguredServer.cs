@@ -47,7 +47,7 @@ public sealed class ConfiguredServer
 
     /// <returns>The body of a successful response.</returns>
     /// <exception cref="WebhookException">The server cannot be reached, or does not respond with success in time. The message contains
-    /// nothing that the server has sent, which might repeat a token.</exception>
+    /// nothing from the response, which might repeat a token.</exception>
     public Task<byte[]> PostAsync(ReadOnlyMemory<byte> json, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var content = new ReadOnlyMemoryContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
@@ -86,7 +86,7 @@ public sealed class ConfiguredServer
         {
             cancellationToken.ThrowIfCancellationRequested();
             string reason = deadline.IsCancellationRequested ? "context deadline exceeded"
-                : e.InnerException is AuthenticationException ? "tls: failed to verify certificate"
+                : e.InnerException is AuthenticationException ? e.GetBaseException().Message
                 : e is HttpRequestException failure ? failure.HttpRequestError.ToString() : "the connection was lost";
             throw new WebhookException($"{url.Authority}: {reason}");
         }

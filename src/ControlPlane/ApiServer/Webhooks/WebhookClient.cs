@@ -153,14 +153,14 @@ public sealed class WebhookClient
         return body.ToArray();
     }
 
-    private string Reason(Exception failure)
+    private static string Reason(Exception failure)
     {
         for (Exception? e = failure; e is not null; e = e.InnerException)
         {
             if (e is StatusException or SocketException)
                 return e.Message;
             if (e is AuthenticationException)
-                return $"tls: failed to verify certificate: not issued by an authority in caBundle, or not valid for {_address.Url.Host}";
+                return e.GetBaseException().Message;
         }
         return failure.Message;
     }

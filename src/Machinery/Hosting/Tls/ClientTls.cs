@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Hosting.Streams;
 
@@ -9,13 +9,14 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// <summary>The client's side of a handshake, for <see cref="SocketsHttpHandler.SslOptions"/>.</summary>
 public static class ClientTls
 {
+    /// <summary>A certificate that is refused ends the handshake with an <see cref="AuthenticationException"/> that says why.</summary>
     /// <param name="trust">The server's authorities, instead of those of the machine. Null trusts those of the machine.</param>
     /// <param name="certificate">Asked at every handshake; null presents none.</param>
     public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection>? trust, Func<X509Certificate2>? certificate) =>
-        Create((tls, peer, chain, errors) => trust is null
-            ? errors == SslPolicyErrors.None && peer is X509Certificate2 server && HasName(server, ((SslStream)tls).TargetHostName)
-            : !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                && IsTrusted(((SslStream)tls).TargetHostName, peer, chain, trust()), certificate);
+        Create((tls, peer, chain, errors) =>
+            ServerVerification.Problem(((SslStream)tls).TargetHostName, peer, chain, errors, trust?.Invoke()) is { } problem
+                ? throw new AuthenticationException($"tls: failed to verify certificate: {problem}")
+                : true, certificate);
 
     /// <summary>Accepts any server.</summary>
     public static SslClientAuthenticationOptions Unverified(Func<X509Certificate2>? certificate = null) =>
@@ -64,25 +65,4 @@ public static class ClientTls
             // Otherwise the platform requests any URL that a certificate names as its issuer, even before the validation callback.
             CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
         };
-
-    internal static bool IsTrusted(string host, X509Certificate? peer, X509Chain? chain, X509Certificate2Collection trust)
-    {
-        if (peer is not X509Certificate2 certificate || !HasName(certificate, host)) return false;
-        var sent = chain is null ? null : new X509Certificate2Collection(chain.ChainElements.Select(e => e.Certificate).ToArray());
-        return TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Server, sent);
-    }
-
-    /// <summary>The platform's own check also accepts the common name, which authorities and name constraints often do not restrict.
-    /// </summary>
-    private static bool HasName(X509Certificate2 certificate, string host)
-    {
-        try
-        {
-            return certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
-        }
-        catch (Exception e) when (e is ArgumentException or CryptographicException)
-        {
-            return false;
-        }
-    }
 }

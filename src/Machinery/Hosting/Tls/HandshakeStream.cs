@@ -1,3 +1,5 @@
+using System.Security.Authentication;
+
 namespace MiniKube.Machinery.Hosting.Tls;
 
 /// <summary>Limits what a server sends during its handshake, as <see cref="HandshakeInput"/> does for clients: large handshakes take turns,
@@ -69,6 +71,7 @@ internal sealed class HandshakeStream(Stream inner) : Stream
         EndTurn();
         if (_received == MostBytes) throw new IOException($"tls: the handshake of the server is longer than {MostBytes} bytes");
         var read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, MostBytes - _received)], cancellationToken).ConfigureAwait(false);
+        if (_received == 0) RefuseText(buffer.Span[..read]);
         _received += read;
         if (read > 0 && _received > UsualBytes)
         {
@@ -77,6 +80,13 @@ internal sealed class HandshakeStream(Stream inner) : Stream
         }
 
         return read;
+    }
+
+    /// <summary>A TLS record starts with a control character, and so does the reply of a SOCKS proxy.</summary>
+    private static void RefuseText(ReadOnlySpan<byte> start)
+    {
+        if (start.StartsWith("HTTP/"u8)) throw new AuthenticationException("http: server gave HTTP response to HTTPS client");
+        if (start is [>= (byte)' ', ..]) throw new AuthenticationException("tls: first record does not look like a TLS handshake");
     }
 
     private void EndTurn()
