@@ -21,13 +21,14 @@ public sealed record AggregatedApi(string Uid, string Name, APIServiceSpec Spec,
 
     public AggregatedOpenApi OpenApi { get; init; } = AggregatedOpenApi.None;
 
-    /// <summary>Requests for names that the server does not offer are not counted in metrics.</summary>
+    /// <summary>Shared by all copies of this record.</summary>
+    internal CountedNames Counted { get; } = new();
+
+    /// <summary>Whether requests for this name are counted in metrics. If so, the name is remembered.</summary>
+    public bool Counts(string resource, string subresource) => Offers(resource, subresource) && Counted.TryAdd(resource, subresource);
+
     public bool Offers(string resource, string subresource) => Resources.Any(r =>
         r.Plural == resource && (subresource.Length == 0 || r.Subresources.Any(s => s.Name == subresource)));
-
-    /// <summary>All names that <see cref="Offers"/> accepts.</summary>
-    internal IEnumerable<(string Resource, string Subresource)> OfferedNames() =>
-        Resources.SelectMany(r => r.Subresources.Select(s => (r.Plural, s.Name)).Prepend((r.Plural, "")));
 }
 
 /// <summary>The aggregated APIs at one moment.</summary>
@@ -45,14 +46,17 @@ public sealed class AggregatedApis
             _current = value;
             foreach (AggregatedApi api in before)
             {
-                IEnumerable<(string Resource, string Subresource)> offered = Find(api.Group, api.Version)?.OfferedNames() ?? [];
-                foreach (var (resource, subresource) in api.OfferedNames().Except(offered))
-                    OnRemoved?.Invoke(api, resource, subresource);
+                AggregatedApi? now = Find(api.Group, api.Version);
+                if (now?.Counted == api.Counted && now.Resources == api.Resources)
+                    continue;
+                foreach (var (resource, subresource) in api.Counted.All())
+                    if (api.Offers(resource, subresource) && now?.Counts(resource, subresource) != true)
+                        OnRemoved?.Invoke(api, resource, subresource);
             }
         }
     }
 
-    /// <summary>Called for each resource and subresource that an API no longer offers. For a resource, the second name is empty.</summary>
+    /// <summary>Called for the counted names that an API no longer offers. For a resource, the second name is empty.</summary>
     internal Action<AggregatedApi, string, string>? OnRemoved { get; set; }
 
     public AggregatedApi? Find(string group, string version)

@@ -50,6 +50,7 @@ public sealed partial class StaleCacheTests
         var apis = new AggregatedApis { Current = [api] };
         var retired = new RetiredSeries(_storage.Served, apis, metrics, time);
 
+        Assert.True(api.Counts("things", ""));
         apis.Current = [];
         if (returns) apis.Current = [api];
         time.Advance(RetiredSeries.Delay);
@@ -70,6 +71,7 @@ public sealed partial class StaleCacheTests
         var apis = new AggregatedApis { Current = [api] };
         var retired = new RetiredSeries(_storage.Served, apis, metrics, time);
 
+        Assert.All(names, name => Assert.True(api.Counts("things", name)));
         apis.Current = [api with { Resources = [things with { Subresources = [new("kept")] }] }];
         time.Advance(RetiredSeries.Delay);
         retired.RemoveDue();
@@ -81,14 +83,15 @@ public sealed partial class StaleCacheTests
     public void Many_subresources_are_removed_in_one_pass_over_the_series()
     {
         var (metrics, time) = (new MetricRegistry(includeProcess: false), new FakeTimeProvider());
-        var requests = metrics.Counter("requests_total", "Requests.", "group", "version", "resource", "subresource");
+        var requests = metrics.Counter("requests_total", "Requests.", "group", "version", "resource", "subresource", "code");
         string[] names = [.. Enumerable.Range(0, 1000).Select(i => $"removed\",\n{i}\\")];
-        foreach (string name in names) requests.With("example.com", "v1", "things", name).Increment();
         SubresourceType[] subresources = [.. names.Select(name => new SubresourceType(name))];
         var things = BuiltInResources.Of<ConfigMap>() with { Plural = "things", Subresources = subresources };
         var api = new AggregatedApi("", "v1.example.com", new() { Group = "example.com", Version = "v1" }, null!) { Resources = [things] };
         var apis = new AggregatedApis { Current = [api] };
         var retired = new RetiredSeries(_storage.Served, apis, metrics, time);
+        foreach (string name in names.Where(name => api.Counts("things", name)))
+            for (int code = 200; code < 205; code++) requests.With("example.com", "v1", "things", name, $"{code}").Increment();
         apis.Current = [api with { Resources = [things with { Subresources = [] }] }];
         time.Advance(RetiredSeries.Delay);
 
@@ -97,5 +100,21 @@ public sealed partial class StaleCacheTests
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
         Assert.DoesNotContain("removed", metrics.Render(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_server_that_keeps_changing_its_names_gets_a_limited_number_of_series()
+    {
+        var apis = new AggregatedApis { Current = [new("", "v1.example.com", new() { Group = "example.com", Version = "v1" }, null!)] };
+        var (counted, removed) = (0, new HashSet<string>());
+        apis.OnRemoved = (_, name, _) => removed.Add(name);
+
+        for (int i = 0; i < 2 * CountedNames.MaxNames; i++)
+        {
+            apis.Current = [apis.Current[0] with { Resources = [BuiltInResources.Of<ConfigMap>() with { Plural = $"things{i}" }] }];
+            counted += apis.Current[0].Counts($"things{i}", "") ? 1 : 0;
+        }
+
+        Assert.Equal((CountedNames.MaxNames, CountedNames.MaxNames), (counted, removed.Count));
     }
 }

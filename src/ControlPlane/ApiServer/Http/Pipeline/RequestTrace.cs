@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -85,8 +86,10 @@ public sealed class RequestObserver(MetricRegistry metrics, TimeProvider time, I
         RequestInfo i = trace.Info;
         string scope = i.Name.Length > 0 ? "resource" : i.InNamespace ? "namespace" : "cluster";
         string verb = trace.Verb.ToUpperInvariant();
-        _total.With(verb, i.Group, i.Version, i.ResourceName, i.Subresource, scope,
-            http.Response.StatusCode.ToString(CultureInfo.InvariantCulture)).Increment();
+        // A backend can answer with any of 800 codes. HTTP treats an unknown one like the first of its class.
+        int sent = http.Response.StatusCode;
+        string code = (Enum.IsDefined((HttpStatusCode)sent) ? sent : sent / 100 * 100).ToString(CultureInfo.InvariantCulture);
+        _total.With(verb, i.Group, i.Version, i.ResourceName, i.Subresource, scope, code).Increment();
         if (took is { } t)
             _duration.With(verb, i.Group, i.Version, i.ResourceName, i.Subresource, scope).Observe(t.TotalSeconds);
     }

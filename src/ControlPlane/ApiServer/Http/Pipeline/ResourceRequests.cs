@@ -127,7 +127,7 @@ public sealed class ResourceRequests(
 
     private async Task ForwardAsync(HttpContext http, RequestInfo info, UserInfo user, string verb, AggregatedApi api, RequestTrace trace)
     {
-        if (api.Offers(info.ResourceName, info.Subresource))
+        if (api.Counts(info.ResourceName, info.Subresource))
             trace.Describe(verb, info);
         await AuthorizeAsync(http, info, user, verb);
         bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource);
