@@ -22,6 +22,7 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly AvailabilityCheck _check = new(time);
@@ -45,7 +46,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         {
             try
             {
-                TimeSpan interval = apis.Current.All(a => a.Availability.IsAvailable) ? CheckInterval : RetryInterval;
+                bool isSettled = apis.Current.All(a => a.Availability.IsAvailable && !a.Server.HasMoved);
+                TimeSpan interval = isSettled ? CheckInterval : RetryInterval;
                 await _changes.WaitAsync(_isStarted ? interval : TimeSpan.Zero, cancellationToken);
                 bool isDue = time.GetSteadyNow() - checkedAt >= interval;
                 if (isDue)
@@ -105,16 +107,24 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         AggregatedApi? before = apis.Current.FirstOrDefault(a => a.Name == service.Name && a.Uid == service.Metadata!.Uid
             && JsonEquality.Same(a.Spec, service.Spec));
         AggregatedApi api = before ?? Unchecked(service);
-        bool moved = !location.Endpoints.ToHashSet().SetEquals(api.Server.Endpoints);
         api.Server.Endpoints = location.Endpoints;
-        AggregatedApi now = location.Problem is { } problem ? api with { Availability = problem }
-            : before is null || moved || all ? await _check.RunAsync(api, readsOpenApi: before is null || moved, cancellationToken)
-            : api;
+        AggregatedApi now =
+            location.Problem is { } problem ? api with { Availability = problem } : await CheckAsync(api, all, cancellationToken);
         if (now.Availability.Reason != api.Availability.Reason)
             ApiLog.AvailabilityChanged(log, api.Name, now.Availability.Reason, now.Availability.Message);
         if (now.OpenApi.Problem is { } refusal && refusal != api.OpenApi.Problem)
             ApiLog.OpenApiLeftOut(log, api.Name, refusal);
         return now == before ? before : now;
+    }
+
+    /// <summary>If the endpoints change soon after a check, a later pass checks them. New requests use them at once.</summary>
+    private async Task<AggregatedApi> CheckAsync(AggregatedApi api, bool isDue, CancellationToken cancellationToken)
+    {
+        var (server, hasMoved) = (api.Server, api.Server.HasMoved);
+        if (!isDue && !(hasMoved && time.GetSteadyNow() - server.CheckedAt >= ShortestInterval))
+            return api;
+        (server.HasMoved, server.CheckedAt) = (false, time.GetSteadyNow());
+        return await _check.RunAsync(api, readsOpenApi: hasMoved, cancellationToken);
     }
 
     private AggregatedApi Unchecked(APIService service) =>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
@@ -46,11 +45,18 @@ public sealed class ServerConnection
         set
         {
             bool hasLostOne = _endpoints.Except(value).Any();
+            HasMoved |= hasLostOne || value.Except(_endpoints).Any();
             _endpoints = value;
             if (hasLostOne)
                 _invoker = CreateInvoker();
         }
     }
+
+    /// <summary>Whether the endpoints have changed since the last check. Only for the <see cref="AggregationLoop"/>.</summary>
+    internal bool HasMoved { get; set; }
+
+    /// <summary>When the last check has started. Only for the <see cref="AggregationLoop"/>.</summary>
+    internal DateTimeOffset CheckedAt { get; set; }
 
     private HttpMessageInvoker CreateInvoker() => new(new SocketsHttpHandler
     {
@@ -63,29 +69,10 @@ public sealed class ServerConnection
         PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
         PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
-        ConnectCallback = (_, cancellation) => ConnectAsync(cancellation),
+        ConnectCallback = (_, cancellation) => ProxyableAddress.ConnectToAnyAsync(_endpoints, Url, _allows, cancellation),
         PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
         SslOptions = _tls(),
     }.WithLimitedHandshakes());
-
-    /// <summary>Tries the endpoints in random order.</summary>
-    private async ValueTask<Stream> ConnectAsync(CancellationToken cancellationToken)
-    {
-        DnsEndPoint[] endpoints = [.. _endpoints];
-        Random.Shared.Shuffle(endpoints);
-        for (int i = 0; i < endpoints.Length; i++)
-        {
-            try
-            {
-                return await ProxyableAddress.ConnectAsync(endpoints[i], _allows, cancellationToken);
-            }
-            catch (SocketException) when (i < endpoints.Length - 1)
-            {
-                // The next one may answer.
-            }
-        }
-        throw new IOException("the service has no endpoints");
-    }
 
     private static SslClientAuthenticationOptions Tls(APIServiceSpec spec, Func<X509Certificate2>? identity)
     {

@@ -16,9 +16,6 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
 {
     private const int DefaultPort = 443;
 
-    /// <summary>How many endpoints are tried. One that has just failed may still be reported as ready.</summary>
-    private const int Attempts = 3;
-
     /// <summary>The certificate of a Service has to contain the name in this URL.</summary>
     public Uri Url { get; } = config.Service is { } service
         ? new Uri(string.Create(CultureInfo.InvariantCulture,
@@ -35,25 +32,10 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
         int wanted = reference.Port ?? DefaultPort;
         Service service = found.As<Service>();
         if (service.Spec is { Type: "ExternalName", ExternalName: { } name })
-            return await ConnectAsync(new DnsEndPoint(name, wanted), cancellationToken);
+            return await ProxyableAddress.ConnectToAnyAsync([new DnsEndPoint(name, wanted)], Url.Host, allows, cancellationToken);
         ServicePort port = service.Spec?.Ports?.FirstOrDefault(p => p.Port == wanted)
             ?? throw ApiErrors.ServiceUnavailable($"no service port {wanted} found for service \"{reference.Name}\"");
-        DnsEndPoint[] ready =
-            [.. await ReadyEndpoints.FindAsync(objects, reference.Namespace, reference.Name, port.Name, cancellationToken)];
-        Random.Shared.Shuffle(ready);
-        for (int i = 0; ; i++)
-        {
-            try
-            {
-                return await ConnectAsync(ready[i], cancellationToken);
-            }
-            catch (System.Net.Sockets.SocketException) when (i + 1 < Math.Min(ready.Length, Attempts))
-            {
-                // the next one may work
-            }
-        }
+        var ready = await ReadyEndpoints.FindAsync(objects, reference.Namespace, reference.Name, port.Name, cancellationToken);
+        return await ProxyableAddress.ConnectToAnyAsync(ready, Url.Host, allows, cancellationToken);
     }
-
-    private ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, CancellationToken cancellationToken) =>
-        ProxyableAddress.ConnectAsync(endpoint, allows, cancellationToken);
 }

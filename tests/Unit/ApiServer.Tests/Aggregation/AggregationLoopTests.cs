@@ -75,6 +75,33 @@ public sealed class AggregationLoopTests
         Assert.Equal([reason, "ServiceNotFound"], apis.Current.Select(a => a.Availability.Reason));
     }
 
+    [Fact]
+    public async Task Changing_endpoints_cause_few_checks_which_try_few_of_them()
+    {
+        _objects.With("", "services", """{"metadata":{"namespace":"default","name":"api"},"spec":{"ports":[{"port":443}]}}""");
+        Register("example.com", "api", 443);
+        var (apis, attempts) = (new AggregatedApis(), 0);
+        var loop = new AggregationLoop(apis, null!, _objects, _objects, null, _ => Interlocked.Increment(ref attempts) > 0, _time,
+            NullLogger.Instance);
+        string endpoints = string.Join(',', Enumerable.Repeat("""{"addresses":["127.0.0.1"]}""", 2000));
+        async Task<int> MoveAsync(int closedPort)
+        {
+            _objects.With("discovery.k8s.io", "endpointslices", $$"""
+                {"metadata":{"namespace":"default","name":"{{9 - closedPort}}","labels":{"kubernetes.io/service-name":"api"} },
+                 "addressType":"IPv4","endpoints":[{{endpoints}}],"ports":[{"port":{{closedPort}} }]}
+                """);
+            await loop.SyncAsync(all: false, default);
+            Assert.Equal(Enumerable.Repeat(closedPort, 1000), apis.Current[0].Server.Endpoints.Select(e => e.Port));
+            return Interlocked.Exchange(ref attempts, 0);
+        }
+
+        Assert.Equal(25, await MoveAsync(1)); // five requests
+        Assert.Equal(0, await MoveAsync(2));
+        _time.Advance(TimeSpan.FromSeconds(2));
+        await loop.SyncAsync(all: false, default);
+        Assert.Equal(25, attempts);
+    }
+
     private void Register(string group, string service, int port) => _objects.With("apiregistration.k8s.io", "apiservices", new APIService
     {
         Metadata = new ObjectMeta { Name = $"v1.{group}", Uid = group },

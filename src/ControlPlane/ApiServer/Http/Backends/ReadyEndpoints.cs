@@ -12,6 +12,9 @@ public static class ReadyEndpoints
 {
     private const string ServiceLabel = "kubernetes.io/service-name";
 
+    /// <summary>The others are not used. Whoever writes the slices could otherwise make each connection expensive.</summary>
+    private const int MaxEndpoints = 1000;
+
     /// <returns>At least one.</returns>
     /// <exception cref="StatusException">503: none is ready.</exception>
     public static async ValueTask<IReadOnlyList<DnsEndPoint>> FindAsync(IObjectReader objects, string ns, string service, string? portName,
@@ -25,7 +28,7 @@ public static class ReadyEndpoints
     /// <param name="slices">All EndpointSlices.</param>
     /// <param name="portName">The name of the port in the Service; empty if it has none.</param>
     public static IReadOnlyList<DnsEndPoint> Of(ObjectSnapshot slices, string ns, string service, string portName) =>
-        [.. SlicesOf(slices, ns, service).SelectMany(s => Of(s, portName))];
+        [.. SlicesOf(slices, ns, service).SelectMany(s => Of(s, portName)).Take(MaxEndpoints)];
 
     public static IEnumerable<EndpointSlice> SlicesOf(ObjectSnapshot slices, string ns, string service) =>
         slices.InNamespace(ns).Where(s => s.Labels.GetValueOrDefault(ServiceLabel) == service).Select(s => s.As<EndpointSlice>());
