@@ -84,7 +84,7 @@ public sealed class AggregatedServerTests
         await using var client = InMemoryApi.Client("test",
             new Server(List(Enumerable.Range(0, 2 * Many).Select(i => $$$"""{"metadata":{"uid":"{{{i}}}"}}""")), ""));
         using var stop = new CancellationTokenSource(Patience);
-        var counts = new ObjectCounts(client, _ => { }, () => { }, new FakeTimeProvider(), NullLogger.Instance);
+        var counts = new ObjectCounts(client, _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
         Assert.Null(await counts.CountAsync("things.example.com", "default", stop.Token));
         var content = await new NamespaceContentDeleter(client).DeleteAsync("default", stop.Token);
         Assert.InRange(Assert.Single(content.Remaining).Value, 1, 3 * Many / 2);
@@ -96,7 +96,7 @@ public sealed class AggregatedServerTests
     {
         await using var client = InMemoryApi.Client("test", new Server(List(["""{"metadata":{"namespace":"default","uid":"u"}}"""]), ""));
         using var stop = new CancellationTokenSource(Patience);
-        var counts = new ObjectCounts(client, _ => { }, () => { }, new FakeTimeProvider(), NullLogger.Instance);
+        var counts = new ObjectCounts(client, _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
         Assert.Equal(0, await counts.CountAsync("things.other.example.com", "default", stop.Token));
         await stop.CancelAsync();
     }

@@ -121,6 +121,23 @@ public sealed class QuotaFlowTests
         await running;
     }
 
+    [Fact]
+    public async Task Quotas_are_counted_again_some_time_after_a_404()
+    {
+        var (time, delay) = (new FakeTimeProvider(), (TimeSpan?)null);
+        using var server = new RemovedThings(new InMemoryApi(), time);
+        await using var client = InMemoryApi.Client("test", server);
+        using var stop = new CancellationTokenSource();
+        var counts = new ObjectCounts(client, _ => { }, after => delay = after, time, NullLogger.Instance);
+        var running = Task.WhenAll(counts.RunAsync(stop.Token), counts.CountAsync("things.example.com", "default", stop.Token));
+
+        await AdvanceUntilAsync(time, () => delay is not null);
+
+        await stop.CancelAsync();
+        await running;
+        Assert.Equal(ObjectCounts.CountAgain, delay);
+    }
+
     [Theory]
     [InlineData("things.example.com", null)]
     [InlineData("things.a.example.com", 0)]
@@ -129,7 +146,7 @@ public sealed class QuotaFlowTests
     {
         using var server = new UnavailableGroup(new InMemoryApi());
         await using var client = InMemoryApi.Client("test", server);
-        var counts = new ObjectCounts(client, _ => { }, () => { }, new FakeTimeProvider(), NullLogger.Instance);
+        var counts = new ObjectCounts(client, _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
         Assert.Equal(expected, await counts.CountAsync(resource, "default", default));
     }
 

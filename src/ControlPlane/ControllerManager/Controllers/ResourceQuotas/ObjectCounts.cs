@@ -11,10 +11,13 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 
 /// <summary>Counts objects by resource and namespace. A resource is watched from the first time that it is asked for.</summary>
 /// <param name="changed">The count of some resource in this namespace has changed. Called on the loop of a watch.</param>
-/// <param name="resumed">A late or paused resource is counted now, so any of its counts may be new.</param>
+/// <param name="recount">Any count may be new after this time: a late or paused resource is counted now, or a watch has ended.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing.")]
-internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Action resumed, TimeProvider time, ILogger log)
+internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Action<TimeSpan> recount, TimeProvider time, ILogger log)
 {
+    /// <summary>A resource that cannot be counted may be removed, or return, without an event.</summary>
+    public static readonly TimeSpan CountAgain = TimeSpan.FromMinutes(1);
+
     private readonly ApiDiscovery _discovery = new(client);
     private readonly AggregatedGroups _aggregated = new(client);
     private readonly ConcurrentDictionary<string, CountedResource> _resources = new(StringComparer.Ordinal);
@@ -26,7 +29,11 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
     {
         try
         {
-            await foreach (var name in _unserved.Reader.ReadAllAsync(cancellationToken)) await StopAsync(name);
+            await foreach (var name in _unserved.Reader.ReadAllAsync(cancellationToken))
+            {
+                await StopAsync(name);
+                recount(CountAgain); // the resource may return
+            }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -73,8 +80,8 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
         var group = name.Split('.', 2).ElementAtOrDefault(1);
         if (resource is null) return new(null, IsUnavailable: served.Failed.Any(version => version.Split('/')[0] == group));
         await _aggregated.ReadAsync(cancellationToken);
-        return new(_resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed, resumed,
-            () => _unserved.Writer.TryWrite(name), time, log, cancellationToken));
+        return new(_resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed,
+            () => recount(TimeSpan.Zero), () => _unserved.Writer.TryWrite(name), time, log, cancellationToken));
     }
 
     /// <param name="Counted">Null if the resource is not in discovery.</param>

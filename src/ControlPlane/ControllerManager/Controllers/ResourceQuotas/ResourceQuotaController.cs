@@ -13,8 +13,6 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 /// shrinks.</summary>
 public sealed class ResourceQuotaController : KeyedController
 {
-    /// <summary>A resource that cannot be counted may be removed without an event.</summary>
-    private static readonly TimeSpan CountAgain = TimeSpan.FromMinutes(1);
     private readonly ILister<ResourceQuota> _quotas;
     private readonly ILister<Pod> _pods;
     private readonly ILister<Service> _services;
@@ -47,7 +45,7 @@ public sealed class ResourceQuotaController : KeyedController
         {
             if (QuotaUsage.Counted(constraint) is not { } resource || !QuotaScopes.Covers(quota.Spec!, null)) continue;
             var count = await _counts.CountAsync(resource, quota.Namespace, cancellationToken);
-            if (count is null) EnqueueAfter(key, CountAgain);
+            if (count is null) EnqueueAfter(key, ObjectCounts.CountAgain);
             if (count is not null) used[constraint] = Quantity.FromValue(count.Value);
             else if (quota.Status?.Used?.TryGetValue(constraint, out var before) == true) used[constraint] = before;
         }
@@ -97,9 +95,9 @@ public sealed class ResourceQuotaController : KeyedController
         foreach (var quota in _quotas.InNamespace(ns)) Queue.Add(quota.Key);
     }
 
-    private void EnqueueAllQuotas()
+    private void EnqueueAllQuotas(TimeSpan delay)
     {
-        foreach (var quota in _quotas.List()) Queue.Add(quota.Key);
+        foreach (var quota in _quotas.List()) Queue.AddAfter(quota.Key, delay);
     }
 
     private static bool Same(IReadOnlyDictionary<string, Quantity>? a, IReadOnlyDictionary<string, Quantity> b) =>
