@@ -16,15 +16,14 @@ public sealed class DependentSearchTests
     private readonly FakeTimeProvider _time = new();
     private readonly OwnershipGraph _graph = new();
 
-    [Theory]
-    [InlineData(0, true)]
-    [InlineData(MetadataBudget.DefaultLimit, false)]
-    public async Task Searches_share_the_memory_limit_of_a_group(long takenByOthers, bool isListed)
+    [Fact]
+    public async Task Large_objects_do_not_hide_a_dependent()
     {
-        MetadataBudget? budget = null;
-        var found = await SearchAsync(_ => HttpStatusCode.OK, limits => (budget = limits.Searched).Take(takenByOthers));
-        Assert.Equal(isListed, found.Unlisted.Count == 0);
-        budget!.Take(MetadataBudget.DefaultLimit - takenByOthers);
+        var large = $$"""{"metadata":{"uid":"large","finalizers":[{{string.Join(',', Enumerable.Repeat("\"a/a\"", 160_000))}}]} }""";
+        const string Dependent = """{"metadata":{"uid":"u","ownerReferences":[{"name":"owner","uid":"owner"}]}}""";
+        var found = await SearchAsync(_ => HttpStatusCode.OK, string.Join(',', Enumerable.Repeat(large, 12).Append(Dependent)));
+        Assert.Empty(found.Unlisted);
+        Assert.Equal([Group], found.Unreported);
     }
 
     [Theory]
@@ -70,15 +69,14 @@ public sealed class DependentSearchTests
     }
 
     /// <param name="answer">Gets the name of each resource that the search lists.</param>
-    private async Task<SearchResult> SearchAsync(Func<string, HttpStatusCode> answer, Action<GroupLimits>? prepare = null)
+    private async Task<SearchResult> SearchAsync(Func<string, HttpStatusCode> answer, string items = """{"metadata":{"uid":"u"}}""")
     {
-        await using var client = InMemoryApi.Client("test", new Server(answer));
+        await using var client = InMemoryApi.Client("test", new Server(answer, items));
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, _time,
             NullLogger.Instance);
         var monitoring = monitors.RunAsync(stop.Token);
         await monitors.Synced.WaitAsync(stop.Token);
-        prepare?.Invoke(monitors.LimitsOf(Group)!);
 
         var finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         foreach (var uid in (string[])["owner", "other"])
@@ -97,7 +95,7 @@ public sealed class DependentSearchTests
     }
 
     /// <summary>Serves an aggregated group with two resources.</summary>
-    private sealed class Server(Func<string, HttpStatusCode> answer) : HttpMessageHandler
+    private sealed class Server(Func<string, HttpStatusCode> answer, string searched) : HttpMessageHandler
     {
         private const string Groups = """
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
@@ -109,14 +107,15 @@ public sealed class DependentSearchTests
         {
             var url = request.RequestUri!;
             if (url.Query.Contains("watch", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
-            var code = url.Segments.Contains("namespaces/") ? answer(url.Segments[^1]) : HttpStatusCode.OK;
+            var isSearch = url.Segments.Contains("namespaces/");
+            var code = isSearch ? answer(url.Segments[^1]) : HttpStatusCode.OK;
             cancellationToken.ThrowIfCancellationRequested();
             var body = url.Segments[^1] switch
             {
                 "api" => "{}",
                 "apis" => Groups,
                 "apiservices" => """{"items":[{"spec":{"group":"example.com","service":{}}}]}""",
-                _ => code == HttpStatusCode.OK ? """{"items":[{"metadata":{"uid":"u"}}]}""" : "",
+                _ => code == HttpStatusCode.OK ? $$"""{"items":[{{(isSearch ? searched : "")}}]}""" : "",
             };
             return new HttpResponseMessage(code) { Content = new StringContent(body) };
         }

@@ -77,6 +77,26 @@ public sealed partial class GroupWorkerTests
     }
 
     [Fact]
+    public async Task An_owner_with_many_dependents_takes_turns_with_other_namespaces()
+    {
+        using var server = new Groups(_api, new Thing("a", "owner", [], IsOrphaning: true),
+            new Thing("a", "hanging", [Owner("a", "owner")]), new Thing("a", "second", [Owner("a", "owner")]));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await CreateInAsync("other", "dependent", Owner("a", "gone"));
+            await CreateInAsync("other", "last", new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "x", Uid = "x" });
+            await Groups.UntilAsync(() => !Exists("last"));
+            _time.Advance(TimeSpan.FromSeconds(2));
+            server.Recovers.SetResult();
+            await server.WrittenAsync("PATCH owner");
+        });
+        Assert.Equal(["PATCH hanging", "PATCH second", "PATCH owner"], server.Writes);
+        Assert.Contains("GET /apis/a.io/v1/namespaces/other/things/gone",
+            server.Requests.TakeWhile(r => !r.EndsWith("/second", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task A_failed_search_is_repeated_even_if_orphaning_has_taken_longer_than_the_wait()
     {
         using var server = new Groups(_api, new Thing("a", "hanging", [await CreateOrphaningAsync("owner")]));

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 
@@ -20,6 +21,9 @@ internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> 
 {
     /// <summary>Whether an unlisted group has been failing for less than <see cref="DependentSearch.LongestWaitForGroup"/>.</summary>
     public bool HasNewOutage { get; init; }
+
+    /// <summary>The dependents that were orphaned since the search, with the versions that still had the reference.</summary>
+    public ConcurrentDictionary<(GroupResource Resource, string Uid), string> Orphaned { get; } = new();
 }
 
 /// <summary>Lists an owner's dependents before they are orphaned, because the graph may be out of date. Waiting for the watches to catch
@@ -78,8 +82,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
     private async Task<List<TimeSpan>> SearchGroupAsync(IGrouping<string, ResourceType> group, string ns,
         Dictionary<string, SearchResult> results, CancellationToken cancellationToken)
     {
-        var budget = monitors.LimitsOf(group.Key)?.Searched;
-        var isAggregated = budget is not null;
+        var isAggregated = monitors.LimitsOf(group.Key) is not null;
         using var late = new CancellationTokenSource(isAggregated ? TimeoutOfAggregatedGroup : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         List<TimeSpan> failed = [], refused = [];
@@ -91,10 +94,10 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
             if (isAggregated && failed.Count > 0 && (outage >= LongestWaitForGroup || failed.Min() < LongestWaitForGroup)) continue;
             try
             {
-                await ListAsync(resource, budget, ns, results, either.Token);
+                await ListAsync(resource, isAggregated, ns, results, either.Token);
                 isAnyListed = true;
             }
-            catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or TooMuchMetadataException
+            catch (Exception e) when (e is StatusException or HttpRequestException or JsonException
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
                 log.DependentsNotListed(resource.GroupResource.ToString(), e.Message);
@@ -108,40 +111,23 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
         return isAnyListed ? failed : [.. failed, .. refused];
     }
 
-    /// <param name="budget">Null if the objects are in the store.</param>
-    private async Task ListAsync(ResourceType resource, MetadataBudget? budget, string ns, Dictionary<string, SearchResult> results,
+    /// <summary>Examines each object when it arrives, so that the size of a list cannot make the search fail.</summary>
+    private async Task ListAsync(ResourceType resource, bool isAggregated, string ns, Dictionary<string, SearchResult> results,
         CancellationToken cancellationToken)
     {
-        using var late = new CancellationTokenSource(budget is null ? Timeout.InfiniteTimeSpan : TimeoutOfAggregatedResource, time);
+        using var late = new CancellationTokenSource(isAggregated ? TimeoutOfAggregatedResource : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
-        string? next = null;
-        do next = await ListPageAsync(resource, budget, ns, next, results, either.Token);
-        while (next is not null);
-    }
-
-    private async Task<string?> ListPageAsync(ResourceType resource, MetadataBudget? budget, string ns, string? next,
-        Dictionary<string, SearchResult> results, CancellationToken cancellationToken)
-    {
-        var taken = 0L;
-        var objects = budget is null ? client.Metadata(resource) : MetadataBudget.Measured(client.Metadata(resource), (_, bytes) =>
+        var objects = client.Metadata(resource).Discarding().Observing((item, _) =>
         {
-            budget.Take(bytes);
-            taken += bytes;
-        });
-        try
-        {
-            var page = await objects.ListAsync(ns, FirstPage with { Continue = next }, cancellationToken);
-            foreach (var (item, owner) in page.Items.SelectMany(i => i.Owners.Select(o => (i, o.Uid))))
+            foreach (var owner in item?.Owners ?? [])
             {
-                if (!results.TryGetValue(owner, out var result)) continue;
-                if (budget is null) result.Stored.Add(item);
-                else if (!graph.IsDependent(item, owner)) result.Unreported.Add(resource.Group);
+                if (!results.TryGetValue(owner.Uid, out var result)) continue;
+                if (!isAggregated) result.Stored.Add(item!);
+                else if (!graph.IsDependent(item!, owner.Uid)) result.Unreported.Add(resource.Group);
             }
-            return page.Continue;
-        }
-        finally
-        {
-            budget?.Take(-taken);
-        }
+        });
+        string? next = null;
+        do next = (await objects.ListAsync(ns, FirstPage with { Continue = next }, either.Token)).Continue;
+        while (next is not null);
     }
 }

@@ -8,6 +8,9 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 // to continue is stored in the owner.
 public sealed partial class GarbageCollector
 {
+    /// <summary>After this time, an owner with many dependents lets its worker serve other namespaces.</summary>
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
+
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
@@ -19,21 +22,7 @@ public sealed partial class GarbageCollector
             return;
         }
 
-        foreach (var known in dependents)
-        {
-            try
-            {
-                await OrphanAsync(known, node, client, cancellationToken);
-            }
-            catch (StatusException e) when (e.IsNotFound)
-            {
-                // The resource may have been removed since the search.
-                Log.DependentsNotListed(known.Resource.GroupResource.ToString(), e.Message);
-                SearchAgain(node);
-                return;
-            }
-        }
-
+        if (!await OrphanAllAsync(dependents, node, found, client, cancellationToken)) return;
         if (await LatestAsync(owner, client, cancellationToken) is not { } latest
             || !latest.Finalizers.Contains(OwnershipGraph.OrphanFinalizer)) return;
         if (await MustWaitAsync(node, found, client, cancellationToken)
@@ -45,6 +34,34 @@ public sealed partial class GarbageCollector
 
         await client.RemoveFinalizerAsync(latest, OwnershipGraph.OrphanFinalizer, cancellationToken);
         _search.Forget(node.Uid);
+    }
+
+    /// <returns>False if some are left for later.</returns>
+    private async Task<bool> OrphanAllAsync(List<PartialObject> dependents, GraphNode node, SearchResult found, MetadataClient client,
+        CancellationToken cancellationToken)
+    {
+        var start = _time.GetTimestamp();
+        foreach (var known in dependents.Where(d => found.Orphaned.GetValueOrDefault(KeyOf(d)) != d.ResourceVersion))
+        {
+            try
+            {
+                await OrphanAsync(known, node, client, cancellationToken);
+            }
+            catch (StatusException e) when (e.IsNotFound)
+            {
+                // The resource may have been removed since the search.
+                Log.DependentsNotListed(known.Resource.GroupResource.ToString(), e.Message);
+                SearchAgain(node);
+                return false;
+            }
+
+            found.Orphaned[KeyOf(known)] = known.ResourceVersion;
+            if (_time.GetElapsedTime(start) < LongestTurn) continue;
+            EnqueueOrphaning(node.Uid);
+            return false;
+        }
+
+        return true;
     }
 
     /// <summary>The delay grows with the time that the owner has waited.</summary>

@@ -19,9 +19,6 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>The maximum memory for one object, in bytes. This allows about 80 owners.</summary>
     private const int LargestObject = 64 * 1024;
 
-    /// <summary>For the pages that all searches for dependents are reading. It is separate, so that they cannot pause a monitor.</summary>
-    public MetadataBudget Searched { get; } = new();
-
     /// <summary>For the log messages about objects whose owners are not kept.</summary>
     public LogRate Messages { get; } = new();
 
