@@ -31,31 +31,31 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
 
     public bool IsEmpty => V3 is null && Paths.Count == 0 && Definitions.Count == 0;
 
-    /// <summary>Copies a definition, and removes the kinds of other groups from it. kubectl would use it to validate them.</summary>
-    internal static JsonObject Restrict(JsonNode definition, IReadOnlySet<string> groups)
+    /// <summary>Copies a definition, and removes the kinds of other group versions. kubectl would use it to validate them.</summary>
+    internal static JsonObject Restrict(JsonNode definition, IReadOnlySet<(string?, string?)> versions)
     {
         JsonObject copy = definition.DeepClone().AsObject();
         JsonArray kinds = copy[OpenApiSchemas.KindsExtension] as JsonArray ?? [];
-        kinds.RemoveAll(kind => IsForeign(kind, groups));
+        kinds.RemoveAll(kind => IsForeign(kind, versions));
         if (kinds.Count == 0)
             copy.Remove(OpenApiSchemas.KindsExtension);
         return copy;
     }
 
-    /// <summary>Removes other groups' kinds from the operations of a path, which tell kubectl what a kind supports.</summary>
-    internal static JsonNode? RestrictPath(JsonNode? path, IReadOnlySet<string> groups)
+    /// <summary>Removes the kinds of other group versions from a path's operations, which tell kubectl what a kind supports.</summary>
+    internal static JsonNode? RestrictPath(JsonNode? path, IReadOnlySet<(string?, string?)> versions)
     {
         JsonNode? copy = path?.DeepClone();
         foreach (JsonObject operation in (copy as JsonObject ?? []).Select(member => member.Value).OfType<JsonObject>())
         {
-            if (IsForeign(operation[OpenApiSchemas.KindsExtension], groups))
+            if (IsForeign(operation[OpenApiSchemas.KindsExtension], versions))
                 operation.Remove(OpenApiSchemas.KindsExtension);
         }
         return copy;
     }
 
-    private static bool IsForeign(JsonNode? kind, IReadOnlySet<string> groups) =>
-        !groups.Contains(JsonScalars.Text((kind as JsonObject)?["group"]) ?? "");
+    private static bool IsForeign(JsonNode? kind, IReadOnlySet<(string?, string?)> versions) =>
+        kind is not JsonObject named || !versions.Contains((JsonScalars.Text(named["group"]), JsonScalars.Text(named["version"])));
 
     /// <summary>Whether to ask a server again although it has not changed.</summary>
     internal bool IsDue(DateTimeOffset now) => RetryAt is null ? IsEmpty : now >= RetryAt;

@@ -88,11 +88,11 @@ public sealed class OpenApiEndpoints
     {
         var schemas = new OpenApiSchemas(v3: false, Described);
         var (paths, definitions) = (new OpenApiPaths(schemas, v3: false).Of(Described), schemas.All());
-        HashSet<string> groups = [.. _aggregated.Select(api => api.Group)]; // one server can have several
+        HashSet<(string?, string?)> versions = [.. _aggregated.Select(api => (api.Group, api.Version))]; // one server can have several
         foreach (var api in _aggregated)
         {
-            foreach (var (path, value) in api.OpenApi.Paths) paths.TryAdd(path, AggregatedOpenApi.RestrictPath(value, groups));
-            foreach (var (name, value) in api.OpenApi.Definitions) definitions.TryAdd(name, AggregatedOpenApi.Restrict(value!, groups));
+            foreach (var (path, value) in api.OpenApi.Paths) paths.TryAdd(path, AggregatedOpenApi.RestrictPath(value, versions));
+            foreach (var (name, value) in api.OpenApi.Definitions) definitions.TryAdd(name, AggregatedOpenApi.Restrict(value!, versions));
         }
 
         return new JsonObject { ["swagger"] = "2.0", ["info"] = Info(), ["paths"] = paths, ["definitions"] = definitions };

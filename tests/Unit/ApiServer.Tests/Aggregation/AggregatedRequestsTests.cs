@@ -202,17 +202,18 @@ public sealed class AggregatedRequestsTests : IDisposable
         Assert.True(AggregatedOpenApi.ReadV2(Encoding.UTF8.GetBytes(document), Root) is { IsEmpty: true, Problem: not null });
 
     [Fact]
-    public void An_OpenAPI_document_cannot_describe_the_kinds_of_other_groups()
+    public void An_OpenAPI_document_cannot_describe_the_kinds_of_other_group_versions()
     {
         var definitions = AggregatedOpenApi.ReadV2([.. """
             {"definitions":{"a":{"x-kubernetes-group-version-kind":[{"group":"","version":"v1","kind":"ConfigMap"}]},
              "b":{"properties":{"all":{"type":"array","items":{"$ref":"#/definitions/a"}}},
-                  "x-kubernetes-group-version-kind":[{"group":"apps"},{"group":"example.com"}]}}}
+                  "x-kubernetes-group-version-kind":[{"group":"apps","version":"v1"},
+                      {"group":"example.com","version":"v1"},{"group":"example.com","version":"v2"}]}}}
             """u8], Root).Definitions;
-        HashSet<string> groups = ["example.com"];
-        Assert.Empty(AggregatedOpenApi.Restrict(definitions["a"]!, groups));
-        Assert.Equal("""[{"group":"example.com"}]""",
-            AggregatedOpenApi.Restrict(definitions["b"]!, groups)["x-kubernetes-group-version-kind"]!.ToJsonString());
+        HashSet<(string?, string?)> versions = [("example.com", "v1")];
+        Assert.Empty(AggregatedOpenApi.Restrict(definitions["a"]!, versions));
+        Assert.Equal("""[{"group":"example.com","version":"v1"}]""",
+            AggregatedOpenApi.Restrict(definitions["b"]!, versions)["x-kubernetes-group-version-kind"]!.ToJsonString());
     }
 
     [Theory]
@@ -222,8 +223,8 @@ public sealed class AggregatedRequestsTests : IDisposable
     {
         var openApi = AggregatedOpenApi.ReadV2([.. """
             {"definitions":{},"paths":{"/apis/example.com/v1/a":null,
-             "/apis/example.com/v1/b":{"patch":{"x-kubernetes-group-version-kind":{"group":"apps","kind":"Foreign"}}},
-             "/apis/example.com/v1/c":{"patch":{"x-kubernetes-group-version-kind":{"group":"example.com","kind":"Thing"}}}}}
+             "/apis/example.com/v1/b":{"patch":{"x-kubernetes-group-version-kind":{"group":"apps","version":"v1","kind":"Foreign"}}},
+             "/apis/example.com/v1/c":{"patch":{"x-kubernetes-group-version-kind":{"group":"example.com","version":"v1","kind":"Thing"}}}}}
             """u8], Root);
         var api = new AggregatedApi("", "", new APIServiceSpec { Group = "example.com", Version = "v1" }, null!) { OpenApi = openApi };
         using var body = new MemoryStream();
