@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
@@ -23,6 +24,9 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
 
     /// <summary>Why the document of version 2 is left out; null if it is used, or if the server has none.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Of the last response for version 2.</summary>
+    private string? V2Hash { get; init; }
 
     /// <summary>When to ask again after a failed request; null if the last ones were answered.</summary>
     private DateTimeOffset? RetryAt { get; init; }
@@ -61,21 +65,29 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
     internal bool IsDue(DateTimeOffset now) => RetryAt is null ? IsEmpty : now >= RetryAt;
 
     /// <summary>Ignores an invalid document, because clients use these only for help and validation. If a request fails, the
-    /// earlier document is kept.</summary>
+    /// earlier document is kept. Unchanged documents give an equal result.</summary>
     internal static async Task<AggregatedOpenApi> ReadAsync(AggregatedApi api, DateTimeOffset now, CancellationToken cancellationToken)
     {
         string root = $"/apis/{api.Group}/{api.Version}";
         AggregatedOpenApi known = api.OpenApi;
         byte[]? v3 = await GetAsync(api, $"/openapi/v3{root}", cancellationToken);
         byte[]? v2 = await GetAsync(api, "/openapi/v2", cancellationToken);
-        AggregatedOpenApi read = (v2 is null ? known : ReadV2(v2, root)) with
+        AggregatedOpenApi read = (v2 is null ? known : known.WithV2(v2, root)) with
         {
-            V3 = v3 is null ? known.V3 : Parse(v3)?["openapi"] is null ? null : v3,
+            V3 = v3 is null || v3.AsSpan().SequenceEqual(known.V3) ? known.V3 : Parse(v3)?["openapi"] is null ? null : v3,
+            RetryAt = null,
+            RetryDelay = default,
         };
         if (v2 is not null && v3 is not null)
             return read;
         var delay = TimeSpan.FromTicks(Math.Clamp(known.RetryDelay.Ticks * 2, FirstRetry.Ticks, LongestRetry.Ticks));
         return read with { RetryAt = now + delay, RetryDelay = delay };
+    }
+
+    private AggregatedOpenApi WithV2(byte[] document, string root)
+    {
+        string hash = Convert.ToHexString(SHA256.HashData(document));
+        return hash == V2Hash ? this : ReadV2(document, root) with { V2Hash = hash };
     }
 
     /// <summary>Pure. The result can be encoded in all forms.</summary>
@@ -96,7 +108,10 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         var paths = new JsonObject((v2["paths"] as JsonObject ?? [])
             .Where(p => p.Key.TrimEnd('/') == root || p.Key.StartsWith(root + "/", StringComparison.Ordinal))
             .Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone())));
-        return new AggregatedOpenApi(null, paths, definitions);
+        // Encoding can replace a character with an escape sequence of six.
+        return definitions.ToJsonString().Length + paths.ToJsonString().Length > MaxBytes
+            ? None with { Problem = "it is larger than 4 MiB when encoded" }
+            : new AggregatedOpenApi(null, paths, definitions);
     }
 
     /// <summary>kubectl rejects the merged document of all groups if it cannot read one schema.</summary>

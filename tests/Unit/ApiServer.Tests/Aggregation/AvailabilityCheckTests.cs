@@ -107,6 +107,22 @@ public sealed class AvailabilityCheckTests : IDisposable
         Assert.NotNull((await CheckAsync(api)).OpenApi.V3);
     }
 
+    [Fact]
+    public async Task Unchanged_OpenAPI_documents_change_nothing()
+    {
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http => http.Response.WriteAsync(
+            http.Request.Path.StartsWithSegments("/apis") ? Resources : """{"openapi":"3","definitions":{"a":{}}}"""), _certificate);
+        AggregatedApi api = await CheckAsync(Api(backend));
+        Assert.Equal(api.OpenApi, await AggregatedOpenApi.ReadAsync(api, _time.GetUtcNow(), default));
+    }
+
+    [Fact]
+    public void The_size_limit_of_an_OpenAPI_document_applies_to_its_encoded_form()
+    {
+        byte[] document = [.. "{\"definitions\":{\"a\":{\"description\":\""u8, .. Enumerable.Repeat((byte)'<', 800_000), .. "\"}}}"u8];
+        Assert.Equal("it is larger than 4 MiB when encoded", AggregatedOpenApi.ReadV2(document, "/apis/example.com/v1").Problem);
+    }
+
     [Theory]
     [InlineData("/openapi/v2")]
     [InlineData("/openapi/v3")]
