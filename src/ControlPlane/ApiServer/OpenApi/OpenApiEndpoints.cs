@@ -13,37 +13,39 @@ namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 public sealed class OpenApiEndpoints
 {
     private const string Prefix = "/openapi/v3/";
+    private const string Json = "application/json";
 
     private readonly IReadOnlyList<ResourceType> _resources;
     private readonly string _version;
     private readonly string[] _groupVersions;
     private readonly IReadOnlyList<AggregatedApi> _aggregated;
+    private readonly Dictionary<string, byte[]> _aggregatedV3 = new(StringComparer.Ordinal);
+    private readonly NewestDocuments _v2;
     private readonly ConcurrentDictionary<string, StaticDocument> _encoded = new(StringComparer.Ordinal);
 
     /// <param name="resources">Everything served.</param>
     /// <param name="version">The server's version.</param>
-    /// <param name="previous">What was published before: the documents of groups that have not changed are taken from there.</param>
+    /// <param name="previous">What was published before: the documents that have not changed are taken from there. From now on, it
+    /// answers with this instance's <c>/openapi/v2</c>.</param>
     /// <param name="aggregated">What other servers serve.</param>
     public OpenApiEndpoints(IReadOnlyList<ResourceType> resources, string version, OpenApiEndpoints? previous = null,
         IReadOnlyList<AggregatedApi>? aggregated = null)
     {
-        _aggregated = aggregated ?? [];
+        _aggregated = [.. (aggregated ?? []).OrderBy(api => api.Name, StringComparer.Ordinal)];
         _resources = resources;
         _version = version;
-        _groupVersions = [.. resources.Select(r => r.Root[1..]).Distinct()];
         foreach (var api in _aggregated)
         {
-            if (api.OpenApi.V3 is { } document)
-                _encoded[$"{Prefix}apis/{api.Group}/{api.Version}"] = new StaticDocument(document, "application/json");
+            if (api.OpenApi.V3 is { } document) _aggregatedV3[$"apis/{api.Group}/{api.Version}"] = document;
         }
 
-        _groupVersions = [.. _groupVersions.Union(_encoded.Keys.Select(k => k[Prefix.Length..]))];
-        if (previous is null) return;
+        _groupVersions = [.. resources.Select(r => r.Root[1..]).Union(_aggregatedV3.Keys)];
+        _v2 = previous?._v2 ?? new NewestDocuments(new SemaphoreSlim(1));
+        if (previous is null || !HasSameV2(previous)) _v2.Replace(BuildV2);
         foreach (var path in _groupVersions)
         {
-            if (Rows(path).Any() && previous._encoded.TryGetValue(Prefix + path, out var document)
-                && Rows(path).SequenceEqual(previous.Rows(path)))
-                _encoded.TryAdd(Prefix + path, document);
+            if (previous?._encoded.GetValueOrDefault(Prefix + path) is { } document && HasSameV3(previous, path))
+                _encoded[Prefix + path] = document;
         }
     }
 
@@ -60,29 +62,38 @@ public sealed class OpenApiEndpoints
         var path = http.Request.Path.Value!;
         var accept = http.Request.Headers.Accept.ToString();
         if (path == "/openapi/v2" && accept.Contains("proto-openapi.spec.v2", StringComparison.Ordinal))
-            return Encoded(path + ":protobuf", BuildProtobuf).WriteAsync(http);
+            return WriteV2Async(http, OpenApiProtobuf.MediaType);
         if (accept.Length > 0 && !accept.Contains("json", StringComparison.Ordinal) && !accept.Contains("*/*", StringComparison.Ordinal))
         {
             http.Response.StatusCode = StatusCodes.Status406NotAcceptable;
             return Task.CompletedTask;
         }
 
-        return Encoded(path, Build).WriteAsync(http);
+        return path == "/openapi/v2" ? WriteV2Async(http, Json) : EncodedV3(path, http.RequestAborted).WriteAsync(http);
     }
 
+    private bool HasSameV2(OpenApiEndpoints other) =>
+        _resources.SequenceEqual(other._resources) && _aggregated.Select(V2Source).SequenceEqual(other._aggregated.Select(V2Source));
+
+    private static (string, string, JsonObject, JsonObject) V2Source(AggregatedApi api) =>
+        (api.Group, api.Version, api.OpenApi.Paths, api.OpenApi.Definitions);
+
+    private bool HasSameV3(OpenApiEndpoints other, string path) =>
+        _aggregatedV3.GetValueOrDefault(path) == other._aggregatedV3.GetValueOrDefault(path) && Rows(path).SequenceEqual(other.Rows(path));
+
+    private async Task WriteV2Async(HttpContext http, string mediaType) =>
+        await (await _v2.GetAsync(mediaType, http.RequestAborted)).WriteAsync(http);
+
     /// <summary>Returns the cached document, or builds it. The number of concurrent builds is limited.</summary>
-    private StaticDocument Encoded(string key, Func<string, StaticDocument> build) =>
-        _encoded.GetValueOrDefault(key) ?? LongWork.Printing.InTurn("/openapi", () => _encoded.GetOrAdd(key, build));
+    private StaticDocument EncodedV3(string path, CancellationToken cancellationToken) =>
+        _encoded.GetValueOrDefault(path) ?? LongWork.Printing.InTurn("/openapi", () => _encoded.GetOrAdd(path, BuildV3), cancellationToken);
 
-    private StaticDocument BuildProtobuf(string _) => new(OpenApiProtobuf.Encode(V2()), OpenApiProtobuf.MediaType);
+    private StaticDocument BuildV2(string mediaType) => mediaType == Json ? new(V2(), Json) : new(OpenApiProtobuf.Encode(V2()), mediaType);
 
-    private StaticDocument Build(string path) => new(
-        path switch
-        {
-            "/openapi/v2" => V2(),
-            "/openapi/v3" => V3Index(),
-            _ => V3(path[Prefix.Length..]),
-        }, "application/json");
+    private StaticDocument BuildV3(string path) =>
+        path == "/openapi/v3" ? new(V3Index(), Json)
+        : _aggregatedV3.TryGetValue(path[Prefix.Length..], out var document) ? new(document, Json)
+        : new(V3(path[Prefix.Length..]), Json);
 
     private JsonObject V2()
     {
@@ -106,7 +117,7 @@ public sealed class OpenApiEndpoints
                     (JsonNode?)new JsonObject
                     {
                         ["serverRelativeURL"] =
-                        $"{Prefix}{p}?hash={Encoded(Prefix + p, Build).Hash}"
+                        $"{Prefix}{p}?hash={_encoded.GetOrAdd(Prefix + p, BuildV3).Hash}"
                     }))),
     };
 

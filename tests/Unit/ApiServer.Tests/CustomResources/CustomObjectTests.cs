@@ -197,12 +197,12 @@ public sealed partial class CustomObjectTests
     }
 
     [Fact]
-    public async Task An_OpenAPI_document_waits_for_its_turn_until_it_has_been_built()
+    public async Task An_OpenAPI_v3_document_waits_for_its_turn_until_it_has_been_built()
     {
-        var endpoints = new OpenApiEndpoints([Describe("{}").Type], "v1.36.0");
-        Task GetAsync(string path) => endpoints.HandleAsync(new DefaultHttpContext { Request = { Path = path } });
-        await GetAsync("/openapi/v3");
-        await await ExpectTurnAsync(LongWork.Printing, () => GetAsync("/openapi/v3"), () => GetAsync("/openapi/v2"));
+        OpenApiEndpoints built = new([Describe("{}").Type], "v1.36.0"), fresh = new([Describe("{}").Type], "v1.36.0");
+        static Task GetAsync(OpenApiEndpoints of) => of.HandleAsync(new DefaultHttpContext { Request = { Path = "/openapi/v3" } });
+        await GetAsync(built);
+        await await ExpectTurnAsync(LongWork.Printing, () => GetAsync(built), () => GetAsync(fresh));
     }
 
     [Fact]

@@ -11,6 +11,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 public sealed class PublishedDocuments(ServedResources served, AggregatedApis aggregated, string serverAddress,
     string version) : IPathHandler
 {
+    private readonly Lock _lock = new();
     private volatile Documents? _documents;
 
     public async ValueTask<bool> TryHandleAsync(HttpContext http)
@@ -28,11 +29,15 @@ public sealed class PublishedDocuments(ServedResources served, AggregatedApis ag
 
     private Documents Current()
     {
-        var (map, added, last) = (served.Current, aggregated.Current, _documents);
-        if (last?.Map == map && last.Aggregated == added) return last;
-        var discovery = new DiscoveryDocuments(map.Types, added) { StorageVersionOf = map.StorageVersionOf };
-        return _documents = new Documents(
-            map, added, new DiscoveryEndpoints(discovery, serverAddress), new OpenApiEndpoints(map.Types, version, last?.OpenApi, added));
+        if (_documents is { } known && known.Map == served.Current && known.Aggregated == aggregated.Current) return known;
+        lock (_lock) // so that older documents cannot replace newer ones
+        {
+            var (map, added, last) = (served.Current, aggregated.Current, _documents);
+            if (last?.Map == map && last.Aggregated == added) return last;
+            var discovery = new DiscoveryDocuments(map.Types, added) { StorageVersionOf = map.StorageVersionOf };
+            var openApi = new OpenApiEndpoints(map.Types, version, last?.OpenApi, added);
+            return _documents = new Documents(map, added, new DiscoveryEndpoints(discovery, serverAddress), openApi);
+        }
     }
 
     private sealed record Documents(ResourceMap Map, IReadOnlyList<AggregatedApi> Aggregated, DiscoveryEndpoints Discovery,
