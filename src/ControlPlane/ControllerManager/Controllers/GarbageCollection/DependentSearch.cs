@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 
@@ -22,8 +21,11 @@ internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> 
     /// <summary>Whether an unlisted group has been failing for less than <see cref="DependentSearch.LongestWaitForGroup"/>.</summary>
     public bool HasNewOutage { get; init; }
 
-    /// <summary>The dependents that were orphaned since the search, with the versions that still had the reference.</summary>
-    public ConcurrentDictionary<(GroupResource Resource, string Uid), string> Orphaned { get; } = new();
+    /// <summary>The dependents that were known when orphaning started. It can take several turns.</summary>
+    public List<PartialObject>? Dependents { get; set; }
+
+    /// <summary>How many of <see cref="Dependents"/> have been orphaned.</summary>
+    public int Orphaned { get; set; }
 }
 
 /// <summary>Lists an owner's dependents before they are orphaned, because the graph may be out of date. Waiting for the watches to catch

@@ -14,19 +14,25 @@ public sealed partial class GarbageCollector
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
-        var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf).ToList();
-        await RecordGroupsAsync(owner, dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []), client, cancellationToken);
+        if (found?.Dependents is null)
+        {
+            var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf).ToList();
+            var groups = dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []);
+            await RecordGroupsAsync(owner, groups, client, cancellationToken);
+            found?.Dependents ??= dependents;
+        }
+
         if (found is null)
         {
             _search.Request(node, TimeSpan.Zero);
             return;
         }
 
-        if (!await OrphanAllAsync(dependents, node, found, client, cancellationToken)) return;
+        if (!await OrphanAllAsync(node, found, client, cancellationToken)) return;
         if (await LatestAsync(owner, client, cancellationToken) is not { } latest
             || !latest.Finalizers.Contains(OwnershipGraph.OrphanFinalizer)) return;
         if (await MustWaitAsync(node, found, client, cancellationToken)
-            || DependentsOf(owner).ExceptBy(dependents.Select(KeyOf), KeyOf).Any())
+            || DependentsOf(owner).ExceptBy(found.Dependents!.Select(KeyOf), KeyOf).Any())
         {
             SearchAgain(node);
             return;
@@ -37,12 +43,12 @@ public sealed partial class GarbageCollector
     }
 
     /// <returns>False if some are left for later.</returns>
-    private async Task<bool> OrphanAllAsync(List<PartialObject> dependents, GraphNode node, SearchResult found, MetadataClient client,
-        CancellationToken cancellationToken)
+    private async Task<bool> OrphanAllAsync(GraphNode node, SearchResult found, MetadataClient client, CancellationToken cancellationToken)
     {
         var start = _time.GetTimestamp();
-        foreach (var known in dependents.Where(d => found.Orphaned.GetValueOrDefault(KeyOf(d)) != d.ResourceVersion))
+        for (var i = found.Orphaned; i < found.Dependents!.Count; i++)
         {
+            var known = found.Dependents[i];
             try
             {
                 await OrphanAsync(known, node, client, cancellationToken);
@@ -55,7 +61,7 @@ public sealed partial class GarbageCollector
                 return false;
             }
 
-            found.Orphaned[KeyOf(known)] = known.ResourceVersion;
+            found.Orphaned = i + 1;
             if (_time.GetElapsedTime(start) < LongestTurn) continue;
             EnqueueOrphaning(node.Uid);
             return false;
@@ -94,8 +100,10 @@ public sealed partial class GarbageCollector
             await client.TryAnnotateAsync(latest, keys, cancellationToken);
     }
 
-    /// <summary>The uid alone is not enough, because an aggregated server can claim that of another object.</summary>
-    private static (GroupResource Resource, string Uid) KeyOf(PartialObject item) => (item.Resource.GroupResource, item.Uid);
+    /// <summary>The uid alone is not enough, because an aggregated server can claim that of another object. Another version may have
+    /// the reference again.</summary>
+    private static (GroupResource Resource, string Uid, string Version) KeyOf(PartialObject item) =>
+        (item.Resource.GroupResource, item.Uid, item.ResourceVersion);
 
     private static string AnnotationOf(string group) => $"{group}/has-dependents";
 

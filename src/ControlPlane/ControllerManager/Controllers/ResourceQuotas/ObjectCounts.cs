@@ -11,7 +11,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 
 /// <summary>Counts objects by resource and namespace. A resource is watched from the first time that it is asked for.</summary>
 /// <param name="changed">The count of some resource in this namespace has changed. Called on the loop of a watch.</param>
-/// <param name="recount">Any count may be new after this time: a late or paused resource is counted now, or a watch has ended.</param>
+/// <param name="recount">Requests a recount of all quotas after this delay.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing.")]
 internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Action<TimeSpan> recount, TimeProvider time, ILogger log)
 {
