@@ -13,11 +13,13 @@ namespace MiniKube.Mk.Tests;
 public sealed partial class DoctorTests
 {
     [Theory]
-    [InlineData("Fail", "hook", false, "no endpoints available for service shop/hook")]
-    [InlineData("Fail", "other", true, "service shop/other not found")]
-    [InlineData("Fail", "hook", true, null)]
-    [InlineData("Ignore", "hook", false, null)]
-    public async Task An_admission_webhook_that_fails_closed_needs_an_endpoint(string policy, string name, bool isReady, string? reason)
+    [InlineData("Fail", "hook", 443, false, "no endpoints available for service shop/hook")]
+    [InlineData("Fail", "other", 443, true, "service shop/other not found")]
+    [InlineData("Fail", "hook", 80, true, "service shop/hook has no port 443")]
+    [InlineData("Fail", "hook", 443, true, null)]
+    [InlineData("Ignore", "hook", 443, false, null)]
+    public async Task An_admission_webhook_that_fails_closed_needs_an_endpoint(string policy, string name, int port, bool isReady,
+        string? reason)
     {
         var config = new AdmissionClientConfig { Service = new() { Namespace = "shop", Name = name } };
         var metadata = new ObjectMeta
@@ -29,7 +31,7 @@ public sealed partial class DoctorTests
         var webhooks = WebhookProbe.Required(
             [new() { Webhooks = [new() { Name = "m.io", FailurePolicy = policy, Rules = [new()], ClientConfig = config }] }],
             [new() { Webhooks = [new() { Name = "v.io", FailurePolicy = policy, Rules = [new()], ClientConfig = config }] }], []);
-        var findings = await ProbeAsync(webhooks, [new() { Metadata = metadata }],
+        var findings = await ProbeAsync(webhooks, [new() { Metadata = metadata, Spec = new() { Ports = [new() { Port = port }] } }],
             [new() { Metadata = metadata, Endpoints = [new() { Conditions = new() { Ready = isReady } }] }]);
         string[] failing = reason is null ? [] : ["m.io", "v.io"];
         Assert.Equal(failing.Select(n => $"the admission webhook {n} is unreachable: {reason}"), findings.Select(f => f.Title));

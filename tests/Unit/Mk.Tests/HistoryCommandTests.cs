@@ -135,7 +135,7 @@ public sealed class HistoryCommandTests : ApiCommandTests
     public Task Labels_may_match_at_either_moment(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
 
     private static string Definition(string plural, string scope = "Namespaced", bool served = true) => $$"""
-        {"metadata": {"name": "{{plural}}.example.com"},
+        {"metadata": {"name": "{{plural}}.example.com"}, "status": {"conditions": [{"type": "Established", "status": "True"}]},
          "spec": {"scope": "{{scope}}", "versions": [{"name": "v1", "served": {{(served ? "true" : "false")}} }]} }
         """;
 

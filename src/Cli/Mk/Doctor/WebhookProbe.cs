@@ -49,13 +49,16 @@ internal static class WebhookProbe
     {
         var key = $"{reference.Namespace}/{reference.Name}";
         if (services.FirstOrDefault(s => s.Key == key) is not { } service) return $"service {key} not found";
+        if (service.Spec?.Type == "ExternalName") return null;
+        var port = reference.Port ?? 443;
+        if (service.Spec?.Ports?.Any(p => p.Port == port) != true) return $"service {key} has no port {port}";
         var isReady = slices
             .Where(s => s.Namespace == reference.Namespace && s.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) == reference.Name)
             .SelectMany(s => s.Endpoints ?? []).Any(e => e.Conditions?.Ready != false);
-        return isReady || service.Spec?.Type == "ExternalName" ? null : $"no endpoints available for service {key}";
+        return isReady ? null : $"no endpoints available for service {key}";
     }
 
-    /// <summary>Null if the port is open. This process is in the same network as the API servers.</summary>
+    /// <summary>Null if the port is open, or if there is no time left. This process is in the same network as the API servers.</summary>
     private static async Task<string?> ConnectAsync(Uri url, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -68,7 +71,7 @@ internal static class WebhookProbe
         }
         catch (Exception e) when (e is SocketException or ArgumentException or OperationCanceledException)
         {
-            cancellationToken.ThrowIfCancellationRequested();
+            if (cancellationToken.IsCancellationRequested) return null; // the other facts are still useful
             return $"cannot connect to {url.Authority}: {(e is OperationCanceledException ? "timed out" : e.Message)}";
         }
     }

@@ -85,12 +85,14 @@ public sealed class DiffCommand(TimeProvider time)
                 definitions.AddRange(ApiJson.FromDocument<CustomResourceDefinitionList>(
                     await moment.ListAsync(session, ApiPath.Of<CustomResourceDefinition>(), cancellationToken)).Items);
         }
-        catch (StatusException e) when (e.IsForbidden)
+        catch (StatusException e)
         {
             // Tenants cannot list definitions, but can still compare their own objects.
+            if (!e.IsForbidden) await SkipAsync($"error: cannot look for deleted types: {e.Message}");
         }
 
         var served = definitions
+            .Where(d => d.Status?.Conditions?.Any(c => c is { Type: "Established", Status: "True" }) == true)
             .Where(d => d.Spec?.Versions.Any(v => v.Served) == true && !(isOnlyNamespaced && d.Spec.Scope == "Cluster"));
         foreach (var name in served.Select(d => d.Name).Distinct().Where(n => catalog.Find(n) is null))
             await SkipAsync($"error: {name} are not served, so they are not compared. {Moment.DeletedTypeHint}");
