@@ -120,11 +120,12 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
     /// <summary>If the endpoints change soon after a check, a later pass checks them. New requests use them at once.</summary>
     private async Task<AggregatedApi> CheckAsync(AggregatedApi api, bool isDue, CancellationToken cancellationToken)
     {
-        var (server, hasMoved) = (api.Server, api.Server.HasMoved);
-        if (!isDue && !(hasMoved && time.GetSteadyNow() - server.CheckedAt >= ShortestInterval))
+        ServerConnection server = api.Server;
+        if (!isDue && !(server.HasMoved && time.GetSteadyNow() - server.CheckedAt >= ShortestInterval))
             return api;
+        bool mayBeNew = server.HasMoved || !api.Availability.IsAvailable;
         (server.HasMoved, server.CheckedAt) = (false, time.GetSteadyNow());
-        return await _check.RunAsync(api, readsOpenApi: hasMoved, cancellationToken);
+        return await _check.RunAsync(api, readsOpenApi: mayBeNew, cancellationToken);
     }
 
     private AggregatedApi Unchecked(APIService service) =>

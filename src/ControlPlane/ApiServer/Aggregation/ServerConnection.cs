@@ -69,7 +69,8 @@ public sealed class ServerConnection
         PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
         PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
-        ConnectCallback = (_, cancellation) => ProxyableAddress.ConnectToAnyAsync(_endpoints, Url, _allows, cancellation),
+        ConnectCallback = (context, cancellation) =>
+            ProxyableAddress.ConnectToAnyAsync(_endpoints, context.DnsEndPoint.Host, _allows, cancellation),
         PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
         SslOptions = _tls(),
     }.WithLimitedHandshakes());

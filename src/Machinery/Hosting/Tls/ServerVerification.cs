@@ -12,8 +12,7 @@ internal static class ServerVerification
     private const int MaxQuotedLength = 512;
     private const string UnknownAuthority = "x509: certificate signed by unknown authority";
 
-    /// <summary>The issuer is checked before the name, so that users cannot read the names of any server that they can have called.
-    /// </summary>
+    /// <summary>The names in a certificate are shown only if its issuer is trusted.</summary>
     /// <param name="errors">The result of the platform's own check.</param>
     /// <param name="trust">Null for the authorities of the machine.</param>
     /// <returns>Null if the certificate is accepted.</returns>

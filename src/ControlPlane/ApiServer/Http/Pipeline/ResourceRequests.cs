@@ -127,9 +127,9 @@ public sealed class ResourceRequests(
 
     private async Task ForwardAsync(HttpContext http, RequestInfo info, UserInfo user, string verb, AggregatedApi api, RequestTrace trace)
     {
+        await AuthorizeAsync(http, info, user, verb);
         if (api.Counts(info.ResourceName, info.Subresource))
             trace.Describe(verb, info);
-        await AuthorizeAsync(http, info, user, verb);
         bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource);
         using RequestShares.Share share = shares.Open(user, "aggregated");
         share.EnterForwarded();
