@@ -31,7 +31,7 @@ public sealed partial class DialectTests
     [GeneratedRegex(@"new (SocketsHttpHandler|HttpClientHandler|HttpClient\s*(\{|\(\)))")]
     private static partial Regex NewHttpHandler();
 
-    [GeneratedRegex(@"HttpConnections\.ConnectAsync|\.WithLimitedHandshakes\(\)")]
+    [GeneratedRegex(@"HttpConnections\.ConnectAsync|\.WithLimitedHandshakes\(")]
     private static partial Regex SafeConnect();
 
     /// <summary>.NET would look for them in the current folder first.</summary>

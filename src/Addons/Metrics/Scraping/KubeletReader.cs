@@ -21,7 +21,7 @@ internal sealed class KubeletReader(KubeClient server, string tokenFile, string 
         {
             Server = address,
             TlsServerName = node,
-            AdaptConnections = ClientTls.WithLimitedHandshakes,
+            AdaptConnections = handler => handler.WithLimitedHandshakes(),
             TokenFile = tokenFile.Length > 0 ? tokenFile : server.Config.TokenFile,
         },
         server.Options with { Timeout = TimeSpan.FromSeconds(10) });

@@ -1,19 +1,25 @@
 using System.Security.Authentication;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Limits what a server sends during its handshake, as <see cref="HandshakeInput"/> does for clients: large handshakes take turns,
-/// and very large ones are refused.</summary>
-internal sealed class HandshakeStream(Stream inner) : Stream
+/// <summary>Limits the handshakes with a server, as <see cref="HandshakeInput"/> does for clients. Those with one host take turns, so that
+/// they cannot occupy all threads. Large ones also take turns with those of other hosts, and very large ones are refused.</summary>
+/// <param name="usualBytes">A handshake that is longer counts as large.</param>
+internal sealed class HandshakeStream(Stream inner, string host, int usualBytes) : Stream
 {
     /// <summary>Enough for a ServerHello with post-quantum keys, and a chain of three certificates.</summary>
-    private const int UsualBytes = 6 * 1024;
+    public const int UsualBytes = 6 * 1024;
     private const int MostBytes = 16 * 1024;
 
-    private static readonly SemaphoreSlim Turn = new(1);
+    public static readonly int AtOncePerHost = Math.Max(1, Environment.ProcessorCount / 2);
+
+    private static readonly KeyedLocks HostTurns = new(AtOncePerHost);
+    private static readonly KeyedLocks LargeTurns = new();
 
     private int _received;
-    private int _hasTurn;
+    private IDisposable? _hostTurn;
+    private IDisposable? _largeTurn;
     private bool _hasEnded;
 
     public override bool CanRead => inner.CanRead;
@@ -29,8 +35,8 @@ internal sealed class HandshakeStream(Stream inner) : Stream
     /// <summary>From now on, everything is passed on.</summary>
     public void End()
     {
-        EndTurn();
         _hasEnded = true;
+        EndTurn();
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
@@ -60,7 +66,7 @@ internal sealed class HandshakeStream(Stream inner) : Stream
 
     protected override void Dispose(bool disposing)
     {
-        EndTurn();
+        End();
         if (disposing) inner.Dispose();
         base.Dispose(disposing);
     }
@@ -73,12 +79,10 @@ internal sealed class HandshakeStream(Stream inner) : Stream
         var read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, MostBytes - _received)], cancellationToken).ConfigureAwait(false);
         if (_received == 0) RefuseText(buffer.Span[..read]);
         _received += read;
-        if (read > 0 && _received > UsualBytes)
-        {
-            await Turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-            _hasTurn = 1;
-        }
-
+        if (read == 0) return 0;
+        _hostTurn = await HostTurns.EnterAsync(host, cancellationToken).ConfigureAwait(false);
+        if (_received > usualBytes) _largeTurn = await LargeTurns.EnterAsync("", cancellationToken).ConfigureAwait(false);
+        if (Volatile.Read(ref _hasEnded)) EndTurn(); // disposed meanwhile
         return read;
     }
 
@@ -91,6 +95,7 @@ internal sealed class HandshakeStream(Stream inner) : Stream
 
     private void EndTurn()
     {
-        if (Interlocked.Exchange(ref _hasTurn, 0) == 1) Turn.Release();
+        Interlocked.Exchange(ref _largeTurn, null)?.Dispose();
+        Interlocked.Exchange(ref _hostTurn, null)?.Dispose();
     }
 }

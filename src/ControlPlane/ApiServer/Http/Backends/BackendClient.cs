@@ -7,7 +7,8 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// <param name="allows">The addresses that connections are allowed to.</param>
 public sealed class BackendClient(Func<IPAddress, bool> allows) : IDisposable
 {
-    public HttpMessageInvoker Invoker { get; } = new(new UnsharedConnections(allows, ClientTls.Unverified(), TimeSpan.FromSeconds(10)));
+    public HttpMessageInvoker Invoker { get; } =
+        new(new UnsharedConnections(allows, ClientTls.Unverified(), TimeSpan.FromSeconds(10), anyHost: true));
 
     public void Dispose() => Invoker.Dispose();
 }

@@ -11,7 +11,9 @@ internal sealed class UnsharedConnections : DelegatingHandler
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
-    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout) =>
+    /// <param name="anyHost">See <see cref="ClientTls.WithLimitedHandshakes"/>.</param>
+    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout,
+        bool anyHost = false) =>
         InnerHandler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -22,7 +24,7 @@ internal sealed class UnsharedConnections : DelegatingHandler
             PooledConnectionLifetime = TimeSpan.Zero,
             ConnectCallback = (context, cancellationToken) => ConnectAsync(context, allows, cancellationToken),
             SslOptions = tls,
-        }.WithoutRetries().WithLimitedHandshakes();
+        }.WithoutRetries().WithLimitedHandshakes(anyHost);
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
