@@ -1,3 +1,4 @@
+using System.Text;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 
@@ -13,8 +14,8 @@ public sealed record Availability(bool IsAvailable, string Reason, string Messag
     public static Availability Passed { get; } = new(true, "Passed", "all checks passed");
 
     /// <param name="message">It is cut off, because it can quote a whole response, and has to fit into the APIService.</param>
-    public static Availability No(string reason, string message) =>
-        new(false, reason, string.Concat(message.EnumerateRunes().Take(LongestMessage)));
+    public static Availability No(string reason, string message) => new(false, reason,
+        string.Concat(message.EnumerateRunes().Take(LongestMessage).Select(r => Rune.IsControl(r) ? new Rune(' ') : r)));
 }
 
 internal static class AvailabilityCondition

@@ -26,6 +26,7 @@ public sealed class ResourceRequests(
     private readonly WriteTurns _writes = new(Environment.ProcessorCount, reach.Time);
     private readonly WriteBatcher _batcher = new();
     private readonly WebhookWaits _webhooks = new(reach.Time);
+    private readonly ForwardingPace _pace = new(reach.Time);
 
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
@@ -56,7 +57,7 @@ public sealed class ResourceRequests(
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
             share.EnterStream(RequestShares.WeightOfStream(http.Request.Query));
         if (RequestVerbs.IsForwarded(info.Subresource))
-            share.EnterForwarded();
+            await EnterForwardedAsync(http, share, user);
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], context.IsApply);
         var request = new ApiRequest(http, info, context, body)
@@ -125,6 +126,12 @@ public sealed class ResourceRequests(
             ? null
             : await flows.EnterAsync(http, Flow(info, c.User, c.Verb), costs.SeatsOf(http.Request, c, body), costs.ExtraWorkOf(c));
 
+    private Task EnterForwardedAsync(HttpContext http, RequestShares.Share share, UserInfo user)
+    {
+        share.EnterForwarded();
+        return _pace.WaitAsync(user, http.RequestAborted);
+    }
+
     private async Task ForwardAsync(HttpContext http, RequestInfo info, UserInfo user, string verb, AggregatedApi api, RequestTrace trace)
     {
         await AuthorizeAsync(http, info, user, verb);
@@ -132,7 +139,7 @@ public sealed class ResourceRequests(
             trace.Describe(verb, info);
         bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource);
         using RequestShares.Share share = shares.Open(user, "aggregated");
-        share.EnterForwarded();
+        await EnterForwardedAsync(http, share, user);
         if (isStream || http.Request.Headers.Upgrade.Count > 0)
             share.EnterStream();
         using AdmittedRequest? admitted = isStream ? null : await flows.EnterAsync(http, Flow(info, user, verb), seats: 1);
