@@ -9,6 +9,19 @@ public sealed class WorkQueueTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Fact]
+    public async Task Removed_keys_can_be_added_again_and_the_others_keep_their_order()
+    {
+        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1]);
+        foreach (var key in (string[])["a1", "a2", "b1", "c2", "a3"]) queue.Add(key);
+
+        queue.RemoveWhere(key => key[1] == '2');
+        queue.Add("c2");
+
+        Assert.Equal(4, queue.Count);
+        foreach (var key in (string[])["a1", "b1", "c2", "a3"]) Assert.Equal(key, await queue.GetAsync(default));
+    }
+
+    [Fact]
     public async Task A_key_waits_once_and_returns_after_done_when_added_in_work()
     {
         var queue = new WorkQueue<string>(new FakeTimeProvider());

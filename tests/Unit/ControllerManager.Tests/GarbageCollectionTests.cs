@@ -130,7 +130,7 @@ public sealed class GarbageCollectionTests
     [Fact]
     public void AnOwnerIsAbsentOnlyWhereItWasLookedFor()
     {
-        var absent = new AbsentOwners();
+        var absent = new RecentOwners();
         var reference = Item("x", ["owner"]).Owners[0];
         absent.Add(OwnerIdentity.Of(reference, "elsewhere"));
         Assert.True(absent.Contains(reference, "elsewhere"));
@@ -142,7 +142,7 @@ public sealed class GarbageCollectionTests
     [Fact]
     public void AnOwnerIsAbsentUntilItOrADependentIsRestored()
     {
-        var (absent, owner, dependent) = (new AbsentOwners(), Item("owner"), Item("a", ["owner"]));
+        var (absent, owner, dependent) = (new RecentOwners(), Item("owner"), Item("a", ["owner"]));
         var deleting = Item("a", ["owner"], deleting: true);
         Assert.True(IsAbsentAfter(Item("a", ["owner"]), before: dependent));
         Assert.True(IsAbsentAfter(deleting, before: deleting));

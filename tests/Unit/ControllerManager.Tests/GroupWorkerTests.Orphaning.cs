@@ -47,6 +47,20 @@ public sealed partial class GroupWorkerTests
     }
 
     [Fact]
+    public async Task A_dependent_that_is_first_seen_after_its_owner_was_released_is_orphaned()
+    {
+        using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner")]));
+        server.Outage = Outage.RequestsFail;
+        await RunAsync(server, async () =>
+        {
+            await AdvanceUntilAsync(() => !Exists("owner"));
+            server.Outage = Outage.None;
+            await AdvanceUntilAsync(() => !server.Writes.IsEmpty);
+        });
+        Assert.Equal(["PATCH dependent"], server.Writes.Distinct());
+    }
+
+    [Fact]
     public async Task An_owner_waits_for_an_aggregated_dependent_whose_watch_lags()
     {
         using var server = new Groups(_api, new Thing("a", "first", [Owner("a", "gone")]));

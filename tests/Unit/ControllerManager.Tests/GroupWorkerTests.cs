@@ -134,6 +134,19 @@ public sealed partial class GroupWorkerTests
         Assert.Empty(server.Writes);
     }
 
+    [Fact]
+    public async Task The_owners_of_an_object_are_not_requested_if_a_read_shows_too_many()
+    {
+        OwnerReference[] many = [.. Enumerable.Range(0, 200).Select(i => Owner("a", $"many-{i}"))];
+        using var server = new Groups(_api, new Thing("a", "grown", [Owner("a", "gone")]) { OwnersWhenRead = many });
+        await RunAsync(server, async () =>
+        {
+            await Groups.UntilAsync(() => server.Requests.Any(r => r.EndsWith("/grown", StringComparison.Ordinal)));
+            await server.ReportAsync(new Thing("a", "later", []));
+        });
+        Assert.DoesNotContain(server.Requests, r => r.Contains("many", StringComparison.Ordinal));
+    }
+
     private static OwnerReference Owner(string group, string name) =>
         new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
 

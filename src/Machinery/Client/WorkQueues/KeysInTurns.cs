@@ -19,6 +19,16 @@ internal sealed class KeysInTurns<TKey>
         keys.Enqueue(key);
     }
 
+    /// <returns>The keys that were removed.</returns>
+    public List<TKey> RemoveWhere(Func<TKey, bool> matches)
+    {
+        var all = _turns.SelectMany(group => _groups[group].Select(key => (Key: key, Group: group))).ToLookup(e => matches(e.Key));
+        _turns.Clear();
+        _groups.Clear();
+        foreach (var (key, group) in all[false]) Enqueue(key, group);
+        return [.. all[true].Select(e => e.Key)];
+    }
+
     /// <summary>Returns the next key of the first accepted group, or null. Skipped groups move to the end of the queue.</summary>
     public (TKey Key, string Group)? Dequeue(Func<string, bool> accepts)
     {

@@ -96,6 +96,20 @@ public sealed class WorkQueue<TKey>
         }
     }
 
+    /// <summary>Removes keys that are ready. It visits all of them with the queue's lock held.</summary>
+    public void RemoveWhere(Func<TKey, bool> matches)
+    {
+        lock (_gate)
+        {
+            foreach (var key in _order.RemoveWhere(matches))
+            {
+                _waiting.Remove(key);
+                _failures.Remove(key);
+                _count--;
+            }
+        }
+    }
+
     /// <summary>Adds the key after a delay that doubles with each call until <see cref="Forget"/>.</summary>
     public void AddRateLimited(TKey key)
     {

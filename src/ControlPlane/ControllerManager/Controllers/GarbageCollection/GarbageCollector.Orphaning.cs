@@ -11,6 +11,10 @@ public sealed partial class GarbageCollector
     /// <summary>After this time, an owner with many dependents lets its worker serve other namespaces.</summary>
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
 
+    /// <summary>The owners that were released although a group could not be searched. Cluster-scoped ones have their own set, so that
+    /// tenants cannot push them out.</summary>
+    private readonly (RecentOwners Namespaced, RecentOwners ClusterScoped) _released = (new(), new());
+
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
@@ -38,8 +42,22 @@ public sealed partial class GarbageCollector
             return;
         }
 
+        if (found.Unlisted.Count > 0)
+            (owner.Namespace.Length > 0 ? _released.Namespaced : _released.ClusterScoped).Add(OwnerIdentity.Of(owner));
         await client.RemoveFinalizerAsync(latest, OwnershipGraph.OrphanFinalizer, cancellationToken);
         _search.Forget(node.Uid);
+    }
+
+    /// <summary>Orphans a dependent that was not found before its owner was released. Its other owners are checked after its next event.
+    /// </summary>
+    /// <returns>False if it has no such owner.</returns>
+    private async Task<bool> OrphanLateAsync(PartialObject dependent, MetadataClient client, CancellationToken cancellationToken)
+    {
+        var kept = dependent.Owners
+            .Where(o => !_released.Namespaced.Contains(o, dependent.Namespace) && !_released.ClusterScoped.Contains(o, "")).ToList();
+        if (kept.Count == dependent.Owners.Count) return false;
+        await client.KeepOwnersAsync(dependent, kept, cancellationToken);
+        return true;
     }
 
     /// <returns>False if some are left for later.</returns>

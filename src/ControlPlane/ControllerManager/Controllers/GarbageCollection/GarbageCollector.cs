@@ -29,7 +29,7 @@ public sealed partial class GarbageCollector : KeyedController
     /// <summary>All changes within this time share one search for circles.</summary>
     private static readonly TimeSpan CircleSearchDelay = TimeSpan.FromSeconds(1);
     private readonly OwnershipGraph _graph = new();
-    private readonly AbsentOwners _absent = new();
+    private readonly RecentOwners _absent = new();
     private readonly DependentSearch _search;
     private readonly ResourceMonitors _monitors;
     private readonly Gauge _objects;
@@ -166,6 +166,9 @@ public sealed partial class GarbageCollector : KeyedController
     private async Task CollectAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         if (await LatestAsync(node.Object!, client, cancellationToken) is not { IsBeingDeleted: false } latest) return;
+        // It may have got thousands of owners since the monitor has seen it, and each takes a request.
+        if (node.IsAggregated && !ReferenceEquals(GroupLimits.Reduce(latest), latest)) return;
+        if (await OrphanLateAsync(latest, client, cancellationToken)) return;
         ReportOwnerInAnotherNamespace(latest);
         var owners = new List<OwnerState>();
         foreach (var owner in latest.Owners) owners.Add(await StateOfAsync(owner, latest.Namespace, client, cancellationToken));
@@ -232,8 +235,10 @@ public sealed partial class GarbageCollector : KeyedController
         _absent.Forget(now, _graph.Find(now.Uid)?.Object);
         var queueOfGroup = _groups.QueueOf(now.Resource.Group);
         Enqueue(_graph.Upsert(now, isAggregated: queueOfGroup is not null));
-        // The keys of objects that are gone stay in the queue until the worker reaches them.
-        if (queueOfGroup is { Count: > LongestQueueOfGroup })
+        if (queueOfGroup is not { Count: > 2 * LongestQueueOfGroup }) return;
+        // Each update of an object can leave the keys of its former owners behind.
+        queueOfGroup.RemoveWhere(key => (OwnerToOrphan(key) ?? _graph.Find(key)) is null);
+        if (queueOfGroup.Count > LongestQueueOfGroup)
             throw new TooMuchMetadataException($"more than {LongestQueueOfGroup} objects are waiting to be checked");
     }
 

@@ -26,8 +26,8 @@ public readonly record struct OwnerIdentity(string Group, string Kind, string Na
     }
 }
 
-/// <summary>Remembers the last few thousand owners that do not exist. Safe for concurrent use.</summary>
-public sealed class AbsentOwners
+/// <summary>A set of the last few thousand owners that were added. Safe for concurrent use.</summary>
+public sealed class RecentOwners
 {
     private const int Size = 5000;
     private readonly Lock _gate = new();
