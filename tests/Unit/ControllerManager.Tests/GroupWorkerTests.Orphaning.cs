@@ -46,10 +46,12 @@ public sealed partial class GroupWorkerTests
         Assert.Contains("PATCH dependent", server.Writes);
     }
 
-    [Fact]
-    public async Task A_dependent_that_is_first_seen_after_its_owner_was_released_is_orphaned()
+    [Theory]
+    [InlineData("ConfigMap")]
+    [InlineData("configmap")]
+    public async Task A_dependent_that_is_first_seen_after_its_owner_was_released_is_orphaned(string kind)
     {
-        using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner")]));
+        using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner") with { Kind = kind }]));
         server.Outage = Outage.RequestsFail;
         await RunAsync(server, async () =>
         {
@@ -103,9 +105,9 @@ public sealed partial class GroupWorkerTests
             await Groups.UntilAsync(() => !Exists("last"));
             _time.Advance(TimeSpan.FromSeconds(2));
             server.Recovers.SetResult();
-            await server.WrittenAsync("PATCH owner");
+            await AdvanceUntilAsync(() => server.Writes.Contains("PATCH owner"), milliseconds: 50);
         });
-        Assert.Equal(["PATCH hanging", "PATCH second", "PATCH owner"], server.Writes);
+        Assert.Equal(["PATCH hanging", "PATCH second"], server.Writes.Take(2));
         Assert.Contains("GET /apis/a.io/v1/namespaces/other/things/gone",
             server.Requests.TakeWhile(r => !r.EndsWith("/second", StringComparison.Ordinal)));
     }

@@ -21,11 +21,8 @@ internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> 
     /// <summary>Whether an unlisted group has been failing for less than <see cref="DependentSearch.LongestWaitForGroup"/>.</summary>
     public bool HasNewOutage { get; init; }
 
-    /// <summary>The dependents that were known when orphaning started. It can take several turns.</summary>
-    public List<PartialObject>? Dependents { get; set; }
-
-    /// <summary>How many of <see cref="Dependents"/> have been orphaned.</summary>
-    public int Orphaned { get; set; }
+    /// <summary>Dependents are orphaned in the order of their uids. The next turn starts with this one.</summary>
+    public string NextUid { get; set; } = "";
 }
 
 /// <summary>Lists an owner's dependents before they are orphaned, because the graph may be out of date. Waiting for the watches to catch

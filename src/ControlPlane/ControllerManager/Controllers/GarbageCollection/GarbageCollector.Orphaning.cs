@@ -4,46 +4,38 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
-// An owner keeps its finalizer until every resource was searched and every dependent has lost its reference. All that a new leader needs
-// to continue is stored in the owner.
+// An owner keeps its finalizer until every resource was searched and every dependent has lost its reference. A new leader can continue
+// from what is stored in the owner.
 public sealed partial class GarbageCollector
 {
     /// <summary>After this time, an owner with many dependents lets its worker serve other namespaces.</summary>
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
 
-    /// <summary>The owners that were released although a group could not be searched. Cluster-scoped ones have their own set, so that
-    /// tenants cannot push them out.</summary>
-    private readonly (RecentOwners Namespaced, RecentOwners ClusterScoped) _released = (new(), new());
+    private readonly ReleasedOwners _released = new();
 
     private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
-        if (found?.Dependents is null)
-        {
-            var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf).ToList();
-            var groups = dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []);
-            await RecordGroupsAsync(owner, groups, client, cancellationToken);
-            found?.Dependents ??= dependents;
-        }
-
+        var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf)
+            .Where(d => string.CompareOrdinal(d.Uid, found?.NextUid) >= 0).OrderBy(d => d.Uid, StringComparer.Ordinal).ToList();
+        await RecordGroupsAsync(owner, dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []), client, cancellationToken);
         if (found is null)
         {
             _search.Request(node, TimeSpan.Zero);
             return;
         }
 
-        if (!await OrphanAllAsync(node, found, client, cancellationToken)) return;
+        if (!await OrphanAllAsync(dependents, node, found, client, cancellationToken)) return;
         if (await LatestAsync(owner, client, cancellationToken) is not { } latest
             || !latest.Finalizers.Contains(OwnershipGraph.OrphanFinalizer)) return;
         if (await MustWaitAsync(node, found, client, cancellationToken)
-            || DependentsOf(owner).ExceptBy(found.Dependents!.Select(KeyOf), KeyOf).Any())
+            || DependentsOf(owner).ExceptBy(dependents.Select(KeyOf), KeyOf).Any())
         {
             SearchAgain(node);
             return;
         }
 
-        if (found.Unlisted.Count > 0)
-            (owner.Namespace.Length > 0 ? _released.Namespaced : _released.ClusterScoped).Add(OwnerIdentity.Of(owner));
+        if (found.Unlisted.Count > 0) _released.Add(owner);
         await client.RemoveFinalizerAsync(latest, OwnershipGraph.OrphanFinalizer, cancellationToken);
         _search.Forget(node.Uid);
     }
@@ -53,20 +45,26 @@ public sealed partial class GarbageCollector
     /// <returns>False if it has no such owner.</returns>
     private async Task<bool> OrphanLateAsync(PartialObject dependent, MetadataClient client, CancellationToken cancellationToken)
     {
-        var kept = dependent.Owners
-            .Where(o => !_released.Namespaced.Contains(o, dependent.Namespace) && !_released.ClusterScoped.Contains(o, "")).ToList();
+        var kept = dependent.Owners.Where(o => !_released.Contains(o, dependent.Namespace)).ToList();
         if (kept.Count == dependent.Owners.Count) return false;
         await client.KeepOwnersAsync(dependent, kept, cancellationToken);
         return true;
     }
 
     /// <returns>False if some are left for later.</returns>
-    private async Task<bool> OrphanAllAsync(GraphNode node, SearchResult found, MetadataClient client, CancellationToken cancellationToken)
+    private async Task<bool> OrphanAllAsync(List<PartialObject> dependents, GraphNode node, SearchResult found, MetadataClient client,
+        CancellationToken cancellationToken)
     {
         var start = _time.GetTimestamp();
-        for (var i = found.Orphaned; i < found.Dependents!.Count; i++)
+        foreach (var known in dependents)
         {
-            var known = found.Dependents[i];
+            if (known.Uid != dependents[0].Uid && _time.GetElapsedTime(start) >= LongestTurn)
+            {
+                found.NextUid = known.Uid;
+                EnqueueOrphaning(node.Uid);
+                return false;
+            }
+
             try
             {
                 await OrphanAsync(known, node, client, cancellationToken);
@@ -78,11 +76,6 @@ public sealed partial class GarbageCollector
                 SearchAgain(node);
                 return false;
             }
-
-            found.Orphaned = i + 1;
-            if (_time.GetElapsedTime(start) < LongestTurn) continue;
-            EnqueueOrphaning(node.Uid);
-            return false;
         }
 
         return true;
@@ -118,10 +111,8 @@ public sealed partial class GarbageCollector
             await client.TryAnnotateAsync(latest, keys, cancellationToken);
     }
 
-    /// <summary>The uid alone is not enough, because an aggregated server can claim that of another object. Another version may have
-    /// the reference again.</summary>
-    private static (GroupResource Resource, string Uid, string Version) KeyOf(PartialObject item) =>
-        (item.Resource.GroupResource, item.Uid, item.ResourceVersion);
+    /// <summary>The uid alone is not enough, because an aggregated server can claim that of another object.</summary>
+    private static (GroupResource Resource, string Uid) KeyOf(PartialObject item) => (item.Resource.GroupResource, item.Uid);
 
     private static string AnnotationOf(string group) => $"{group}/has-dependents";
 

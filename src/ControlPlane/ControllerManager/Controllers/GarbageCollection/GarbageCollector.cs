@@ -166,7 +166,7 @@ public sealed partial class GarbageCollector : KeyedController
     private async Task CollectAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
     {
         if (await LatestAsync(node.Object!, client, cancellationToken) is not { IsBeingDeleted: false } latest) return;
-        // It may have got thousands of owners since the monitor has seen it, and each takes a request.
+        // It may have gained thousands of owners since the monitor saw it, and each takes a request.
         if (node.IsAggregated && !ReferenceEquals(GroupLimits.Reduce(latest), latest)) return;
         if (await OrphanLateAsync(latest, client, cancellationToken)) return;
         ReportOwnerInAnotherNamespace(latest);
@@ -232,7 +232,9 @@ public sealed partial class GarbageCollector : KeyedController
 
     private void Seen(PartialObject now)
     {
-        _absent.Forget(now, _graph.Find(now.Uid)?.Object);
+        var before = _graph.Find(now.Uid)?.Object;
+        _absent.Forget(now, before);
+        if (before is null && !now.IsBeingDeleted) _released.Remove(now);
         var queueOfGroup = _groups.QueueOf(now.Resource.Group);
         Enqueue(_graph.Upsert(now, isAggregated: queueOfGroup is not null));
         if (queueOfGroup is not { Count: > 2 * LongestQueueOfGroup }) return;

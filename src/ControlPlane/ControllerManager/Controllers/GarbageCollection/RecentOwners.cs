@@ -50,6 +50,11 @@ public sealed class RecentOwners
         }
     }
 
+    public void Remove(OwnerIdentity owner)
+    {
+        lock (_gate) _known.Remove(owner);
+    }
+
     /// <summary>Removes an observed object and its newly referenced owners from the set. Restoring the store brings back deleted
     /// objects with their uids, and a dependent may be observed before its owner.</summary>
     /// <param name="before">The state of the object that was reported last, if any.</param>
