@@ -1,0 +1,82 @@
+using System.Buffers.Binary;
+using MiniKube.Machinery.Hosting.Loops;
+
+namespace MiniKube.ControlPlane.ApiServer.Aggregation;
+
+/// <summary>Sits below TLS, and lets the connections to one server take turns at handling its records. One record can hold thousands of
+/// chunks, or hundreds of requests for a signature, so a server could otherwise occupy all threads.</summary>
+internal sealed class RecordsInTurns(Stream inner, string host) : Stream
+{
+    public static readonly int AtOnce = Math.Max(1, Environment.ProcessorCount / 2);
+
+    private static readonly KeyedLocks Turns = new(AtOnce);
+
+    private readonly byte[] _header = new byte[5];
+    private int _headerBytes;
+    private int _bodyLeft;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    /// <summary>Never reads beyond the end of a record, because TLS would handle the next one outside of a turn.</summary>
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        int wanted = _bodyLeft > 0 ? _bodyLeft : _header.Length - _headerBytes;
+        int read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, wanted)], cancellationToken);
+        if (!Advance(buffer.Span[..read]))
+            return read;
+        var resume = new TaskCompletionSource(); // the reader continues inside SetResult
+        _ = ResumeInTurnAsync(resume);
+        await resume.Task;
+        return read;
+    }
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        inner.WriteAsync(buffer, cancellationToken);
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
+
+    public override void Write(byte[] buffer, int offset, int count) => inner.Write(buffer, offset, count);
+
+    public override void Flush() => inner.Flush();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+            inner.Dispose();
+        base.Dispose(disposing);
+    }
+
+    /// <returns>Whether these bytes complete a record.</returns>
+    private bool Advance(ReadOnlySpan<byte> bytes)
+    {
+        if (_bodyLeft > 0)
+            return (_bodyLeft -= bytes.Length) == 0;
+        bytes.CopyTo(_header.AsSpan(_headerBytes));
+        if ((_headerBytes += bytes.Length) < _header.Length)
+            return false;
+        (_headerBytes, _bodyLeft) = (0, BinaryPrimitives.ReadUInt16BigEndian(_header.AsSpan(3)));
+        return _bodyLeft == 0;
+    }
+
+    /// <summary>The turn lasts until the reader waits for something.</summary>
+    private async Task ResumeInTurnAsync(TaskCompletionSource resume)
+    {
+        using IDisposable turn = await Turns.EnterAsync(host, CancellationToken.None);
+        await Task.Yield();
+        resume.SetResult();
+    }
+}
