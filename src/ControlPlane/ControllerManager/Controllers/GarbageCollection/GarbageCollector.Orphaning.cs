@@ -18,7 +18,8 @@ public sealed partial class GarbageCollector
         var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
         var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf)
             .Where(d => string.CompareOrdinal(d.Uid, found?.NextUid) >= 0).OrderBy(d => d.Uid, StringComparer.Ordinal).ToList();
-        await RecordGroupsAsync(owner, dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []), client, cancellationToken);
+        var groups = dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []);
+        if (found is null or { NextUid: "" }) await RecordGroupsAsync(owner, groups, client, cancellationToken);
         if (found is null)
         {
             _search.Request(node, TimeSpan.Zero);
@@ -111,8 +112,10 @@ public sealed partial class GarbageCollector
             await client.TryAnnotateAsync(latest, keys, cancellationToken);
     }
 
-    /// <summary>The uid alone is not enough, because an aggregated server can claim that of another object.</summary>
-    private static (GroupResource Resource, string Uid) KeyOf(PartialObject item) => (item.Resource.GroupResource, item.Uid);
+    /// <summary>The uid alone is not enough, because an aggregated server can claim that of another object. A later version may have
+    /// the reference again.</summary>
+    private static (GroupResource Resource, string Uid, string Version) KeyOf(PartialObject item) =>
+        (item.Resource.GroupResource, item.Uid, item.ResourceVersion);
 
     private static string AnnotationOf(string group) => $"{group}/has-dependents";
 

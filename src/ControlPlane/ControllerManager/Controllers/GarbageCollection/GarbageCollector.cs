@@ -234,7 +234,7 @@ public sealed partial class GarbageCollector : KeyedController
     {
         var before = _graph.Find(now.Uid)?.Object;
         _absent.Forget(now, before);
-        if (before is null && !now.IsBeingDeleted) _released.Remove(now);
+        if (before is not { IsBeingDeleted: false } && !now.IsBeingDeleted) _released.Remove(now);
         var queueOfGroup = _groups.QueueOf(now.Resource.Group);
         Enqueue(_graph.Upsert(now, isAggregated: queueOfGroup is not null));
         if (queueOfGroup is not { Count: > 2 * LongestQueueOfGroup }) return;
