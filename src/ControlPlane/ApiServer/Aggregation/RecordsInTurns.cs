@@ -33,7 +33,7 @@ internal sealed class RecordsInTurns(Stream inner, string host) : Stream
         if (!Advance(buffer.Span[..read]))
             return read;
         var resume = new TaskCompletionSource(); // the reader continues inside SetResult
-        _ = ResumeInTurnAsync(resume);
+        _ = ResumeInTurnAsync(resume, cancellationToken);
         await resume.Task;
         return read;
     }
@@ -72,11 +72,19 @@ internal sealed class RecordsInTurns(Stream inner, string host) : Stream
         return _bodyLeft == 0;
     }
 
-    /// <summary>The turn lasts until the reader waits for something.</summary>
-    private async Task ResumeInTurnAsync(TaskCompletionSource resume)
+    /// <summary>The turn lasts until the reader waits for something. If a turn is free at once, it may end before the reader has started
+    /// to wait for it. The reader then continues without one.</summary>
+    private async Task ResumeInTurnAsync(TaskCompletionSource resume, CancellationToken cancellationToken)
     {
-        using IDisposable turn = await Turns.EnterAsync(host, CancellationToken.None);
-        await Task.Yield();
-        resume.SetResult();
+        try
+        {
+            using IDisposable turn = await Turns.EnterAsync(host, cancellationToken);
+            await Task.Yield();
+            resume.SetResult();
+        }
+        catch (OperationCanceledException)
+        {
+            resume.SetCanceled(cancellationToken);
+        }
     }
 }

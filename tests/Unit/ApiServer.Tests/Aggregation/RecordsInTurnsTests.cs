@@ -18,13 +18,18 @@ public sealed class RecordsInTurnsTests
     [Fact]
     public async Task A_record_waits_only_while_others_of_its_server_are_handled()
     {
+        using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         using var release = new ManualResetEventSlim();
         using var handling = new SemaphoreSlim(0);
         Task[] busy = [.. Enumerable.Range(0, RecordsInTurns.AtOnce).Select(_ => Task.Run(HandleSlowlyAsync))];
-        foreach (var _ in busy) await handling.WaitAsync();
+        foreach (var _ in busy) await handling.WaitAsync(late.Token);
 
         Task waiting = ReadRecordAsync("busy");
         await ReadRecordAsync("other");
+        using var abandoned = new CancellationTokenSource();
+        Task cancelled = ReadRecordAsync("busy", abandoned.Token);
+        await abandoned.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
         bool hasWaited = !waiting.IsCompleted;
         release.Set();
 
@@ -34,12 +39,12 @@ public sealed class RecordsInTurnsTests
         // A record that is ready before its reader has started to wait is handled without a turn.
         async Task HandleSlowlyAsync()
         {
-            while (!Environment.StackTrace.Contains("ResumeInTurn", StringComparison.Ordinal)) await ReadRecordAsync("busy");
+            while (!Environment.StackTrace.Contains("ResumeInTurn", StringComparison.Ordinal)) await ReadRecordAsync("busy", late.Token);
             handling.Release();
-            release.Wait();
+            release.Wait(late.Token);
         }
     }
 
-    private static async Task ReadRecordAsync(string host) =>
-        await new RecordsInTurns(new MemoryStream(TwoRecords), host).ReadExactlyAsync(new byte[7]);
+    private static async Task ReadRecordAsync(string host, CancellationToken cancellationToken = default) =>
+        await new RecordsInTurns(new MemoryStream(TwoRecords), host).ReadExactlyAsync(new byte[7], cancellationToken);
 }
