@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
@@ -7,7 +8,7 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// <c>a, b</c>, which servers written in Go take for one value. Therefore values are separated by a secret text, which is replaced here by
 /// the beginning of the next line. Both have the same length: even if someone knew the secret, no request could be made longer by it.
 /// </summary>
-internal sealed class IdentityLines(Stream inner) : Stream
+internal sealed class IdentityLines(Stream inner) : StreamFilter(inner)
 {
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
@@ -16,51 +17,11 @@ internal sealed class IdentityLines(Stream inner) : Stream
 
     public static string GroupSeparator { get; } = Encoding.ASCII.GetString(Group.Secret);
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
     /// <param name="key">Escaped.</param>
     public static string ExtraSeparator(string key) => $"{Encoding.ASCII.GetString(Extra.Secret)}{key}: ";
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        inner.WriteAsync(Separate(buffer), cancellationToken);
-
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override void Write(byte[] buffer, int offset, int count) => inner.Write(Separate(buffer.AsMemory(offset, count)).Span);
-
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        inner.ReadAsync(buffer, cancellationToken);
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        inner.ReadAsync(buffer, offset, count, cancellationToken);
-
-    public override int Read(byte[] buffer, int offset, int count) => inner.Read(buffer, offset, count);
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
-
-    public override void Flush() => inner.Flush();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override ValueTask DisposeAsync() => inner.DisposeAsync();
-
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing)
-            inner.Dispose();
-        base.Dispose(disposing);
-    }
+        base.WriteAsync(Separate(buffer), cancellationToken);
 
     private static (byte[] Secret, byte[] Line) Hide(string line) =>
         (Encoding.ASCII.GetBytes(RandomNumberGenerator.GetString(Letters, line.Length)), Encoding.ASCII.GetBytes(line));

@@ -1,12 +1,13 @@
 using System.Security.Authentication;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
 /// <summary>Limits the handshakes with a server, as <see cref="HandshakeInput"/> does for clients. Those with one host take turns, so that
 /// they cannot occupy all threads. Large ones also take turns with those of other hosts, and very large ones are refused.</summary>
 /// <param name="usualBytes">A handshake that is longer counts as large.</param>
-internal sealed class HandshakeStream(Stream inner, string host, int usualBytes) : Stream
+internal sealed class HandshakeStream(Stream inner, string host, int usualBytes) : StreamFilter(inner)
 {
     /// <summary>Enough for a ServerHello with post-quantum keys, and a chain of three certificates.</summary>
     public const int UsualBytes = 6 * 1024;
@@ -22,16 +23,6 @@ internal sealed class HandshakeStream(Stream inner, string host, int usualBytes)
     private IDisposable? _largeTurn;
     private bool _hasEnded;
 
-    public override bool CanRead => inner.CanRead;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => inner.CanWrite;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
     /// <summary>From now on, everything is passed on.</summary>
     public void End()
     {
@@ -40,34 +31,11 @@ internal sealed class HandshakeStream(Stream inner, string host, int usualBytes)
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _hasEnded ? inner.ReadAsync(buffer, cancellationToken) : ReadHandshakeAsync(buffer, cancellationToken);
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) =>
-        _hasEnded ? inner.Read(buffer, offset, count) : throw new NotSupportedException("the handshake must be asynchronous");
-
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        inner.WriteAsync(buffer, cancellationToken);
-
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        inner.WriteAsync(buffer, offset, count, cancellationToken);
-
-    public override void Write(byte[] buffer, int offset, int count) => inner.Write(buffer, offset, count);
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
-
-    public override void Flush() => inner.Flush();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
+        _hasEnded ? base.ReadAsync(buffer, cancellationToken) : ReadHandshakeAsync(buffer, cancellationToken);
 
     protected override void Dispose(bool disposing)
     {
         End();
-        if (disposing) inner.Dispose();
         base.Dispose(disposing);
     }
 
@@ -76,7 +44,7 @@ internal sealed class HandshakeStream(Stream inner, string host, int usualBytes)
         // The turn is for computing: a server that sends nothing must not hold it.
         EndTurn();
         if (_received == MostBytes) throw new IOException($"tls: the handshake of the server is longer than {MostBytes} bytes");
-        var read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, MostBytes - _received)], cancellationToken).ConfigureAwait(false);
+        var read = await base.ReadAsync(buffer[..Math.Min(buffer.Length, MostBytes - _received)], cancellationToken).ConfigureAwait(false);
         if (_received == 0) RefuseText(buffer.Span[..read]);
         _received += read;
         if (read == 0) return 0;

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Node.Kubelet.Server;
 
@@ -51,30 +52,13 @@ public sealed class SessionTurns(KeyedLocks turns)
         public async Task<Stream> UpgradeAsync() => new Connection(await inner.UpgradeAsync(), turns, ns);
     }
 
-    private sealed class Connection(Stream inner, SessionTurns turns, string ns) : Stream
+    private sealed class Connection(Stream inner, SessionTurns turns, string ns) : StreamFilter(inner)
     {
-        public override bool CanRead => true;
-        public override bool CanSeek => false;
-        public override bool CanWrite => true;
-        public override long Length => throw new NotSupportedException();
-        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            var length = await inner.ReadAsync(buffer, cancellationToken);
+            var length = await base.ReadAsync(buffer, cancellationToken);
             await turns.CountAsync(ns, length);
             return length;
         }
-
-        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-            inner.WriteAsync(buffer, cancellationToken);
-
-        public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-        public override void SetLength(long value) => throw new NotSupportedException();
-        public override void Flush() => throw new NotSupportedException();
     }
 }

@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Streams;
 
-namespace MiniKube.ControlPlane.ApiServer.Aggregation;
+namespace MiniKube.Machinery.Hosting.Tls;
 
 /// <summary>Sits below TLS, and lets the connections to one server take turns at handling its records. One record can hold thousands of
 /// chunks, or hundreds of requests for a signature, so a server could otherwise occupy all threads.</summary>
-internal sealed class RecordsInTurns(Stream inner, string host) : Stream
+internal sealed class RecordsInTurns(Stream inner, string host) : StreamFilter(inner)
 {
     public static readonly int AtOnce = Math.Max(1, Environment.ProcessorCount / 2);
 
@@ -15,49 +16,17 @@ internal sealed class RecordsInTurns(Stream inner, string host) : Stream
     private int _headerBytes;
     private int _bodyLeft;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
     /// <summary>Never reads beyond the end of a record, because TLS would handle the next one outside of a turn.</summary>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         int wanted = _bodyLeft > 0 ? _bodyLeft : _header.Length - _headerBytes;
-        int read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, wanted)], cancellationToken);
+        int read = await base.ReadAsync(buffer[..Math.Min(buffer.Length, wanted)], cancellationToken).ConfigureAwait(false);
         if (!Advance(buffer.Span[..read]))
             return read;
         var resume = new TaskCompletionSource(); // the reader continues inside SetResult
         _ = ResumeInTurnAsync(resume, cancellationToken);
-        await resume.Task;
+        await resume.Task.ConfigureAwait(false);
         return read;
-    }
-
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        inner.WriteAsync(buffer, cancellationToken);
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
-
-    public override void Write(byte[] buffer, int offset, int count) => inner.Write(buffer, offset, count);
-
-    public override void Flush() => inner.Flush();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing)
-            inner.Dispose();
-        base.Dispose(disposing);
     }
 
     /// <returns>Whether these bytes complete a record.</returns>
@@ -78,7 +47,7 @@ internal sealed class RecordsInTurns(Stream inner, string host) : Stream
     {
         try
         {
-            using IDisposable turn = await Turns.EnterAsync(host, cancellationToken);
+            using IDisposable turn = await Turns.EnterAsync(host, cancellationToken).ConfigureAwait(false);
             await Task.Yield();
             resume.SetResult();
         }
