@@ -69,11 +69,13 @@ public sealed class ServerConnection
         PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
         PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
-        ConnectCallback = (context, cancellation) =>
-            ProxyableAddress.ConnectToAnyAsync(_endpoints, context.DnsEndPoint.Host, _allows, cancellation),
+        ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint.Host, cancellation),
         PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
         SslOptions = _tls(),
     }.WithLimitedHandshakes());
+
+    private async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellationToken) =>
+        new RecordsInTurns(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host);
 
     private static SslClientAuthenticationOptions Tls(APIServiceSpec spec, Func<X509Certificate2>? identity)
     {

@@ -29,14 +29,10 @@ public static class ClientTls
     {
         var (connect, filter) = (handler.ConnectCallback ?? HttpConnections.ConnectAsync, handler.PlaintextStreamFilter);
         handler.SslOptions.AllowRenegotiation = false; // a second handshake would not be limited
-        // With TLS 1.3, a server can ask for the client's certificate again after the handshake, and .NET has no option against that.
-        var signs = handler.SslOptions.LocalCertificateSelectionCallback is not null;
-        handler.ConnectCallback = async (context, cancellationToken) =>
-        {
-            var (transport, host) = (await connect(context, cancellationToken).ConfigureAwait(false), context.DnsEndPoint.Host);
-            return new HandshakeStream(signs ? new RecordsInTurns(transport, host) : transport, host,
-                anyHost ? 0 : HandshakeStream.UsualBytes);
-        };
+        OpenSslHandshakes.Correct(); // nor would later requests for the certificate
+        handler.ConnectCallback = async (context, cancellationToken) => new HandshakeStream(
+            await connect(context, cancellationToken).ConfigureAwait(false), context.DnsEndPoint.Host,
+            anyHost ? 0 : HandshakeStream.UsualBytes);
         handler.PlaintextStreamFilter = (context, cancellationToken) =>
         {
             // In the tunnel of a proxy, the transport is another stream, and the handshake is not limited.

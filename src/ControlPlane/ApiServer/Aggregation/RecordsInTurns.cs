@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Streams;
 
-namespace MiniKube.Machinery.Hosting.Tls;
+namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
 /// <summary>Sits below TLS, and lets the connections to one server take turns at handling its records. One record can hold thousands of
-/// chunks, or hundreds of requests for a signature, so a server could otherwise occupy all threads.</summary>
+/// chunks, so a server could otherwise occupy all threads.</summary>
 internal sealed class RecordsInTurns(Stream inner, string host) : StreamFilter(inner)
 {
     public static readonly int AtOnce = Math.Max(1, Environment.ProcessorCount / 2);
@@ -20,12 +20,12 @@ internal sealed class RecordsInTurns(Stream inner, string host) : StreamFilter(i
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         int wanted = _bodyLeft > 0 ? _bodyLeft : _header.Length - _headerBytes;
-        int read = await base.ReadAsync(buffer[..Math.Min(buffer.Length, wanted)], cancellationToken).ConfigureAwait(false);
+        int read = await base.ReadAsync(buffer[..Math.Min(buffer.Length, wanted)], cancellationToken);
         if (!Advance(buffer.Span[..read]))
             return read;
         var resume = new TaskCompletionSource(); // the reader continues inside SetResult
         _ = ResumeInTurnAsync(resume, cancellationToken);
-        await resume.Task.ConfigureAwait(false);
+        await resume.Task;
         return read;
     }
 
@@ -47,7 +47,7 @@ internal sealed class RecordsInTurns(Stream inner, string host) : StreamFilter(i
     {
         try
         {
-            using IDisposable turn = await Turns.EnterAsync(host, cancellationToken).ConfigureAwait(false);
+            using IDisposable turn = await Turns.EnterAsync(host, cancellationToken);
             await Task.Yield();
             resume.SetResult();
         }

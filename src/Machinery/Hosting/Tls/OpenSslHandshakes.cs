@@ -2,26 +2,28 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>
-/// Keeps a spurious error from ending a handshake. OpenSSL builds a chain of its own from what a peer sends; when a certificate bears
-/// the name of an authority sent with it but not its signature (an OpenSSL client adds the authority it trusts by name), the failed
-/// signature check stays in the thread's error queue although the platform accepts every chain at this point and judges later. The next
-/// time the handshake waits for input, the platform finds that error and closes the connection without a word. Here the queue is emptied
-/// whenever a handshake stops only to wait for input. Nothing that was refused is accepted by this: a fatal error does not wait. Where
-/// OpenSSL is absent or older it does nothing.
+/// <summary>Makes two corrections to all handshakes of the process, for which .NET has no options. Does nothing without OpenSSL 3.
 /// </summary>
-internal static unsafe partial class HandshakeErrors
+/// <remarks>
+/// <para>Clients do not offer post-handshake authentication (TLS 1.3), as in Go. A server could otherwise ask for the certificate hundreds
+/// of times in one record. Each request costs a signature, and the replies pile up until the client writes again.</para>
+/// <para>The thread's error queue is cleared whenever a handshake waits for input. OpenSSL builds its own chain from what a peer sends. If
+/// a certificate names an authority that was sent with it, but was not signed by it, the failed check stays in the queue, and .NET closes
+/// the connection without an error message. Fatal errors are not affected, because they do not wait.</para>
+/// </remarks>
+internal static unsafe partial class OpenSslHandshakes
 {
     private const string Ssl = "libssl.so.3";
     private const string Crypto = "libcrypto.so.3";
     private const int ConnectionClass = 0; // CRYPTO_EX_INDEX_SSL: whoever has an index of this class hears of each new connection
+    private const int Starts = 0x10; // SSL_CB_HANDSHAKE_START: nothing has been sent yet
     private const int Leaves = 0x02; // SSL_CB_EXIT: the handshake returns to its caller
     private const int Reading = 3; // SSL_READING: it waits for the peer
 
     private static readonly Lazy<bool> Installed = new(Install);
 
-    /// <summary>Clears these errors in all handshakes from the first call on. False if OpenSSL does not allow it.</summary>
-    public static bool ClearWhileWaiting() => Installed.Value;
+    /// <summary>Affects the connections that are made after the first call.</summary>
+    public static void Correct() => _ = Installed.Value;
 
     private static bool Install()
     {
@@ -42,6 +44,7 @@ internal static unsafe partial class HandshakeErrors
     [UnmanagedCallersOnly]
     private static void Steps(nint connection, int where, int outcome)
     {
+        if ((where & Starts) != 0) SetPostHandshakeAuth(connection, 0);
         if ((where & Leaves) != 0 && outcome < 0 && Want(connection) == Reading) ClearErrors();
     }
 
@@ -54,6 +57,9 @@ internal static unsafe partial class HandshakeErrors
 
     [LibraryImport(Ssl, EntryPoint = "SSL_set_info_callback")]
     private static partial void SetInfoCallback(nint connection, delegate* unmanaged<nint, int, int, void> steps);
+
+    [LibraryImport(Ssl, EntryPoint = "SSL_set_post_handshake_auth")]
+    private static partial void SetPostHandshakeAuth(nint connection, int enabled);
 
     [LibraryImport(Ssl, EntryPoint = "SSL_want")]
     private static partial int Want(nint connection);
