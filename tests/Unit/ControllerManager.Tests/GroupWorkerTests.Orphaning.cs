@@ -63,6 +63,40 @@ public sealed partial class GroupWorkerTests
     }
 
     [Fact]
+    public async Task A_released_owner_that_is_restored_and_deleted_again_does_not_orphan_its_dependents()
+    {
+        var (owner, dependent) = (new Thing("a", "owner", []), new Thing("a", "dependent", [Owner("a", "owner")]));
+        using var server = new Groups(_api, owner with { IsOrphaning = true }) { Outage = Outage.RequestsFail };
+        await RunAsync(server, async () =>
+        {
+            await AdvanceUntilAsync(() => server.Writes.Contains("PATCH owner"));
+            server.Clear();
+            server.Add(dependent);
+            server.Send("MODIFIED", owner);
+            server.Send("DELETED", owner);
+            server.Send("ADDED", dependent);
+            await AdvanceUntilAsync(() => server.Writes.Any(w => w != "PATCH owner"), milliseconds: 50);
+        });
+        Assert.Equal(["PATCH owner", "DELETE dependent"], server.Writes.Distinct());
+    }
+
+    [Fact]
+    public async Task A_dependent_is_orphaned_again_if_its_reference_was_put_back()
+    {
+        var first = new Thing("a", "first", [Owner("a", "owner")]);
+        using var server = new Groups(_api, new Thing("a", "owner", [], IsOrphaning: true), first,
+            new Thing("b", "hanging", [Owner("a", "owner")]));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            await server.ReportAsync(first with { Version = 2 });
+            server.Recovers.SetResult();
+            await AdvanceUntilAsync(() => server.Writes.Contains("PATCH owner"), milliseconds: 50);
+        });
+        Assert.Contains("PATCH first", server.Writes.TakeWhile(w => w != "PATCH owner").SkipWhile(w => w != "PATCH hanging"));
+    }
+
+    [Fact]
     public async Task An_owner_waits_for_an_aggregated_dependent_whose_watch_lags()
     {
         using var server = new Groups(_api, new Thing("a", "first", [Owner("a", "gone")]));

@@ -23,8 +23,10 @@ public sealed partial class GroupWorkerTests
     {
         public OwnerReference[] OwnersWhenRead { get; init; } = Owners;
 
+        public int Version { get; init; } = 1;
+
         public string Json => $$"""
-            {"metadata":{"namespace":"default","name":"{{Name}}","uid":"{{Name}}","resourceVersion":"1",
+            {"metadata":{"namespace":"default","name":"{{Name}}","uid":"{{Name}}","resourceVersion":"{{Version}}",
               {{Deletion}}"ownerReferences":{{References}} } }
             """.ReplaceLineEndings("");
 
@@ -71,12 +73,19 @@ public sealed partial class GroupWorkerTests
         /// <summary>Adds an object that no watch reports.</summary>
         public void Add(Thing thing) => _things.Enqueue(thing);
 
+        /// <summary>Removes all objects without events.</summary>
+        public void Clear() => _things.Clear();
+
+        /// <summary>Sends events to the watch of <c>a.io</c>, without changing what is served.</summary>
+        public void Send(string type, params IEnumerable<Thing> changed) =>
+            _eventsOfA.Writer.TryWrite(string.Concat(changed.Select(t => $$"""{"type":"{{type}}","object":{{t.Json}} }""" + "\n")));
+
         /// <summary>Adds an object to <c>a.io</c>, and waits until the garbage collector has deleted one that is reported later.</summary>
         public Task ReportAsync(Thing thing)
         {
             Thing[] added = [thing, new Thing("a", "marker", [Owner("a", "nobody")])];
             foreach (var one in added) _things.Enqueue(one);
-            _eventsOfA.Writer.TryWrite(string.Concat(added.Select(t => $$"""{"type":"ADDED","object":{{t.Json}} }""" + "\n")));
+            Send("ADDED", added);
             return WrittenAsync("DELETE marker");
         }
 

@@ -147,6 +147,24 @@ public sealed partial class GroupWorkerTests
         Assert.DoesNotContain(server.Requests, r => r.Contains("many", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task The_keys_of_former_owners_do_not_pause_the_monitor()
+    {
+        using var server = new Groups(_api, new Thing("a", "hanging", [Owner("a", "gone")]));
+        // Together, they have more owners than the queue of a group can hold.
+        var updates = Enumerable.Range(0, 4001)
+            .Select(i => new Thing("a", "changing", [.. Enumerable.Range(i * 50, 50).Select(n => Owner("a", $"{n}"))]));
+        bool IsLogged(string text) => _logged.Any(line => line.Contains(text, StringComparison.Ordinal));
+        await RunAsync(server, async () =>
+        {
+            await server.Hangs.Task.WaitAsync(Patience);
+            // The last object is logged because the name of its owner is too long.
+            server.Send("MODIFIED", [.. updates, new Thing("a", "last", [Owner("a", new string('x', 2000))])]);
+            await Groups.UntilAsync(() => IsLogged("default/last") || IsLogged("Not watching"));
+        });
+        Assert.False(IsLogged("Not watching"));
+    }
+
     private static OwnerReference Owner(string group, string name) =>
         new() { ApiVersion = $"{group}.io/v1", Kind = "Thing", Name = name, Uid = name };
 

@@ -33,6 +33,32 @@ public sealed class HandshakeTurnTests
         Assert.True(ReadAsync(next).IsCompleted);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_small_handshake_waits_for_other_hosts_only_if_users_can_choose_any_host(bool anyHost)
+    {
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, _) => new(new MemoryStream([22])) };
+        var connect = handler.WithLimitedHandshakes(anyHost).ConnectCallback!;
+        Stream? opened = null;
+        handler.ConnectCallback = async (context, cancellationToken) =>
+        {
+            opened = await connect(context, cancellationToken);
+            throw new IOException("the test reads the stream itself");
+        };
+        using var http = new HttpClient(handler);
+        await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(new Uri("https://small")));
+        await using var small = Assert.IsType<HandshakeStream>(opened);
+        await using var large = new HandshakeStream(new MemoryStream([22]), "large", usualBytes: 0);
+        await ReadAsync(large).WaitAsync(Patience);
+
+        var read = ReadAsync(small);
+        Assert.Equal(anyHost, !read.IsCompleted);
+
+        await large.DisposeAsync();
+        await read.WaitAsync(Patience);
+    }
+
     private static HandshakeStream To(string host) => new(new MemoryStream([22]), host, HandshakeStream.UsualBytes);
 
     private static Task<int> ReadAsync(HandshakeStream stream) => stream.ReadAsync(new byte[1]).AsTask();

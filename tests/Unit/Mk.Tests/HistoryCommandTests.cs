@@ -86,6 +86,14 @@ public sealed class HistoryCommandTests : ApiCommandTests
     }
 
     [Fact]
+    public async Task A_definition_that_was_never_established_is_ignored()
+    {
+        _responses["customresourcedefinitions"] = http => FakeApi.JsonAsync(http,
+            $$"""{"items": [{{Definition("gadgets", established: "False")}}]}""");
+        await AssertSaysAsync("diff --from 5 -l app=other", 0, "No changes");
+    }
+
+    [Fact]
     public async Task An_incomplete_comparison_does_not_claim_that_nothing_has_changed()
     {
         _responses["widgets"] = http => FakeApi.StatusAsync(http, 500, "InternalError", "conversion failed");
@@ -134,8 +142,8 @@ public sealed class HistoryCommandTests : ApiCommandTests
         "No changes in default namespace or in cluster-scoped objects from revision 5 to now")]
     public Task Labels_may_match_at_either_moment(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
 
-    private static string Definition(string plural, string scope = "Namespaced", bool served = true) => $$"""
-        {"metadata": {"name": "{{plural}}.example.com"}, "status": {"conditions": [{"type": "Established", "status": "True"}]},
+    private static string Definition(string plural, string scope = "Namespaced", bool served = true, string established = "True") => $$"""
+        {"metadata": {"name": "{{plural}}.example.com"}, "status": {"conditions": [{"type": "Established", "status": "{{established}}"}]},
          "spec": {"scope": "{{scope}}", "versions": [{"name": "v1", "served": {{(served ? "true" : "false")}} }]} }
         """;
 

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
@@ -7,6 +9,7 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ApiServer.Tests.Aggregation;
 
@@ -102,6 +105,35 @@ public sealed class AggregationLoopTests
         Assert.Equal(25, attempts);
     }
 
+    [Fact]
+    public async Task OpenAPI_documents_are_read_again_after_an_outage()
+    {
+        using var authority = CertificateAuthority.Create("test-ca");
+        using X509Certificate2 certificate =
+            authority.Issue(new CertificateSpec { CommonName = "api", Usage = CertificateUsage.Server }).ToX509();
+        string? definition = null;
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http =>
+        {
+            http.Response.StatusCode = definition is null ? 503 : 200;
+            return http.Response.WriteAsync(http.Request.Path.StartsWithSegments("/apis")
+                ? """{"groupVersion":"example.com/v1"}"""
+                : $$"""{"openapi":"3","definitions":{"{{definition}}":{} } }""");
+        }, certificate);
+        _objects.With("", "services",
+            """{"metadata":{"namespace":"default","name":"api"},"spec":{"type":"ExternalName","externalName":"127.0.0.1"}}""");
+        Register("example.com", "api", backend.Address.Port);
+        var apis = new AggregatedApis();
+        var loop = new AggregationLoop(apis, null!, _objects, _objects, null, _ => true, _time, NullLogger.Instance);
+        async Task<string> PublishedAsync(string? served)
+        {
+            definition = served;
+            await loop.SyncAsync(all: true, default);
+            return apis.Current[0].OpenApi.Definitions.Single().Key;
+        }
+
+        Assert.Equal(("old", "old", "new"), (await PublishedAsync("old"), await PublishedAsync(null), await PublishedAsync("new")));
+    }
+
     private void Register(string group, string service, int port) => _objects.With("apiregistration.k8s.io", "apiservices", new APIService
     {
         Metadata = new ObjectMeta { Name = $"v1.{group}", Uid = group },
@@ -109,6 +141,7 @@ public sealed class AggregationLoopTests
         {
             Group = group,
             Version = "v1",
+            InsecureSkipTLSVerify = true,
             Service = new ApiServiceReference { Namespace = "default", Name = service, Port = port },
         },
     });
