@@ -124,6 +124,39 @@ public sealed class BrokenScaleTests
         Assert.Contains(status["conditions"]!.AsArray(), c => (string?)c!["reason"] == "FailedGetScale");
     }
 
+    [Theory]
+    [InlineData(5)] // above the maximum, so the next step is to scale
+    [InlineData(1)] // the next step is to read a metric
+    public async Task An_autoscaler_that_is_deleted_while_it_waits_for_the_scale_sends_no_more_requests(int replicas)
+    {
+        var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
+        await using var client = api.Client("test");
+        var informers = new InformerFactory(client, logs, time);
+        var autoscalers = client.Resource<HorizontalPodAutoscaler>();
+        var deleted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        informers.For<HorizontalPodAutoscaler>().AddHandler(_ => { }, (_, _) => { }, _ => deleted.SetResult());
+        var requests = 0;
+        using var server = new Scales(api, async cancellationToken =>
+        {
+            if (Interlocked.Increment(ref requests) > 1) return "{";
+            await autoscalers.DeleteAsync("default", "web", null, cancellationToken);
+            await autoscalers.CreateAsync(Autoscaler with { Metadata = Budget.Metadata! with { Name = "next" } }, cancellationToken);
+            await deleted.Task.WaitAsync(cancellationToken);
+            return $$"""{"spec":{"replicas":{{replicas}} },"status":{"replicas":1,"selector":"a=b"} }""";
+        });
+        await using var context = new ControllerContext(informers, name => InMemoryApi.Client(name, server), new(), time, logs);
+        var metric = new MetricSpec { Type = "External", External = new() { Metric = new() { Name = "jobs" }, Target = new() } };
+        await autoscalers.CreateAsync(Autoscaler with { Spec = Autoscaler.Spec! with { Metrics = [metric] } }, default);
+
+        using var stop = new CancellationTokenSource();
+        var running = context.RunAsync([new ControllerEntry("test", c => new PodAutoscalerController(c, new()))], stop.Token);
+        await api.UntilAsync(() => api.All("horizontalpodautoscalers").Any(a => a["status"]?["conditions"] is not null), "the next one");
+        await stop.CancelAsync();
+        await running;
+
+        Assert.Equal(2, requests); // the scale of each autoscaler
+    }
+
     /// <param name="scale">Null causes an exception that no client expects.</param>
     private static Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, string? scale,
         ILoggerFactory? logs = null)
@@ -137,7 +170,7 @@ public sealed class BrokenScaleTests
     {
         var api = new InMemoryApi();
         logs ??= NullLoggerFactory.Instance;
-        using var server = new Scales(api, scale);
+        using var server = new Scales(api, cancellationToken => Task.FromResult(scale(cancellationToken)));
         await using var client = api.Client("test");
         await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
             new MetricRegistry(), time, logs);
@@ -180,14 +213,12 @@ public sealed class BrokenScaleTests
         }
     }
 
-    private sealed class Scales(InMemoryApi api, Func<CancellationToken, string> scale) : DelegatingHandler(api)
+    private sealed class Scales(InMemoryApi api, Func<CancellationToken, Task<string>> scale) : DelegatingHandler(api)
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            request.RequestUri!.AbsolutePath.EndsWith("/scale", StringComparison.Ordinal)
-                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK)
-                {
-                    Content = new StringContent(scale(cancellationToken)),
-                })
-                : base.SendAsync(request, cancellationToken);
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath is var path
+            && (path.EndsWith("/scale", StringComparison.Ordinal) || path.Contains("external.metrics", StringComparison.Ordinal))
+                ? new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(await scale(cancellationToken)) }
+                : await base.SendAsync(request, cancellationToken);
     }
 }

@@ -34,7 +34,7 @@ public sealed class PodAutoscalerController : KeyedController
         // The controller's own changes of the status must not start the next round.
         autoscalers.AddHandler(a => Queue.Add(a.Key), (old, now) =>
         {
-            if (!ApiJson.Serialize(old.Spec).AsSpan().SequenceEqual(ApiJson.Serialize(now.Spec))) Queue.Add(now.Key);
+            if (!HaveSameSpec(old, now)) Queue.Add(now.Key);
         }, a => Queue.Add(a.Key));
     }
 
@@ -64,6 +64,16 @@ public sealed class PodAutoscalerController : KeyedController
     }
 
     private sealed record Round(HorizontalPodAutoscaler Autoscaler, HorizontalPodAutoscalerSpec Spec, HorizontalPodAutoscalerStatus Status);
+
+    private static bool HaveSameSpec(HorizontalPodAutoscaler old, HorizontalPodAutoscaler now) =>
+        ReferenceEquals(old, now) || ApiJson.Serialize(old.Spec).AsSpan().SequenceEqual(ApiJson.Serialize(now.Spec));
+
+    /// <summary>With a slow server, a round can take minutes. It must not continue for an autoscaler that was changed or deleted.</summary>
+    private void ThrowIfOutdated(Round round)
+    {
+        if (_autoscalers.Get(round.Autoscaler.Key) is not { IsBeingDeleted: false } now || !HaveSameSpec(round.Autoscaler, now))
+            throw ApiErrors.Conflict(new GroupResource("autoscaling", "horizontalpodautoscalers"), round.Autoscaler.Name);
+    }
 
     /// <returns>The new status.</returns>
     private async Task<HorizontalPodAutoscalerStatus> ScaleAsync(string key, Round round, CancellationToken cancellationToken)
@@ -166,6 +176,7 @@ public sealed class PodAutoscalerController : KeyedController
         var metrics = round.Spec.Metrics ?? [];
         foreach (var metric in metrics)
         {
+            ThrowIfOutdated(round);
             try
             {
                 var proposal = await _metrics.EvaluateAsync(metric, target, ToleranceOf(round.Spec), cancellationToken);
@@ -196,6 +207,7 @@ public sealed class PodAutoscalerController : KeyedController
         HorizontalPodAutoscalerStatus status,
         int replicas, string reason, CancellationToken cancellationToken)
     {
+        ThrowIfOutdated(round);
         try
         {
             await _scales.UpdateAsync(round.Autoscaler.Namespace, round.Spec.ScaleTargetRef!, scale, replicas, cancellationToken);
