@@ -2,11 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Makes two corrections to all handshakes of the process, for which .NET has no options. Does nothing without OpenSSL 3.
+/// <summary>Makes three corrections to all handshakes of the process, for which .NET has no options. Does nothing without OpenSSL 3.
 /// </summary>
 /// <remarks>
 /// <para>Clients do not offer post-handshake authentication (TLS 1.3), as in Go. A server could otherwise ask for the certificate hundreds
 /// of times in one record. Each request costs a signature, and the replies pile up until the client writes again.</para>
+/// <para>A connection ends after too many messages that carry no data: key updates, session tickets and warnings. A peer could otherwise
+/// keep a thread busy with them, because they are handled inside a read.</para>
 /// <para>The thread's error queue is cleared whenever a handshake waits for input. OpenSSL builds its own chain from what a peer sends. If
 /// a certificate names an authority that was sent with it, but was not signed by it, the failed check stays in the queue, and .NET closes
 /// the connection without an error message. Fatal errors are not affected, because they do not wait.</para>
@@ -18,22 +20,28 @@ internal static unsafe partial class OpenSslHandshakes
     private const int ConnectionClass = 0; // CRYPTO_EX_INDEX_SSL: whoever has an index of this class hears of each new connection
     private const int Starts = 0x10; // SSL_CB_HANDSHAKE_START: nothing has been sent yet
     private const int Leaves = 0x02; // SSL_CB_EXIT: the handshake returns to its caller
+    private const int AdvancesOrAlerts = 0x01 | 0x4000; // SSL_CB_LOOP and SSL_CB_ALERT
+    private const int InputEnded = 2; // SSL_RECEIVED_SHUTDOWN: reads fail from now on
     private const int Reading = 3; // SSL_READING: it waits for the peer
 
-    private static readonly Lazy<bool> Installed = new(Install);
+    /// <summary>A handshake has about 20 steps, and a key update three.</summary>
+    private const int MostSteps = 128;
+
+    /// <summary>Where each connection keeps its number of steps.</summary>
+    private static readonly Lazy<int> Index = new(Install);
 
     /// <summary>Affects the connections that are made after the first call.</summary>
-    public static void Correct() => _ = Installed.Value;
+    public static void Correct() => _ = Index.Value;
 
-    private static bool Install()
+    private static int Install()
     {
         try
         {
-            return OperatingSystem.IsLinux() && NewIndex(ConnectionClass, 0, 0, &Begins, 0, 0) >= 0;
+            return OperatingSystem.IsLinux() ? NewIndex(ConnectionClass, 0, 0, &Begins, 0, 0) : -1;
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
         {
-            return false;
+            return -1;
         }
     }
 
@@ -46,6 +54,9 @@ internal static unsafe partial class OpenSslHandshakes
     {
         if ((where & Starts) != 0) SetPostHandshakeAuth(connection, 0);
         if ((where & Leaves) != 0 && outcome < 0 && Want(connection) == Reading) ClearErrors();
+        if ((where & AdvancesOrAlerts) == 0) return;
+        var steps = GetData(connection, Index.Value) + 1;
+        if (SetData(connection, Index.Value, steps) == 0 || steps > MostSteps) SetShutdown(connection, InputEnded);
     }
 
     [LibraryImport(Crypto, EntryPoint = "CRYPTO_get_ex_new_index")]
@@ -60,6 +71,15 @@ internal static unsafe partial class OpenSslHandshakes
 
     [LibraryImport(Ssl, EntryPoint = "SSL_set_post_handshake_auth")]
     private static partial void SetPostHandshakeAuth(nint connection, int enabled);
+
+    [LibraryImport(Ssl, EntryPoint = "SSL_get_ex_data")]
+    private static partial nint GetData(nint connection, int index);
+
+    [LibraryImport(Ssl, EntryPoint = "SSL_set_ex_data")]
+    private static partial int SetData(nint connection, int index, nint value);
+
+    [LibraryImport(Ssl, EntryPoint = "SSL_set_shutdown")]
+    private static partial void SetShutdown(nint connection, int mode);
 
     [LibraryImport(Ssl, EntryPoint = "SSL_want")]
     private static partial int Want(nint connection);
