@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Server;
 using MiniKube.Node.Kubelet.Server.Spdy;
 

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
 
@@ -49,7 +50,11 @@ public sealed class KubeletEndpoints(
             Encoding.UTF8.GetBytes(new JsonObject { ["kubeletconfig"] = KubeletConfiguration.Of(settings) }.ToJsonString())));
     }
 
-    private RequestDelegate Session(RequestDelegate serve) => _sessions.Limit(turns.Limit(serve));
+    private RequestDelegate Session(RequestDelegate serve) => _sessions.Limit(http =>
+    {
+        turns.Limit(http, (string)http.Request.RouteValues["ns"]!);
+        return serve(http);
+    });
 
     private async Task HealthAsync(HttpContext http) => await HealthHandler.TryHandleAsync(http, health);
 

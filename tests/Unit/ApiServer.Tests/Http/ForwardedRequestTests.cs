@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
@@ -10,6 +11,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ApiServer.Tests.Http;
 
@@ -54,6 +56,20 @@ public sealed class ForwardedRequestTests
         Assert.Equal((code, counted, counted), (error.Code, _api.Counted.All().SingleOrDefault().Resource, _trace.Info.ResourceName));
     }
 
+    [Fact]
+    public async Task An_upgraded_connection_takes_turns_with_the_others_of_its_user()
+    {
+        Assert.True(RequestInfo.TryParse(Things, out RequestInfo info));
+        var http = new DefaultHttpContext { Request = { Method = "GET", Path = Things, QueryString = new QueryString("?watch=true") } };
+        http.Features.Set<IHttpUpgradeFeature>(new Upgrade());
+        ResourceRequests requests = RequestsWith(new FixedAuthorizer(AuthorizationDecision.Allow()));
+
+        await Assert.ThrowsAsync<StatusException>(() => requests.HandleAsync(http, info, Requests.User("alice"), _trace));
+
+        await using Stream connection = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
+        Assert.Equal(typeof(SessionTurns), connection.GetType().DeclaringType);
+    }
+
     private ResourceRequests RequestsWith(IAuthorizer authorizer) => new(new ServedResources(null!, ResourceTable.All),
         new AggregatedRequests(new AggregatedApis { Current = [_api] }, null!, null!, _ => false, _time), authorizer,
         null!, new RequestShares(), null!, null!, new ServerReach(_time, null!, null!, null!));
@@ -65,5 +81,12 @@ public sealed class ForwardedRequestTests
         if (path == Things)
             http.Request.QueryString = new QueryString("?watch=true"); // a watch needs no seats
         return requests.HandleAsync(http, info, Requests.User("alice"), _trace);
+    }
+
+    private sealed class Upgrade : IHttpUpgradeFeature
+    {
+        public bool IsUpgradableRequest => true;
+
+        public Task<Stream> UpgradeAsync() => Task.FromResult(Stream.Null);
     }
 }

@@ -13,6 +13,8 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Selectors;
+using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
@@ -27,6 +29,7 @@ public sealed class ResourceRequests(
     private readonly WriteBatcher _batcher = new();
     private readonly WebhookWaits _webhooks = new(reach.Time);
     private readonly ForwardingPace _pace = new(reach.Time);
+    private readonly SessionTurns _sessions = new(new KeyedLocks(SessionTurns.AtOnce));
 
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
@@ -129,6 +132,7 @@ public sealed class ResourceRequests(
     private Task EnterForwardedAsync(HttpContext http, RequestShares.Share share, UserInfo user)
     {
         share.EnterForwarded();
+        _sessions.Limit(http, RequestShares.KeyOf(user));
         return _pace.WaitAsync(user, http.RequestAborted);
     }
 

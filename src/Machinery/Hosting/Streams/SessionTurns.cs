@@ -1,0 +1,64 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using MiniKube.Machinery.Hosting.Loops;
+
+namespace MiniKube.Machinery.Hosting.Streams;
+
+/// <summary>Makes the sessions of a tenant take turns at handling their input, so that a flood of frames cannot occupy all threads.
+/// A turn begins when a read has returned, and ends as soon as the session waits for anything. So a slow client, pod or runtime never
+/// holds one. Thread-safe.</summary>
+/// <param name="turns">One lock per tenant.</param>
+public sealed class SessionTurns(KeyedLocks turns)
+{
+    /// <summary>How many turns of one tenant should run at the same time.</summary>
+    public static readonly int AtOnce = Math.Max(1, Environment.ProcessorCount / 4);
+
+    /// <summary>A turn includes further reads up to this size, because switching threads for each would slow down large copies.</summary>
+    private const int BytesPerTurn = 64 * 1024, LeastBytesPerRead = 2 * 1024;
+
+    /// <summary>What is left of the turn that this thread is running; 0 outside of a turn.</summary>
+    [ThreadStatic]
+    private static int _bytesLeft;
+
+    /// <summary>Applies to the connection, if the request upgrades it to any protocol.</summary>
+    public void Limit(HttpContext http, string tenant)
+    {
+        if (http.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true } upgrade)
+            http.Features.Set<IHttpUpgradeFeature>(new Upgrade(upgrade, this, tenant));
+    }
+
+    private Task CountAsync(string tenant, int length)
+    {
+        _bytesLeft = Math.Max(0, _bytesLeft - Math.Max(length, LeastBytesPerRead));
+        if (_bytesLeft > 0) return Task.CompletedTask;
+        var begun = new TaskCompletionSource();
+        _ = RunTurnAsync(tenant, begun);
+        return begun.Task;
+    }
+
+    private async Task RunTurnAsync(string tenant, TaskCompletionSource begun)
+    {
+        using var turn = await turns.EnterAsync(tenant, CancellationToken.None).ConfigureAwait(false);
+        await Task.Yield();
+        _bytesLeft = BytesPerTurn;
+        begun.SetResult(); // runs the session on this thread until it waits
+        _bytesLeft = 0;
+    }
+
+    private sealed class Upgrade(IHttpUpgradeFeature inner, SessionTurns turns, string tenant) : IHttpUpgradeFeature
+    {
+        public bool IsUpgradableRequest => inner.IsUpgradableRequest;
+
+        public async Task<Stream> UpgradeAsync() => new Connection(await inner.UpgradeAsync().ConfigureAwait(false), turns, tenant);
+    }
+
+    private sealed class Connection(Stream inner, SessionTurns turns, string tenant) : StreamFilter(inner)
+    {
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            var length = await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            await turns.CountAsync(tenant, length).ConfigureAwait(false);
+            return length;
+        }
+    }
+}
