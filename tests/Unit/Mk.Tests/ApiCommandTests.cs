@@ -12,7 +12,7 @@ public abstract class ApiCommandTests : IAsyncLifetime
 
     private const string Resources = """
         {"items": [{"metadata": {}, "versions": [{"version": "v1", "resources": [
-          {"resource": "configmaps", "singularResource": "configmap", "scope": "Namespaced", "responseKind": {"kind": "ConfigMap"}}
+          {"resource": "configmaps", "scope": "Namespaced", "responseKind": {"kind": "ConfigMap"}}
         ]}]}]}
         """;
 

@@ -18,7 +18,7 @@ public sealed record ResourceType
     /// <summary>The name in paths: <c>deployments</c>.</summary>
     public required string Plural { get; init; }
 
-    public string Singular { get => field is { Length: > 0 } ? field : field = Kind.ToLowerInvariant(); init; }
+    public string Singular { get => field ??= Kind.ToLowerInvariant(); init; }
 
     public string ListKind { get => field ??= Kind + "List"; init; }
 

@@ -55,7 +55,7 @@ public sealed class ApiDiscovery(KubeClient client)
             Version = version,
             Kind = kind,
             Plural = Text(resource, "resource"),
-            Singular = Text(resource, "singularResource"),
+            Singular = Text(resource, "singularResource") is { Length: > 0 } singular ? singular : kind.ToLowerInvariant(),
             Namespaced = Text(resource, "scope") == "Namespaced",
             ShortNames = Strings(resource, "shortNames"),
             Categories = Strings(resource, "categories"),

@@ -28,10 +28,6 @@ public sealed class ResourceTypeTests
         { typeof(PodDisruptionBudget), "/apis/policy/v1/namespaces/ns/poddisruptionbudgets" },
     };
 
-    [Fact]
-    public void An_empty_singular_name_defaults_to_the_kind() =>
-        Assert.Equal("configmap", (BuiltInResources.Of<ConfigMap>() with { Singular = "" }).Singular);
-
     [Theory]
     [MemberData(nameof(Collections))]
     public void A_kind_is_served_where_kubernetes_serves_it(Type type, string path) =>
