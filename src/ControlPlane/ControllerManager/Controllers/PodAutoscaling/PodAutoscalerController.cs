@@ -71,7 +71,8 @@ public sealed class PodAutoscalerController : KeyedController
     /// <summary>With a slow server, a round can take minutes. It must not continue for an autoscaler that was changed or deleted.</summary>
     private void ThrowIfOutdated(Round round)
     {
-        if (_autoscalers.Get(round.Autoscaler.Key) is not { IsBeingDeleted: false } now || !HaveSameSpec(round.Autoscaler, now))
+        if (_autoscalers.Get(round.Autoscaler.Key) is not { IsBeingDeleted: false } now || now.Uid != round.Autoscaler.Uid
+            || !HaveSameSpec(round.Autoscaler, now))
             throw ApiErrors.Conflict(new GroupResource("autoscaling", "horizontalpodautoscalers"), round.Autoscaler.Name);
     }
 
@@ -127,6 +128,7 @@ public sealed class PodAutoscalerController : KeyedController
             return status.With(AutoscalerStatus.ScalingActive, false, new Reason("AmbiguousSelector", problem), Now);
         }
         var (wanted, metrics, active) = await EvaluateAsync(round, target, cancellationToken);
+        ThrowIfOutdated(round);
         status = (status with { CurrentMetrics = metrics }).With(AutoscalerStatus.ScalingActive, wanted is not null, active, Now);
         if (wanted is null) return status;
 
