@@ -23,6 +23,7 @@ public sealed class KeyUpdateTests
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;
+        using var timeout = late.Token.Register(client.Kill);
 
         try
         {

@@ -29,7 +29,7 @@ public static class ClientTls
     {
         var (connect, filter) = (handler.ConnectCallback ?? HttpConnections.ConnectAsync, handler.PlaintextStreamFilter);
         handler.SslOptions.AllowRenegotiation = false; // a second handshake would not be limited
-        OpenSslHandshakes.Correct(); // nor would later requests for the certificate
+        OpenSslHandshakes.Configure(); // for the whole process
         handler.ConnectCallback = async (context, cancellationToken) => new HandshakeStream(
             await connect(context, cancellationToken).ConfigureAwait(false), context.DnsEndPoint.Host,
             anyHost ? 0 : HandshakeStream.UsualBytes);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Makes three corrections to all handshakes of the process, for which .NET has no options. Does nothing without OpenSSL 3.
+/// <summary>Changes three things in all TLS connections of the process. .NET has no options for them. Does nothing without OpenSSL 3.
 /// </summary>
 /// <remarks>
 /// <para>Clients do not offer post-handshake authentication (TLS 1.3), as in Go. A server could otherwise ask for the certificate hundreds
@@ -31,7 +31,7 @@ internal static unsafe partial class OpenSslHandshakes
     private static readonly Lazy<int> Index = new(Install);
 
     /// <summary>Affects the connections that are made after the first call.</summary>
-    public static void Correct() => _ = Index.Value;
+    public static void Configure() => _ = Index.Value;
 
     private static int Install()
     {

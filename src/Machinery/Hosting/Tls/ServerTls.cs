@@ -46,7 +46,7 @@ public static class ServerTls
     public static void Configure(HttpsConnectionAdapterOptions https, Func<X509Certificate2> certificate,
         Func<X509Certificate2Collection>? trust, ClientCertificates clients)
     {
-        OpenSslHandshakes.Correct();
+        OpenSslHandshakes.Configure();
         https.SslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13;
         https.ServerCertificateSelector = (_, _) => certificate();
         https.CheckCertificateRevocation = false;

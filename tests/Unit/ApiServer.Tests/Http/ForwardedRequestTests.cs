@@ -57,7 +57,7 @@ public sealed class ForwardedRequestTests
     }
 
     [Fact]
-    public async Task An_upgraded_connection_takes_turns_with_the_others_of_its_user()
+    public async Task The_upgraded_connection_of_a_forwarded_request_is_one_that_takes_turns()
     {
         Assert.True(RequestInfo.TryParse(Things, out RequestInfo info));
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = Things, QueryString = new QueryString("?watch=true") } };
