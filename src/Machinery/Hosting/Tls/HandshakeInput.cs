@@ -1,20 +1,27 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
 /// <summary>Limits what a client sends during its handshake. The platform verifies every certificate of a chain before anybody knows the
-/// client, which takes up to 15 ms for each kilobyte. So large handshakes take turns, and very large ones are refused.</summary>
-/// <param name="turn">Shared by the connections of a port.</param>
-internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) : PipeReader, IDuplexPipe
+/// client, which takes up to 15 ms for each kilobyte. So large handshakes take turns, and very large ones are refused. Later,
+/// a connection takes a turn after many records: tiny or empty ones are handled inside a read, and could fill the thread pool.</summary>
+/// <param name="turn">For large handshakes. Shared by the connections of a port.</param>
+/// <param name="recordTurn">Shared likewise.</param>
+internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn, SemaphoreSlim recordTurn) : PipeReader, IDuplexPipe
 {
+    public const int RecordsPerTurn = 256;
+
     /// <summary>Enough for a ClientHello with post-quantum keys, and one certificate.</summary>
     private const int UsualBytes = 4 * 1024;
     private const int MostBytes = 12 * 1024;
 
     private readonly PipeReader _input = transport.Input;
+    private readonly RecordCounter _counter = new();
     private ReadOnlySequence<byte> _buffer;
+    private int _records;
     private long _left = MostBytes;
     private bool _hasTurn;
     private bool _hasEnded;
@@ -24,9 +31,9 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) 
     public PipeWriter Output => transport.Output;
 
     /// <summary>Serves a connection. <paramref name="next"/> does the handshake, and then calls <see cref="End"/>.</summary>
-    public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, SemaphoreSlim turn)
+    public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, SemaphoreSlim turn, SemaphoreSlim recordTurn)
     {
-        var (transport, input) = (connection.Transport, new HandshakeInput(connection.Transport, turn));
+        var (transport, input) = (connection.Transport, new HandshakeInput(connection.Transport, turn, recordTurn));
         connection.Transport = input;
         connection.Features.Set(input);
         try
@@ -40,7 +47,7 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) 
         }
     }
 
-    /// <summary>From now on, everything is passed on.</summary>
+    /// <summary>From now on, the size of the input is not limited.</summary>
     public void End()
     {
         EndTurn();
@@ -48,19 +55,21 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) 
     }
 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
-        _hasEnded ? _input.ReadAsync(cancellationToken) : ReadHandshakeAsync(cancellationToken);
+        _hasEnded ? ReadRecordsAsync(cancellationToken) : ReadHandshakeAsync(cancellationToken);
 
     public override bool TryRead(out ReadResult result)
     {
         result = default;
-        return _hasEnded && _input.TryRead(out result);
+        return false; // only ReadAsync can wait for a turn
     }
 
     public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
 
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
-        if (!_hasEnded) _left -= _buffer.Slice(0, consumed).Length;
+        var bytes = _buffer.Slice(0, consumed);
+        _left -= bytes.Length;
+        _records += _counter.Read(bytes);
         _input.AdvanceTo(consumed, examined);
     }
 
@@ -82,6 +91,23 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) 
         }
 
         return new ReadResult(_buffer, read.IsCanceled, read.IsCompleted && _buffer.Length == read.Buffer.Length);
+    }
+
+    /// <summary>A turn is one pass through the queue of the thread pool, so other work waits for only a few such reads.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ReadResult> ReadRecordsAsync(CancellationToken cancellationToken)
+    {
+        if (_records >= RecordsPerTurn)
+        {
+            await recordTurn.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await Task.Yield();
+            recordTurn.Release();
+            _records = 0;
+        }
+
+        var read = await _input.ReadAsync(cancellationToken).ConfigureAwait(false);
+        _buffer = read.Buffer;
+        return read;
     }
 
     private void EndTurn()

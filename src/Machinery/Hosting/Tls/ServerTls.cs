@@ -31,8 +31,8 @@ public static class ServerTls
     public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
         ClientCertificates clients)
     {
-        var turn = new SemaphoreSlim(1);
-        listen.Use(next => connection => HandshakeInput.ServeAsync(connection, next, turn));
+        var (turn, recordTurn) = (new SemaphoreSlim(1), new SemaphoreSlim(1));
+        listen.Use(next => connection => HandshakeInput.ServeAsync(connection, next, turn, recordTurn));
         listen.UseHttps(https => Configure(https, certificate, trust, clients));
         listen.Use(next => connection =>
         {
