@@ -10,17 +10,17 @@ namespace MiniKube.Machinery.Hosting.Streams;
 /// <param name="turns">One lock per tenant.</param>
 public sealed class SessionTurns(KeyedLocks turns)
 {
-    /// <summary>How many turns of one tenant should run at the same time.</summary>
+    /// <summary>The recommended number of concurrent turns per tenant.</summary>
     public static readonly int AtOnce = Math.Max(1, Environment.ProcessorCount / 4);
 
     /// <summary>A turn includes further reads up to this size, because switching threads for each would slow down large copies.</summary>
     private const int BytesPerTurn = 64 * 1024, LeastBytesPerRead = 2 * 1024;
 
-    /// <summary>What is left of the turn that this thread is running; 0 outside of a turn.</summary>
+    /// <summary>The bytes that remain in the current turn of this thread, or 0 if it has none.</summary>
     [ThreadStatic]
     private static int _bytesLeft;
 
-    /// <summary>Applies to the connection, if the request upgrades it to any protocol.</summary>
+    /// <summary>Limits the connection if the request upgrades it to another protocol.</summary>
     public void Limit(HttpContext http, string tenant)
     {
         if (http.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true } upgrade)

@@ -1,6 +1,6 @@
 namespace MiniKube.Machinery.Hosting.Streams;
 
-/// <summary>Passes everything on to a stream that it owns. Override the asynchronous read or write: nothing can bypass them, because the
+/// <summary>Wraps and owns another stream. Override the asynchronous read or write: nothing can bypass them, because the
 /// other overloads call them or are not supported.</summary>
 public abstract class StreamFilter(Stream inner) : Stream
 {

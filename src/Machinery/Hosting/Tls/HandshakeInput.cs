@@ -47,7 +47,7 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn, 
         }
     }
 
-    /// <summary>From now on, the size of the input is not limited.</summary>
+    /// <summary>Removes the size limit when the handshake is complete.</summary>
     public void End()
     {
         EndTurn();

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Changes three things in all TLS connections of the process. .NET has no options for them. Does nothing without OpenSSL 3.
+/// <summary>Applies settings that .NET does not expose to all TLS connections of the process. Has no effect without OpenSSL 3.
 /// </summary>
 /// <remarks>
 /// <para>Clients do not offer post-handshake authentication (TLS 1.3), as in Go. A server could otherwise ask for the certificate hundreds
@@ -24,10 +24,10 @@ internal static unsafe partial class OpenSslHandshakes
     private const int InputEnded = 2; // SSL_RECEIVED_SHUTDOWN: reads fail from now on
     private const int Reading = 3; // SSL_READING: it waits for the peer
 
-    /// <summary>A handshake has about 20 steps, and a key update three.</summary>
+    /// <summary>A handshake takes about 20 steps, and each key update takes three.</summary>
     private const int MostSteps = 128;
 
-    /// <summary>Where each connection keeps its number of steps.</summary>
+    /// <summary>The index at which OpenSSL stores the step count of a connection.</summary>
     private static readonly Lazy<int> Index = new(Install);
 
     /// <summary>Affects the connections that are made after the first call.</summary>

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Counts the records in the bytes of a TLS connection. A header has five bytes, of which the last two are a length.</summary>
+/// <summary>Counts the records of a TLS connection. Each has a five-byte header that ends with the length of its body.</summary>
 internal sealed class RecordCounter
 {
     private int _headerBytes;
