@@ -40,7 +40,8 @@ public sealed class PausedMonitorTests
             await _api.UntilAsync(() => _api.All("configmaps").Count == 0, "the owner in another group is deleted");
 
             await ResumeAsync(server, () => server.Patched.Contains("owner"));
-            Assert.Equal(["dependent", "owner"], server.Patched.Take(2));
+            // The server forgets patches, so each further search finds the dependent again.
+            Assert.Equal(["dependent", "owner"], server.Patched.Distinct());
         });
     }
 
