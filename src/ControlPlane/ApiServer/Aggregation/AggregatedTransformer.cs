@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
@@ -14,7 +15,10 @@ internal sealed class AggregatedTransformer(string target, UserInfo user, bool i
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     private static readonly string[] OwnHeaders =
-        ["Set-Cookie", "Strict-Transport-Security", "Alt-Svc", "Clear-Site-Data", "Refresh", Auditor.IdHeader];
+    [
+        "Set-Cookie", "Strict-Transport-Security", "Alt-Svc", "Clear-Site-Data", "Refresh", "Service-Worker-Allowed", "NEL", "Report-To",
+        Auditor.IdHeader,
+    ];
 
     /// <summary>Called when the server agrees to switch protocols.</summary>
     public Action? OnUpgrade { get; init; }
@@ -42,13 +46,25 @@ internal sealed class AggregatedTransformer(string target, UserInfo user, bool i
             throw RedirectRefused();
         if (proxyResponse.StatusCode == HttpStatusCode.SwitchingProtocols)
             OnUpgrade?.Invoke();
-        // Parsing would split a list into one header for each item, which together can far exceed the limit for headers.
-        foreach (string name in proxyResponse.Headers.NonValidated.Select(h => h.Key).Where(IsOwn).ToList())
-            proxyResponse.Headers.Remove(name);
+        RemoveOwn(proxyResponse.Headers);
         bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         if (isStream && httpContext.Response.StatusCode == StatusCodes.Status200OK)
             await httpContext.Response.Body.FlushAsync(cancellationToken);
         return copies;
+    }
+
+    public override ValueTask TransformResponseTrailersAsync(HttpContext httpContext, HttpResponseMessage proxyResponse,
+        CancellationToken cancellationToken)
+    {
+        RemoveOwn(proxyResponse.TrailingHeaders);
+        return base.TransformResponseTrailersAsync(httpContext, proxyResponse, cancellationToken);
+    }
+
+    private static void RemoveOwn(HttpResponseHeaders headers)
+    {
+        // Parsing would split a list into one header for each item, which together can far exceed the limit for headers.
+        foreach (string name in headers.NonValidated.Select(h => h.Key).Where(IsOwn).ToList())
+            headers.Remove(name);
     }
 
     private static bool IsOwn(string header) => OwnHeaders.Contains(header, StringComparer.OrdinalIgnoreCase)

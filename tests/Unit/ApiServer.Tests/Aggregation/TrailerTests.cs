@@ -7,15 +7,16 @@ namespace MiniKube.ApiServer.Tests.Aggregation;
 public sealed class TrailerTests
 {
     [Theory]
-    [InlineData("a\u0001")]
-    [InlineData("a\u007f")]
-    [InlineData("a\u00ff")]
-    public async Task A_trailer_that_cannot_be_sent_is_dropped(string value)
+    [InlineData("Invalid", "a\u0001")]
+    [InlineData("Invalid", "a\u007f")]
+    [InlineData("Invalid", "a\u00ff")]
+    [InlineData("Audit-ID", "forged")]
+    public async Task A_trailer_that_must_not_be_sent_is_dropped(string name, string value)
     {
         var (http, sent) = (new DefaultHttpContext(), new TrailersFeature());
         http.Features.Set<IHttpResponseTrailersFeature>(sent);
         using var response = new HttpResponseMessage();
-        response.TrailingHeaders.TryAddWithoutValidation("Invalid", ["a", value]);
+        response.TrailingHeaders.TryAddWithoutValidation(name, ["a", value]);
         response.TrailingHeaders.TryAddWithoutValidation("Valid", "a \t~");
 
         await new AggregatedTransformer("/", null!, isStream: false).TransformResponseTrailersAsync(http, response, default);
