@@ -251,7 +251,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             _pods, _parts.Health, _parts.Metrics,
             new ContainerLogs(lookup, _parts.Runtime, new LogReader(new KeyedLocks(), _parts.Time), _parts.Time),
             new Sessions(lookup, _parts.Runtime, _parts.Time, _parts.Log), new PortForwarding(lookup),
-            new SessionTurns(new KeyedLocks(SessionTurns.AtOnce)),
+            new InputTurns(),
             new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName,
                 () => NodeUsage.Read(_parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Node.MemoryBytes), _parts.Time),
             _services.ProbeMetrics, _parts.Settings);

@@ -18,13 +18,13 @@ public sealed class RecordTurnTests
     }
 
     [Theory]
-    [InlineData(HandshakeInput.RecordsPerTurn - 1, false)]
-    [InlineData(HandshakeInput.RecordsPerTurn, true)]
+    [InlineData(TlsInput.RecordsPerTurn - 1, false)]
+    [InlineData(TlsInput.RecordsPerTurn, true)]
     public async Task A_connection_waits_for_a_turn_after_many_records(int records, bool waits)
     {
         using SemaphoreSlim handshakes = new(1), taken = new(0);
         var pipe = new Pipe();
-        var input = new HandshakeInput(new Transport(pipe.Reader, pipe.Writer), handshakes, taken);
+        var input = new TlsInput(new Transport(pipe.Reader, pipe.Writer), handshakes, taken);
         input.End();
         await pipe.Writer.WriteAsync(Enumerable.Repeat(Record(17), records).SelectMany(bytes => bytes).ToArray());
         input.AdvanceTo((await input.ReadAsync()).Buffer.End);

@@ -31,7 +31,7 @@ public sealed class SessionTurnsTests : IAsyncLifetime
         var (runtime, time) = (_pods.World.Runtime, _pods.World.Time);
         var lookup = new ContainerLookup(_pods.Manager, runtime);
         new KubeletEndpoints(_pods.Manager, null!, null!, new(lookup, runtime, null!, time), new(lookup, runtime, time, null!), new(lookup),
-            new SessionTurns(_turns), null!, null!, null!).Map(_app);
+            new InputTurns(_turns), null!, null!, null!).Map(_app);
     }
 
     public async Task DisposeAsync()

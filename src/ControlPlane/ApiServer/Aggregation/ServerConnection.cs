@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
@@ -17,6 +18,7 @@ public sealed class ServerConnection
     private const int MaxHeadersKiB = 16;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+    private static readonly InputTurns Turns = new();
 
     private readonly Func<IPAddress, bool> _allows;
     private readonly Func<SslClientAuthenticationOptions> _tls;
@@ -75,7 +77,7 @@ public sealed class ServerConnection
     }.WithLimitedHandshakes());
 
     private async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellationToken) =>
-        new RecordsInTurns(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host);
+        Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host);
 
     private static SslClientAuthenticationOptions Tls(APIServiceSpec spec, Func<X509Certificate2>? identity)
     {

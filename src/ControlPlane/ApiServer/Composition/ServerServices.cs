@@ -31,7 +31,7 @@ public static class ServerServices
         services.AddSingleton<IObjectWriter>(s => new ServerWriter(storage.Registry, storage.Reader, s, time));
         services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
         services.AddSingleton(_ => new KubeletClient(options, time, RemoteAddress.IsRemote));
-        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote));
+        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns()));
         services.AddSingleton(new WebhookClients(storage.Reader, time, RemoteAddress.IsRemote));
         services.AddHttpForwarder();
         services.AddAggregation(options.Aggregation, storage.Caches);

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
@@ -36,10 +37,5 @@ public sealed class ConnectionTurns(Func<bool> isCongested) : IDisposable
     public void Dispose() => _turns.Dispose();
 
     /// <summary>A turn is one pass through the queue of the thread pool, so requests start no faster than that queue moves.</summary>
-    internal async ValueTask WaitAsync(CancellationToken cancellationToken)
-    {
-        await _turns.WaitAsync(cancellationToken);
-        await Task.Yield();
-        _turns.Release();
-    }
+    internal ValueTask WaitAsync(CancellationToken cancellationToken) => _turns.TakeTurnAsync(cancellationToken);
 }

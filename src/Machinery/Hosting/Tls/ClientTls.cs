@@ -24,15 +24,15 @@ public static class ClientTls
 
     /// <summary>For servers that users or nodes control, whose chains of certificates could take seconds to verify. Call it when the
     /// handler has its TLS options and callbacks.</summary>
-    /// <param name="anyHost">Whether users can choose among many hosts. Then the handshakes with all of them take turns.</param>
-    public static SocketsHttpHandler WithLimitedHandshakes(this SocketsHttpHandler handler, bool anyHost = false)
+    /// <param name="keyOf">Handshakes with the same key take turns. By default, it is the host.</param>
+    public static SocketsHttpHandler WithLimitedHandshakes(this SocketsHttpHandler handler,
+        Func<SocketsHttpConnectionContext, string>? keyOf = null)
     {
         var (connect, filter) = (handler.ConnectCallback ?? HttpConnections.ConnectAsync, handler.PlaintextStreamFilter);
         handler.SslOptions.AllowRenegotiation = false; // a second handshake would not be limited
         OpenSslHandshakes.Configure(); // for the whole process
         handler.ConnectCallback = async (context, cancellationToken) => new HandshakeStream(
-            await connect(context, cancellationToken).ConfigureAwait(false), context.DnsEndPoint.Host,
-            anyHost ? 0 : HandshakeStream.UsualBytes);
+            await connect(context, cancellationToken).ConfigureAwait(false), keyOf?.Invoke(context) ?? context.DnsEndPoint.Host);
         handler.PlaintextStreamFilter = (context, cancellationToken) =>
         {
             // In the tunnel of a proxy, the transport is another stream, and the handshake is not limited.

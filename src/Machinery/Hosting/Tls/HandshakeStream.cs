@@ -4,22 +4,22 @@ using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Limits the handshakes with a server, as <see cref="HandshakeInput"/> does for clients. Those with one host take turns, so that
-/// they cannot occupy all threads. Large ones also take turns with those of other hosts, and very large ones are refused.</summary>
-/// <param name="usualBytes">A handshake that is longer counts as large.</param>
-internal sealed class HandshakeStream(Stream inner, string host, int usualBytes) : StreamFilter(inner)
+/// <summary>Limits the handshakes with a server, as <see cref="TlsInput"/> does for clients. Those with the same key take turns, so that
+/// they cannot occupy all threads. Large ones also take turns with those of other keys, and very large ones are refused.</summary>
+/// <param name="key">Who can cause these handshakes: a host or a tenant.</param>
+internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(inner)
 {
     /// <summary>Enough for a ServerHello with post-quantum keys, and a chain of three certificates.</summary>
-    public const int UsualBytes = 6 * 1024;
+    private const int UsualBytes = 6 * 1024;
     private const int MostBytes = 16 * 1024;
 
-    public static readonly int AtOncePerHost = Math.Max(1, Environment.ProcessorCount / 2);
+    public static readonly int AtOncePerKey = Math.Max(1, Environment.ProcessorCount / 2);
 
-    private static readonly KeyedLocks HostTurns = new(AtOncePerHost);
+    private static readonly KeyedLocks KeyTurns = new(AtOncePerKey);
     private static readonly KeyedLocks LargeTurns = new();
 
     private int _received;
-    private IDisposable? _hostTurn;
+    private IDisposable? _keyTurn;
     private IDisposable? _largeTurn;
     private bool _hasEnded;
 
@@ -48,8 +48,8 @@ internal sealed class HandshakeStream(Stream inner, string host, int usualBytes)
         if (_received == 0) RefuseText(buffer.Span[..read]);
         _received += read;
         if (read == 0) return 0;
-        _hostTurn = await HostTurns.EnterAsync(host, cancellationToken).ConfigureAwait(false);
-        if (_received > usualBytes) _largeTurn = await LargeTurns.EnterAsync("", cancellationToken).ConfigureAwait(false);
+        _keyTurn = await KeyTurns.EnterAsync(key, cancellationToken).ConfigureAwait(false);
+        if (_received > UsualBytes) _largeTurn = await LargeTurns.EnterAsync("", cancellationToken).ConfigureAwait(false);
         if (Volatile.Read(ref _hasEnded)) EndTurn(); // disposed meanwhile
         return read;
     }
@@ -64,6 +64,6 @@ internal sealed class HandshakeStream(Stream inner, string host, int usualBytes)
     private void EndTurn()
     {
         Interlocked.Exchange(ref _largeTurn, null)?.Dispose();
-        Interlocked.Exchange(ref _hostTurn, null)?.Dispose();
+        Interlocked.Exchange(ref _keyTurn, null)?.Dispose();
     }
 }

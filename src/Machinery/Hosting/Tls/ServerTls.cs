@@ -32,11 +32,11 @@ public static class ServerTls
         ClientCertificates clients)
     {
         var (turn, recordTurn) = (new SemaphoreSlim(1), new SemaphoreSlim(1));
-        listen.Use(next => connection => HandshakeInput.ServeAsync(connection, next, turn, recordTurn));
+        listen.Use(next => connection => TlsInput.ServeAsync(connection, next, turn, recordTurn));
         listen.UseHttps(https => Configure(https, certificate, trust, clients));
         listen.Use(next => connection =>
         {
-            connection.Features.Get<HandshakeInput>()!.End();
+            connection.Features.Get<TlsInput>()!.End();
             return next(connection);
         });
     }

@@ -15,7 +15,7 @@ namespace MiniKube.Node.Kubelet.Server;
 /// <summary>The paths of the kubelet's port.</summary>
 public sealed class KubeletEndpoints(
     PodManager pods, HealthChecks health, MetricRegistry metrics, ContainerLogs logs, Sessions sessions, PortForwarding forwarding,
-    SessionTurns turns, StatsSummary stats, ProbeMetrics probes, KubeletSettings settings)
+    InputTurns turns, StatsSummary stats, ProbeMetrics probes, KubeletSettings settings)
 {
     private readonly NamespaceShares _logs = new(2000, "log streams");
     private readonly NamespaceShares _sessions = new(1000, "exec, attach and port-forward sessions",

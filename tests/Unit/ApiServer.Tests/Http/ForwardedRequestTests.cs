@@ -67,7 +67,7 @@ public sealed class ForwardedRequestTests
         await Assert.ThrowsAsync<StatusException>(() => requests.HandleAsync(http, info, Requests.User("alice"), _trace));
 
         await using Stream connection = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
-        Assert.Equal(typeof(SessionTurns), connection.GetType().DeclaringType);
+        Assert.Equal(typeof(InputTurns), connection.GetType().DeclaringType);
     }
 
     private ResourceRequests RequestsWith(IAuthorizer authorizer) => new(new ServedResources(null!, ResourceTable.All),

@@ -12,6 +12,7 @@ using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Streams;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -23,6 +24,7 @@ public sealed class PodProxyTests : IAsyncLifetime
     private const string Prefix = "/api/v1/namespaces/default/pods/p/proxy";
     private const string RedirectRefused = "502 the backend attempted to redirect this request, which is not permitted";
     private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false });
+    private readonly KeyedLocks _turns = new();
     private LoopbackServer _backend = null!;
 
     public async Task InitializeAsync() => _backend = await LoopbackServer.StartAsync(AnswerAsync);
@@ -130,9 +132,24 @@ public sealed class PodProxyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_response_waits_for_a_turn_of_its_user()
+    {
+        await using LoopbackServer front = await FrontAsync(_ => true);
+        Task<string> late;
+        using (await _turns.EnterAsync("waiting", default))
+        {
+            late = GetAsync(front, Prefix + "/?user=waiting");
+            for (int i = 0; i < 10; i++)
+                Assert.StartsWith("GET /", await GetAsync(front, Prefix + "/?user=other"), StringComparison.Ordinal);
+            Assert.False(late.IsCompleted);
+        }
+        Assert.StartsWith("GET /", await late, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task No_connection_is_kept_for_a_later_request()
     {
-        using var backends = new BackendClient(_ => true);
+        using var backends = new BackendClient(_ => true, new InputTurns());
         Assert.NotEqual(await ConnectionAsync(), await ConnectionAsync());
 
         async Task<string> ConnectionAsync()
@@ -241,10 +258,11 @@ public sealed class PodProxyTests : IAsyncLifetime
             """);
         return await LoopbackServer.StartAsync(async http =>
         {
-            RequestContext context = Requests.Context(objects, "", "pods", name: "p", subresource: "proxy", services: services =>
+            UserInfo user = Requests.User(http.Request.Query["user"].ToString());
+            RequestContext context = Requests.Context(objects, "", "pods", name: "p", user: user, subresource: "proxy", services: s =>
             {
-                services.AddHttpForwarder().AddSingleton(typeof(ILogger<>), typeof(NullLogger<>));
-                services.AddSingleton(new BackendClient(allows)).AddSingleton<ServerLifetime>();
+                s.AddHttpForwarder().AddSingleton(typeof(ILogger<>), typeof(NullLogger<>));
+                s.AddSingleton(new BackendClient(allows, new InputTurns(_turns))).AddSingleton<ServerLifetime>();
             });
             CallerCredentials.Remove(http.Request.Headers, new RequestHeaderOptions());
             try

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
 using Yarp.ReverseProxy.Forwarder;
@@ -42,7 +43,8 @@ internal static class ReverseProxy
         IHttpForwarder forwarder = context.Services.GetRequiredService<IHttpForwarder>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken,
             context.Services.GetRequiredService<ServerLifetime>().Draining);
-        await SendAsync(forwarder, http, backend, client, transformer, stop.Token);
+        using var ofTenant = new HttpMessageInvoker(new TenantHandler(client, RequestShares.KeyOf(context.User)));
+        await SendAsync(forwarder, http, backend, ofTenant, transformer, stop.Token);
     }
 
     /// <exception cref="StatusException">400: the target is not escaped; 503: the backend cannot be reached; or what the transformer has
@@ -73,5 +75,14 @@ internal static class ReverseProxy
         }
         Exception? cause = fault?.InnerException ?? fault;
         return transformer.Unreachable(cause is OperationCanceledException or TimeoutException ? "i/o timeout" : cause?.Message);
+    }
+
+    private sealed class TenantHandler(HttpMessageInvoker client, string tenant) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            request.Options.Set(UnsharedConnections.Tenant, tenant);
+            return client.SendAsync(request, cancellationToken);
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
@@ -8,12 +9,14 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
 internal sealed class UnsharedConnections : DelegatingHandler
 {
+    /// <summary>Who has caused a request. The connections of a tenant take turns at their handshakes and responses.</summary>
+    public static readonly HttpRequestOptionsKey<string> Tenant = new(nameof(Tenant));
+
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
-    /// <param name="anyHost">See <see cref="ClientTls.WithLimitedHandshakes"/>.</param>
     public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout,
-        bool anyHost = false) =>
+        InputTurns turns) =>
         InnerHandler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -22,9 +25,10 @@ internal sealed class UnsharedConnections : DelegatingHandler
             ActivityHeadersPropagator = null,
             ConnectTimeout = connectTimeout,
             PooledConnectionLifetime = TimeSpan.Zero,
-            ConnectCallback = (context, cancellationToken) => ConnectAsync(context, allows, cancellationToken),
+            ConnectCallback = async (context, cancellationToken) =>
+                turns.Limit(await ConnectAsync(context, allows, cancellationToken), TenantOf(context)),
             SslOptions = tls,
-        }.WithoutRetries().WithLimitedHandshakes(anyHost);
+        }.WithoutRetries().WithLimitedHandshakes(TenantOf);
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -40,6 +44,9 @@ internal sealed class UnsharedConnections : DelegatingHandler
             throw;
         }
     }
+
+    private static string TenantOf(SocketsHttpConnectionContext context) =>
+        context.InitialRequestMessage.Options.TryGetValue(Tenant, out string? tenant) ? tenant : "";
 
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, Func<IPAddress, bool> allows,
         CancellationToken cancellationToken)

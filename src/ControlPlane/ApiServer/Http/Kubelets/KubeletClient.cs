@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
@@ -19,7 +20,7 @@ public sealed class KubeletClient : IDisposable
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
     public KubeletClient(ApiServerOptions options, TimeProvider time, Func<IPAddress, bool> allows) =>
-        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), TimeSpan.FromSeconds(5)));
+        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), TimeSpan.FromSeconds(5), new InputTurns()));
 
     /// <summary>Requests must name the node in their Host header, against which the certificate is verified.</summary>
     public HttpMessageInvoker Invoker { get; }

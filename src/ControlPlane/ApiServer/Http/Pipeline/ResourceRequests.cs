@@ -29,7 +29,7 @@ public sealed class ResourceRequests(
     private readonly WriteBatcher _batcher = new();
     private readonly WebhookWaits _webhooks = new(reach.Time);
     private readonly ForwardingPace _pace = new(reach.Time);
-    private readonly SessionTurns _sessions = new(new KeyedLocks(SessionTurns.AtOnce));
+    private readonly InputTurns _sessions = new();
 
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)

@@ -2,15 +2,20 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Limits what a client sends during its handshake. The platform verifies every certificate of a chain before anybody knows the
-/// client, which takes up to 15 ms for each kilobyte. So large handshakes take turns, and very large ones are refused. Later,
-/// a connection takes a turn after many records: tiny or empty ones are handled inside a read, and could fill the thread pool.</summary>
+/// <summary>Sits below TLS, and limits the work that a client can cause there.</summary>
+/// <remarks>
+/// <para>The platform verifies every certificate of a chain before the client is known, which takes up to 15 ms for each kilobyte. So large
+/// handshakes take turns, and very large ones are refused.</para>
+/// <para>After the handshake, a connection takes a turn after many records. Tiny or empty records are handled inside a read, and could
+/// otherwise fill the thread pool.</para>
+/// </remarks>
 /// <param name="turn">For large handshakes. Shared by the connections of a port.</param>
 /// <param name="recordTurn">Shared likewise.</param>
-internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn, SemaphoreSlim recordTurn) : PipeReader, IDuplexPipe
+internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, SemaphoreSlim recordTurn) : PipeReader, IDuplexPipe
 {
     public const int RecordsPerTurn = 256;
 
@@ -33,7 +38,7 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn, 
     /// <summary>Serves a connection. <paramref name="next"/> does the handshake, and then calls <see cref="End"/>.</summary>
     public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, SemaphoreSlim turn, SemaphoreSlim recordTurn)
     {
-        var (transport, input) = (connection.Transport, new HandshakeInput(connection.Transport, turn, recordTurn));
+        var (transport, input) = (connection.Transport, new TlsInput(connection.Transport, turn, recordTurn));
         connection.Transport = input;
         connection.Features.Set(input);
         try
@@ -93,15 +98,12 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn, 
         return new ReadResult(_buffer, read.IsCanceled, read.IsCompleted && _buffer.Length == read.Buffer.Length);
     }
 
-    /// <summary>A turn is one pass through the queue of the thread pool, so other work waits for only a few such reads.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> ReadRecordsAsync(CancellationToken cancellationToken)
     {
         if (_records >= RecordsPerTurn)
         {
-            await recordTurn.WaitAsync(cancellationToken).ConfigureAwait(false);
-            await Task.Yield();
-            recordTurn.Release();
+            await recordTurn.TakeTurnAsync(cancellationToken).ConfigureAwait(false);
             _records = 0;
         }
 

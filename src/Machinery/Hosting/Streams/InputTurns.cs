@@ -1,0 +1,79 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using MiniKube.Machinery.Hosting.Loops;
+
+namespace MiniKube.Machinery.Hosting.Streams;
+
+/// <summary>Makes the connections of a tenant take turns at handling their input, so that a flood of tiny frames, chunks or TLS records
+/// cannot occupy all threads. A turn begins when a read has returned, and ends as soon as the reader waits for anything. So a slow client,
+/// pod or runtime never holds one. Thread-safe.</summary>
+/// <param name="turns">One lock per tenant.</param>
+public sealed class InputTurns(KeyedLocks turns)
+{
+    /// <summary>The number of concurrent turns per tenant.</summary>
+    private static readonly int AtOnce = Math.Max(1, Environment.ProcessorCount / 4);
+
+    /// <summary>A turn includes further reads up to this size, because switching threads for each would slow down large copies.</summary>
+    private const int BytesPerTurn = 64 * 1024, LeastBytesPerRead = 2 * 1024;
+
+    /// <summary>The bytes that remain in the current turn of this thread, or 0 if it has none.</summary>
+    [ThreadStatic]
+    private static int _bytesLeft;
+
+    public InputTurns()
+        : this(new KeyedLocks(AtOnce))
+    {
+    }
+
+    /// <returns>Owns the connection. If a read is canceled, the input that it was holding is lost.</returns>
+    public Stream Limit(Stream connection, string tenant) => new Connection(connection, this, tenant);
+
+    /// <summary>Limits the connection if the request upgrades it to another protocol.</summary>
+    public void Limit(HttpContext http, string tenant)
+    {
+        if (http.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true } upgrade)
+            http.Features.Set<IHttpUpgradeFeature>(new Upgrade(upgrade, this, tenant));
+    }
+
+    private Task CountAsync(string tenant, int length, CancellationToken cancellationToken)
+    {
+        _bytesLeft = Math.Max(0, _bytesLeft - Math.Max(length, LeastBytesPerRead));
+        if (_bytesLeft > 0) return Task.CompletedTask;
+        var begun = new TaskCompletionSource();
+        _ = RunTurnAsync(tenant, begun, cancellationToken);
+        return begun.Task;
+    }
+
+    private async Task RunTurnAsync(string tenant, TaskCompletionSource begun, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var turn = await turns.EnterAsync(tenant, cancellationToken).ConfigureAwait(false);
+            await Task.Yield();
+            _bytesLeft = BytesPerTurn;
+            begun.SetResult(); // runs the reader on this thread until it waits
+            _bytesLeft = 0;
+        }
+        catch (OperationCanceledException)
+        {
+            begun.SetCanceled(cancellationToken);
+        }
+    }
+
+    private sealed class Upgrade(IHttpUpgradeFeature inner, InputTurns turns, string tenant) : IHttpUpgradeFeature
+    {
+        public bool IsUpgradableRequest => inner.IsUpgradableRequest;
+
+        public async Task<Stream> UpgradeAsync() => turns.Limit(await inner.UpgradeAsync().ConfigureAwait(false), tenant);
+    }
+
+    private sealed class Connection(Stream inner, InputTurns turns, string tenant) : StreamFilter(inner)
+    {
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            var length = await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            await turns.CountAsync(tenant, length, cancellationToken).ConfigureAwait(false);
+            return length;
+        }
+    }
+}
