@@ -22,6 +22,9 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
 
     public static AggregatedOpenApi None { get; } = new(null, [], []);
 
+    /// <summary>Of version 2, which paths refer to.</summary>
+    public JsonObject Parameters { get; init; } = [];
+
     /// <summary>Why the document of version 2 is left out; null if it is used, or if the server has none.</summary>
     public string? Problem { get; init; }
 
@@ -95,24 +98,23 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
     {
         if (Parse(document) is not { } v2 || v2["definitions"] is not JsonObject definitions)
             return document.Length == 0 ? None : None with { Problem = "it is not a JSON object with definitions" };
-        try
-        {
-            OpenApiProtobuf.Definitions(definitions);
-        }
-        catch (Exception e) when (e is InvalidOperationException or FormatException or NullReferenceException or ArgumentNullException)
-        {
-            return None with { Problem = "a member of a definition has the wrong type" };
-        }
-        if (definitions.FirstOrDefault(d => !IsReadable(d.Value, definitions)).Key is { } name)
-            return None with { Problem = $"the definition {name[..Math.Min(name.Length, 200)]} has an invalid type or reference" };
         var paths = new JsonObject((v2["paths"] as JsonObject ?? [])
             .Where(p => p.Key.TrimEnd('/') == root || p.Key.StartsWith(root + "/", StringComparison.Ordinal))
             .Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone())));
+        JsonObject parameters = v2["parameters"] as JsonObject ?? [];
+        string? problem = FindInvalid("definition", definitions, d => OpenApiShapes.IsSchema(d) && IsReadable(d, definitions))
+            ?? FindInvalid("path", paths, OpenApiShapes.IsPath)
+            ?? FindInvalid("parameter", parameters, OpenApiShapes.IsParameter);
         // Encoding can replace a character with an escape sequence of six.
-        return definitions.ToJsonString().Length + paths.ToJsonString().Length > MaxBytes
-            ? None with { Problem = "it is larger than 4 MiB when encoded" }
-            : new AggregatedOpenApi(null, paths, definitions);
+        if (problem is null && new[] { definitions, paths, parameters }.Sum(part => part.ToJsonString().Length) > MaxBytes)
+            problem = "it is larger than 4 MiB when encoded";
+        return problem is null ? new(null, paths, definitions) { Parameters = parameters } : None with { Problem = problem };
     }
+
+    private static string? FindInvalid(string what, JsonObject members, Func<JsonNode?, bool> isValid) =>
+        members.FirstOrDefault(m => !isValid(m.Value)).Key is { } name
+            ? $"the {what} {name[..Math.Min(name.Length, 200)]} has an invalid type or reference"
+            : null;
 
     /// <summary>kubectl rejects the merged document of all groups if it cannot read one schema.</summary>
     private static bool IsReadable(JsonNode? node, JsonObject definitions)

@@ -100,13 +100,17 @@ public sealed class OpenApiEndpoints
         var schemas = new OpenApiSchemas(v3: false, Described);
         var (paths, definitions) = (new OpenApiPaths(schemas, v3: false).Of(Described), schemas.All());
         HashSet<(string?, string?)> versions = [.. _aggregated.Select(api => (api.Group, api.Version))]; // one server can have several
+        JsonObject parameters = [];
         foreach (var api in _aggregated)
         {
+            foreach (var (name, value) in api.OpenApi.Parameters) parameters.TryAdd(name, value!.DeepClone());
             foreach (var (path, value) in api.OpenApi.Paths) paths.TryAdd(path, AggregatedOpenApi.RestrictPath(value, versions));
             foreach (var (name, value) in api.OpenApi.Definitions) definitions.TryAdd(name, AggregatedOpenApi.Restrict(value!, versions));
         }
 
-        return new JsonObject { ["swagger"] = "2.0", ["info"] = Info(), ["paths"] = paths, ["definitions"] = definitions };
+        var document = new JsonObject { ["swagger"] = "2.0", ["info"] = Info(), ["paths"] = paths, ["definitions"] = definitions };
+        if (parameters.Count > 0) document["parameters"] = parameters;
+        return document;
     }
 
     private JsonObject V3Index() => new()

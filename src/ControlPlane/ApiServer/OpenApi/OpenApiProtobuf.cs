@@ -37,12 +37,8 @@ public static class OpenApiProtobuf
         Nested(output, DocumentDefinitions, all => NamedSchemas(all, document["definitions"]!.AsObject()));
     });
 
-    /// <summary>The definitions alone.</summary>
-    /// <exception cref="InvalidOperationException">A member has another type than OpenAPI says.</exception>
-    public static byte[] Definitions(JsonObject definitions) => Message(output => NamedSchemas(output, definitions));
-
     /// <summary>Older clients, such as kubectl before 1.27, use <c>dryRun</c> and <c>fieldValidation</c> only if the PATCH operation of the
-    /// kind has that parameter. The paths of aggregated servers have not been validated.</summary>
+    /// kind has that parameter.</summary>
     private static void Paths(FieldList output, JsonObject paths)
     {
         foreach (var (path, item) in paths)

@@ -207,12 +207,12 @@ public sealed class AggregatedRequestsTests : IDisposable
         var definitions = AggregatedOpenApi.ReadV2([.. """
             {"definitions":{"a":{"x-kubernetes-group-version-kind":[{"group":"","version":"v1","kind":"ConfigMap"}]},
              "b":{"properties":{"all":{"type":"array","items":{"$ref":"#/definitions/a"}}},
-                  "x-kubernetes-group-version-kind":[{"group":"apps","version":"v1"},
-                      {"group":"example.com","version":"v1"},{"group":"example.com","version":"v2"}]}}}
+                  "x-kubernetes-group-version-kind":[{"group":"apps","version":"v1","kind":"B"},
+                      {"group":"example.com","version":"v1","kind":"B"},{"group":"example.com","version":"v2","kind":"B"}]}}}
             """u8], Root).Definitions;
         HashSet<(string?, string?)> versions = [("example.com", "v1")];
         Assert.Empty(AggregatedOpenApi.Restrict(definitions["a"]!, versions));
-        Assert.Equal("""[{"group":"example.com","version":"v1"}]""",
+        Assert.Equal("""[{"group":"example.com","version":"v1","kind":"B"}]""",
             AggregatedOpenApi.Restrict(definitions["b"]!, versions)["x-kubernetes-group-version-kind"]!.ToJsonString());
     }
 
@@ -222,7 +222,7 @@ public sealed class AggregatedRequestsTests : IDisposable
     public async Task An_OpenAPI_operation_cannot_name_a_kind_of_another_group(string accept)
     {
         var openApi = AggregatedOpenApi.ReadV2([.. """
-            {"definitions":{},"paths":{"/apis/example.com/v1/a":null,
+            {"definitions":{},"paths":{"/apis/example.com/v1/a":{},
              "/apis/example.com/v1/b":{"patch":{"x-kubernetes-group-version-kind":{"group":"apps","version":"v1","kind":"Foreign"}}},
              "/apis/example.com/v1/c":{"patch":{"x-kubernetes-group-version-kind":{"group":"example.com","version":"v1","kind":"Thing"}}}}}
             """u8], Root);

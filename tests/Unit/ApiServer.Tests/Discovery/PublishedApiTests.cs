@@ -115,8 +115,8 @@ public sealed class PublishedApiTests
 
     [Fact]
     public void The_protobuf_form_has_no_defaults() => Assert.Equal(
-        OpenApiProtobuf.Definitions(new() { ["icon"] = new JsonObject() }),
-        OpenApiProtobuf.Definitions(new() { ["icon"] = new JsonObject { ["default"] = "\U0001F680" } }));
+        Encoded(new() { ["icon"] = new JsonObject() }),
+        Encoded(new() { ["icon"] = new JsonObject { ["default"] = "\U0001F680" } }));
 
     [Fact]
     public async Task The_protobuf_form_has_the_kind_and_the_query_parameters_of_a_patch()
@@ -141,10 +141,10 @@ public sealed class PublishedApiTests
         for (var i = 0; i < Levels; i++) schema = new JsonObject { ["items"] = schema };
 
         var before = GC.GetAllocatedBytesForCurrentThread();
-        var encoded = OpenApiProtobuf.Definitions(new() { ["deep"] = schema });
+        var encoded = Encoded(new() { ["deep"] = schema });
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10L * encoded.Length);
-        var message = Fields(ByteString.CopyFrom(encoded), 1, 2).Single();
+        var message = Fields(ByteString.CopyFrom(encoded), 9, 1, 2).Single();
         for (var i = 0; i < Levels; i++) message = Fields(message, 23, 1).Single();
         Assert.Equal(text, Fields(message, 4).Single().ToStringUtf8());
     }
@@ -205,4 +205,12 @@ public sealed class PublishedApiTests
         http.Response.Body = new MemoryStream();
         return http;
     }
+
+    private static byte[] Encoded(JsonObject definitions) => OpenApiProtobuf.Encode(new()
+    {
+        ["swagger"] = "2.0",
+        ["info"] = new JsonObject { ["title"] = "", ["version"] = "" },
+        ["paths"] = new JsonObject(),
+        ["definitions"] = definitions,
+    });
 }
