@@ -14,10 +14,19 @@ public sealed class InputTurnsTests
         using (await _locks.EnterAsync("busy", default))
         {
             waiting = ReadAsync("busy", default);
-            Assert.Equal(3, await ReadAsync("other", default));
+            Assert.Equal(100, await ReadAsync("other", default));
             Assert.False(waiting.IsCompleted);
         }
-        Assert.Equal(3, await waiting);
+        Assert.Equal(100, await waiting);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(31)]
+    public async Task The_end_of_a_connection_and_a_TLS_alert_are_read_at_once(int length)
+    {
+        using var busy = await _locks.EnterAsync("busy", default);
+        Assert.True(ReadAsync("busy", default, length).IsCompletedSuccessfully);
     }
 
     [Fact]
@@ -32,9 +41,9 @@ public sealed class InputTurnsTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
-    private async Task<int> ReadAsync(string tenant, CancellationToken cancellationToken)
+    private async Task<int> ReadAsync(string tenant, CancellationToken cancellationToken, int length = 100)
     {
-        await using var connection = new InputTurns(_locks).Limit(new MemoryStream([1, 2, 3]), tenant);
-        return await connection.ReadAsync(new byte[10], cancellationToken);
+        await using var connection = new InputTurns(_locks).Limit(new MemoryStream(new byte[length]), tenant);
+        return await connection.ReadAsync(new byte[1000], cancellationToken);
     }
 }

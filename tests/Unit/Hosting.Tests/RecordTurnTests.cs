@@ -35,7 +35,9 @@ public sealed class RecordTurnTests
         Assert.Equal(waits, !next.IsCompleted);
         taken.Release();
         Assert.Equal(6, (await next).Buffer.Length);
-        Assert.Equal(1, taken.CurrentCount);
+        Assert.True(await taken.WaitAsync(TimeSpan.Zero));
+        input.AdvanceTo((await next).Buffer.Start);
+        Assert.True(input.ReadAsync().AsTask().IsCompleted); // the count starts again after a turn
     }
 
     private static byte[] Record(int length) => [23, 3, 3, (byte)(length >> 8), (byte)length, .. new byte[length]];

@@ -22,7 +22,7 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
 
     public static AggregatedOpenApi None { get; } = new(null, [], []);
 
-    /// <summary>Of version 2, which paths refer to.</summary>
+    /// <summary>The shared parameters that <see cref="Paths"/> refer to.</summary>
     public JsonObject Parameters { get; init; } = [];
 
     /// <summary>Why the document of version 2 is left out; null if it is used, or if the server has none.</summary>

@@ -52,7 +52,7 @@ internal static class OpenApiShapes
         ("consumes produces schemes tags", ListOf(IsText)),
         ("security", ListOf(MapOf(ListOf(IsText)))),
         ("parameters", ListOf(IsParameter)),
-        ("responses", MapOf(Response)),
+        ("responses", node => node is JsonObject responses && responses.All(r => r.Key is ['x', '-', ..] || Response(r.Value))),
         (OpenApiSchemas.KindsExtension, IsKind));
 
     private static readonly Shape Path = ObjectWith(

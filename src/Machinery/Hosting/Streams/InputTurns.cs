@@ -25,8 +25,10 @@ public sealed class InputTurns(KeyedLocks turns)
     {
     }
 
-    /// <returns>Owns the connection. If a read is canceled, the input that it was holding is lost.</returns>
-    public Stream Limit(Stream connection, string tenant) => new Connection(connection, this, tenant);
+    /// <summary>Limits a socket. A short read has emptied it, and needs no turn. HttpClient relies on this: it notices that an idle
+    /// connection was closed only if it can read the TLS alert at once.</summary>
+    /// <returns>Owns the socket. If a read is canceled, the input that it was holding is lost.</returns>
+    public Stream Limit(Stream socket, string tenant) => new Connection(socket, this, tenant, freeBytes: 64);
 
     /// <summary>Limits the connection if the request upgrades it to another protocol.</summary>
     public void Limit(HttpContext http, string tenant)
@@ -64,15 +66,17 @@ public sealed class InputTurns(KeyedLocks turns)
     {
         public bool IsUpgradableRequest => inner.IsUpgradableRequest;
 
-        public async Task<Stream> UpgradeAsync() => turns.Limit(await inner.UpgradeAsync().ConfigureAwait(false), tenant);
+        public async Task<Stream> UpgradeAsync() =>
+            new Connection(await inner.UpgradeAsync().ConfigureAwait(false), turns, tenant, freeBytes: 0);
     }
 
-    private sealed class Connection(Stream inner, InputTurns turns, string tenant) : StreamFilter(inner)
+    /// <param name="freeBytes">The longest read that needs no turn.</param>
+    private sealed class Connection(Stream inner, InputTurns turns, string tenant, int freeBytes) : StreamFilter(inner)
     {
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             var length = await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
-            await turns.CountAsync(tenant, length, cancellationToken).ConfigureAwait(false);
+            if (length > freeBytes) await turns.CountAsync(tenant, length, cancellationToken).ConfigureAwait(false);
             return length;
         }
     }

@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Hosting.Tls;
 
 /// <summary>Limits the handshakes with a server, as <see cref="TlsInput"/> does for clients. Those with the same key take turns, so that
 /// they cannot occupy all threads. Large ones also take turns with those of other keys, and very large ones are refused.</summary>
-/// <param name="key">Who can cause these handshakes: a host or a tenant.</param>
+/// <param name="key">The host or tenant whose turns the handshake uses.</param>
 internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(inner)
 {
     /// <summary>Enough for a ServerHello with post-quantum keys, and a chain of three certificates.</summary>

@@ -14,7 +14,7 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// otherwise fill the thread pool.</para>
 /// </remarks>
 /// <param name="turn">For large handshakes. Shared by the connections of a port.</param>
-/// <param name="recordTurn">Shared likewise.</param>
+/// <param name="recordTurn">For records. Shared by the connections of a port.</param>
 internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, SemaphoreSlim recordTurn) : PipeReader, IDuplexPipe
 {
     public const int RecordsPerTurn = 256;

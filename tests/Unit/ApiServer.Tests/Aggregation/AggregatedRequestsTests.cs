@@ -91,15 +91,15 @@ public sealed class AggregatedRequestsTests : IDisposable
             return Task.CompletedTask;
         });
         Assert.Equal(502, refused.Code);
+        string[] originWide = ["Set-Cookie", "Alt-Svc", "Refresh", "Service-Worker-Allowed", "NEL", "Report-To"];
         var answer = await AskAsync(http =>
         {
-            http.Response.Headers.SetCookie = "a=b";
-            http.Response.Headers.AltSvc = "h2=\"evil.example:443\"";
-            http.Response.Headers["Refresh"] = "0;url=https://evil.example";
+            foreach (string name in originWide)
+                http.Response.Headers[name] = "a=\"evil.example:443\"";
             return http.Response.WriteAsync("ok");
         });
         Assert.Equal("ok", answer.Body);
-        Assert.DoesNotContain(answer.Headers.Keys, k => k is "Set-Cookie" or "Alt-Svc" or "Refresh");
+        Assert.DoesNotContain(originWide, answer.Headers.ContainsKey);
     }
 
     [Theory]

@@ -33,6 +33,10 @@ public sealed class OpenApiShapesTests
         Read($$"""{"definitions":{},"paths":{"{{Root}}":{{path}} } }""").Problem);
 
     [Fact]
+    public void Responses_may_have_extensions() =>
+        Assert.Null(Read("""{"definitions":{},"paths":{"/apis/example.com/v1":{"get":{"responses":{"x-a":"b"}}}}}""").Problem);
+
+    [Fact]
     public void A_parameter_with_a_wrong_type_is_named() => Assert.Equal("the parameter a has an invalid type or reference",
         Read("""{"definitions":{},"parameters":{"a":{"name":1}}}""").Problem);
 

@@ -43,8 +43,8 @@ internal static class ReverseProxy
         IHttpForwarder forwarder = context.Services.GetRequiredService<IHttpForwarder>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken,
             context.Services.GetRequiredService<ServerLifetime>().Draining);
-        using var ofTenant = new HttpMessageInvoker(new TenantHandler(client, RequestShares.KeyOf(context.User)));
-        await SendAsync(forwarder, http, backend, ofTenant, transformer, stop.Token);
+        using var tenantClient = new HttpMessageInvoker(new TenantHandler(client, RequestShares.KeyOf(context.User)));
+        await SendAsync(forwarder, http, backend, tenantClient, transformer, stop.Token);
     }
 
     /// <exception cref="StatusException">400: the target is not escaped; 503: the backend cannot be reached; or what the transformer has
