@@ -19,7 +19,7 @@ using Yarp.ReverseProxy.Forwarder;
 namespace MiniKube.ApiServer.Tests.Http;
 
 /// <summary>pods/proxy between a real client and a real backend. The backend answers with what it was asked.</summary>
-public sealed class PodProxyTests : IAsyncLifetime
+public sealed partial class PodProxyTests : IAsyncLifetime
 {
     private const string Prefix = "/api/v1/namespaces/default/pods/p/proxy";
     private const string RedirectRefused = "502 the backend attempted to redirect this request, which is not permitted";
@@ -132,21 +132,6 @@ public sealed class PodProxyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_response_waits_for_a_turn_of_its_user()
-    {
-        await using LoopbackServer front = await FrontAsync(_ => true);
-        Task<string> late;
-        using (await _turns.EnterAsync("waiting", default))
-        {
-            late = GetAsync(front, Prefix + "/?user=waiting");
-            for (int i = 0; i < 10; i++)
-                Assert.StartsWith("GET /", await GetAsync(front, Prefix + "/?user=other"), StringComparison.Ordinal);
-            Assert.False(late.IsCompleted);
-        }
-        Assert.StartsWith("GET /", await late, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task No_connection_is_kept_for_a_later_request()
     {
         using var backends = new BackendClient(_ => true, new InputTurns());
@@ -210,6 +195,11 @@ public sealed class PodProxyTests : IAsyncLifetime
         if (http.Request.Path == "/connection")
         {
             await http.Response.WriteAsync(http.Connection.Id);
+            return;
+        }
+        if (http.Request.Path == "/method")
+        {
+            await http.Response.WriteAsync(http.Request.Method);
             return;
         }
         if (http.Request.Path == "/unchanged")

@@ -17,6 +17,14 @@ internal abstract class BackendTransformer : HttpTransformer
     protected static StatusException RedirectRefused() =>
         ApiErrors.BadGateway("the backend attempted to redirect this request, which is not permitted");
 
+    /// <summary>Keeps the method that was authorized. The forwarder changes it to GET if the request asks for an upgrade.</summary>
+    public override ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix,
+        CancellationToken cancellationToken)
+    {
+        proxyRequest.Method = HttpMethod.Parse(httpContext.Request.Method);
+        return base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
+    }
+
     /// <summary>Drops the body of a 204 or 205 response. Otherwise Kestrel would fail the request and log an error.</summary>
     /// <returns>Whether the body is to be copied.</returns>
     public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
