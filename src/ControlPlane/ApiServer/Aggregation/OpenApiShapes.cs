@@ -52,7 +52,7 @@ internal static class OpenApiShapes
         ("consumes produces schemes tags", ListOf(IsText)),
         ("security", ListOf(MapOf(ListOf(IsText)))),
         ("parameters", ListOf(IsParameter)),
-        ("responses", node => node is JsonObject responses && responses.All(r => r.Key is ['x', '-', ..] || Response(r.Value))),
+        ("responses", node => node is JsonObject responses && responses.All(IsResponse)),
         (OpenApiSchemas.KindsExtension, IsKind));
 
     private static readonly Shape Path = ObjectWith(
@@ -76,6 +76,9 @@ internal static class OpenApiShapes
     private static Shape ListOf(Shape item) => node => node is JsonArray items && items.All(item);
 
     private static Shape MapOf(Shape value) => node => node is JsonObject map && map.All(entry => value(entry.Value));
+
+    private static bool IsResponse(KeyValuePair<string, JsonNode?> entry) => entry.Key is ['x', '-', ..]
+        || (entry.Key is "default" or [>= '1' and <= '9', >= '0' and <= '9', >= '0' and <= '9'] && Response(entry.Value));
 
     private static bool IsKind(JsonNode? node) =>
         node is JsonObject kind && IsText(kind["group"]) && IsText(kind["version"]) && IsText(kind["kind"]);

@@ -151,7 +151,7 @@ public sealed class DiscoveryDocuments
         var row = new JsonObject
         {
             ["resource"] = r.Plural,
-            ["responseKind"] = Kind(r.ApiVersion, r.Kind),
+            ["responseKind"] = Kind(r.Kind.Length > 0 ? r.ApiVersion : "", r.Kind), // clients skip an entry that only has subresources
             ["scope"] = r.Namespaced ? "Namespaced" : "Cluster",
             ["singularResource"] = r.Singular,
             ["verbs"] = Strings(r.Verbs),

@@ -26,6 +26,8 @@ public sealed class OpenApiShapesTests
 
     [Theory]
     [InlineData("null")]
+    [InlineData("""{"get":{"responses":{"2XX":{}}}}""")]
+    [InlineData("""{"get":{"responses":{"Default":{}}}}""")]
     [InlineData("""{"get":{"parameters":7}}""")]
     [InlineData("""{"parameters":[{"required":[]}]}""")]
     [InlineData("""{"put":{"responses":{"200":{"schema":{"required":true}}}}}""")]

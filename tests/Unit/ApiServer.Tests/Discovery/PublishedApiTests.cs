@@ -28,6 +28,14 @@ public sealed class PublishedApiTests
     }
 
     [Fact]
+    public void An_entry_that_only_has_subresources_has_an_empty_response_kind()
+    {
+        var machines = new ResourceType { Group = "example.com", Version = "v1", Kind = "", Plural = "machines" };
+        var version = new DiscoveryDocuments([machines]).Aggregated(core: false)["items"]![0]!["versions"]![0]!;
+        Assert.Equal("""{"group":"","version":"","kind":""}""", version["resources"]![0]!["responseKind"]!.ToJsonString());
+    }
+
+    [Fact]
     public async Task Aggregated_discovery_has_resources_with_subresources()
     {
         var answer = await AskAsync(Discovered.HandleAsync, "/apis",
