@@ -48,6 +48,18 @@ public sealed class PrintingTests
         Assert.InRange(text.ToString().Length, 0, 2_000_000);
     }
 
+    [Theory]
+    [InlineData("""{"kind":"Thing","metadata":{"name":"a","creationTimestamp":"1970-01-01T00:00:00Z"}}""", "a 45s")]
+    [InlineData("""{"kind":"ThingList","items":[{"metadata":{"name":"a"}}]}""", "a <unknown>")]
+    [InlineData("""{"kind":"ThingList","items":null}""", "")]
+    public void A_response_that_is_not_a_table_shows_names_and_ages(string answer, string cells)
+    {
+        var table = new ServerTable(ServerTable.OrDefault(JsonNode.Parse(answer)!.AsObject(), DateTimeOffset.UnixEpoch.AddSeconds(45)));
+        var options = new TableOptions(false, false, false);
+        Assert.Equal(["NAME", "AGE"], table.Header(options));
+        Assert.Equal(cells, string.Join(' ', table.Body(options).SelectMany(row => row)));
+    }
+
     [Fact]
     public void A_cell_ends_at_its_first_line_break()
     {

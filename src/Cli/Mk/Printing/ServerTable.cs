@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Selectors;
 
@@ -6,6 +7,27 @@ namespace MiniKube.Cli.Mk.Printing;
 /// <summary>A <c>meta.k8s.io/v1 Table</c> as columns, the wide ones only when asked for.</summary>
 public sealed class ServerTable(JsonObject table)
 {
+    /// <summary>An aggregated server may respond with an object or a list instead. It gets the columns that kubectl shows.</summary>
+    public static JsonObject OrDefault(JsonObject answer, DateTimeOffset now)
+    {
+        if ((string?)answer["kind"] == "Table") return answer;
+        var items = answer.ContainsKey("items") ? answer["items"]?.AsArray().OfType<JsonObject>() : [answer];
+        return new JsonObject
+        {
+            ["columnDefinitions"] = new JsonArray(new JsonObject { ["name"] = "Name" }, new JsonObject { ["name"] = "Age" }),
+            ["rows"] = new JsonArray([.. (items ?? []).Select(Row)]),
+        };
+
+        JsonObject Row(JsonObject item)
+        {
+            var metadata = item["metadata"];
+            var age = DateTimeOffset.TryParse((string?)metadata?["creationTimestamp"], CultureInfo.InvariantCulture, out var created)
+                ? Age.Short(now - created)
+                : "<unknown>";
+            return new JsonObject { ["cells"] = new JsonArray((string?)metadata?["name"], age), ["object"] = item.DeepClone() };
+        }
+    }
+
     private IReadOnlyList<int> Columns(bool wide) =>
         [.. table["columnDefinitions"]!.AsArray()
             .Select((c, i) => (Priority: (int?)c!["priority"] ?? 0, Index: i))

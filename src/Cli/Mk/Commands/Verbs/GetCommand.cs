@@ -124,7 +124,7 @@ public sealed class GetCommand(TimeProvider time)
                     continue;
                 }
 
-                var table = new ServerTable(answer);
+                var table = new ServerTable(ServerTable.OrDefault(answer, time.GetUtcNow()));
                 header = table.Header(options);
                 rows.AddRange(table.Objects.Zip(table.Body(options), (o, cells) => ((JsonNode)o, cells)));
             }
@@ -195,7 +195,7 @@ public sealed class GetCommand(TimeProvider time)
         if (targets is not [var target]) throw new CommandException("you may only specify a single resource type");
         var options = Options(arguments, target.Type, prefixed: arguments.GetValue(_showKind));
         var format = arguments.GetValue(_output);
-        var printer = new WatchPrinter(format, options, catalog, arguments.GetValue(_noHeaders), arguments.GetValue(_watchEvents))
+        var printer = new WatchPrinter(format, options, catalog, arguments.GetValue(_noHeaders), arguments.GetValue(_watchEvents), time)
         {
             Shown = o => Shown(o, arguments),
         };

@@ -6,7 +6,8 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 
 /// <summary>Prints a list and then its changes, in columns as wide as the first rows needed.</summary>
 /// <param name="withEvents">Each change begins with its kind: a first column of a table, a wrapping object otherwise.</param>
-public sealed class WatchPrinter(string? format, TableOptions options, ResourceCatalog catalog, bool noHeaders, bool withEvents)
+public sealed class WatchPrinter(string? format, TableOptions options, ResourceCatalog catalog, bool noHeaders, bool withEvents,
+    TimeProvider time)
 {
     private IReadOnlyList<int> _widths = [];
     private JsonArray? _columns;
@@ -43,8 +44,9 @@ public sealed class WatchPrinter(string? format, TableOptions options, ResourceC
     }
 
     /// <summary>A server names the columns in its first answer only.</summary>
-    private ServerTable Table(JsonObject table)
+    private ServerTable Table(JsonObject answer)
     {
+        var table = ServerTable.OrDefault(answer, time.GetUtcNow());
         if (table["columnDefinitions"] is JsonArray { Count: > 0 } named) _columns = named;
         else table["columnDefinitions"] = _columns?.DeepClone() ?? new JsonArray();
         return new ServerTable(table);
