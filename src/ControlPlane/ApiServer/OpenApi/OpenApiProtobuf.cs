@@ -22,7 +22,7 @@ public static class OpenApiProtobuf
     private const int First = 1, NamedValue = 2, AnyYaml = 2;
 
     // Field numbers of the messages Paths, PathItem, Operation, Parameter, NonBodyParameter and QueryParameterSubSchema.
-    private const int PathsPath = 2, PathPatch = 8, OperationParameter = 8, OperationExtension = 13;
+    private const int PathsPath = 2, PathPatch = 8, OperationConsumes = 7, OperationParameter = 8, OperationExtension = 13;
     private const int ParameterNonBody = 2, NonBodyQuery = 3, QueryIn = 2, QueryName = 4;
 
     public static byte[] Encode(JsonObject document) => Message(output =>
@@ -54,6 +54,8 @@ public static class OpenApiProtobuf
 
     private static void Operation(FieldList output, JsonObject operation)
     {
+        // kubectl sends a strategic merge patch only if the operation accepts one.
+        foreach (var mediaType in operation["consumes"] as JsonArray ?? []) Text(output, OperationConsumes, (string)mediaType!);
         foreach (var parameter in (operation["parameters"] as JsonArray ?? []).OfType<JsonObject>())
         {
             if (JsonScalars.Text(parameter["in"]) == "query" && JsonScalars.Text(parameter["name"]) is { } name)

@@ -127,7 +127,7 @@ public sealed class PublishedApiTests
         Encoded(new() { ["icon"] = new JsonObject { ["default"] = "\U0001F680" } }));
 
     [Fact]
-    public async Task The_protobuf_form_has_the_kind_and_the_query_parameters_of_a_patch()
+    public async Task The_protobuf_form_has_the_kind_the_media_types_and_the_query_parameters_of_a_patch()
     {
         var http = Context("/openapi/v2", OpenApiProtobuf.MediaType);
         await OpenApi.HandleAsync(http);
@@ -136,6 +136,7 @@ public sealed class PublishedApiTests
             .Single(p => Fields(p, 1).Single().ToStringUtf8() == "/apis/apps/v1/namespaces/{namespace}/deployments/{name}");
         var patch = Fields(path, 2, 8).Single();
         Assert.Equal(["dryRun", "fieldManager", "fieldValidation", "force"], Fields(patch, 8, 1, 2, 3, 4).Select(n => n.ToStringUtf8()));
+        Assert.Contains("application/strategic-merge-patch+json", Fields(patch, 7).Select(type => type.ToStringUtf8()));
         Assert.Equal("x-kubernetes-group-version-kind", Fields(patch, 13, 1).Single().ToStringUtf8());
         Assert.Equal("""{"group":"apps","kind":"Deployment","version":"v1"}""", Fields(patch, 13, 2, 2).Single().ToStringUtf8().TrimEnd());
     }
