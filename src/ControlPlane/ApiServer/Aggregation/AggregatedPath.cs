@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -35,6 +36,9 @@ internal static partial class AggregatedPath
             if (Authorized.FirstOrDefault(p => p != name && p.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } meant)
                 throw ApiErrors.BadRequest($"the parameter \"{name}\" must be spelled \"{meant}\"");
         }
+        // Go ignores case by the rules of Unicode, so it finds "false" in other text too.
+        if (!Ascii.IsValid(http.Request.Query["watch"].ToString()))
+            throw ApiErrors.BadRequest("the parameter \"watch\" must not contain non-ASCII characters");
         // Servers with a proxy subresource redirect "proxy" to "proxy/".
         return $"/{string.Join('/', segments)}{(path.EndsWith('/') ? "/" : "")}{target[path.Length..]}";
     }

@@ -38,7 +38,7 @@ public sealed class AggregatedRequests(AggregatedApis apis, IHttpForwarder forwa
         };
         try
         {
-            await ReverseProxy.SendAsync(forwarder, http, api.Server.Url, api.Server.Invoker, transformer, stop.Token);
+            await ReverseProxy.SendAsync(forwarder, http, api.Server.Url, api.Server.InvokerFor(http.Request), transformer, stop.Token);
         }
         catch (StatusException) when (timeout.IsCancellationRequested)
         {

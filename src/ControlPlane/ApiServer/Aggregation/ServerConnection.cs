@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Hosting.Streams;
@@ -22,6 +24,7 @@ public sealed class ServerConnection
 
     private readonly Func<IPAddress, bool> _allows;
     private readonly Func<SslClientAuthenticationOptions> _tls;
+    private readonly HttpMessageInvoker _unshared;
     private volatile IReadOnlyList<DnsEndPoint> _endpoints = [];
     private volatile HttpMessageInvoker _invoker;
 
@@ -33,6 +36,7 @@ public sealed class ServerConnection
         Url = $"https://{spec.Service!.Name}.{spec.Service.Namespace}.svc:{spec.Service.Port}";
         _tls = () => Tls(spec, identity);
         _invoker = CreateInvoker();
+        _unshared = CreateUnsharedInvoker();
     }
 
     /// <summary>Scheme, host and port. The host is only the name that the certificate must have.</summary>
@@ -60,7 +64,20 @@ public sealed class ServerConnection
     /// <summary>When the last check has started. Only for the <see cref="AggregationLoop"/>.</summary>
     internal DateTimeOffset CheckedAt { get; set; }
 
-    private HttpMessageInvoker CreateInvoker() => new(new SocketsHttpHandler
+    /// <summary>Two kinds of requests get a connection of their own. After an upgrade request, a server may no longer speak HTTP, even if
+    /// it has refused. A write without a body would be sent again if a shared connection closed.</summary>
+    internal HttpMessageInvoker InvokerFor(HttpRequest request)
+    {
+        bool hasBody = request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true };
+        return request.Headers.Upgrade.Count == 0 && (hasBody || request.Method is "GET" or "HEAD") ? _invoker : _unshared;
+    }
+
+    /// <summary>Connections are renewed so that new endpoints get their share.</summary>
+    private HttpMessageInvoker CreateInvoker() => new(CreateHandler(lifetime: TimeSpan.FromMinutes(5)));
+
+    private HttpMessageInvoker CreateUnsharedInvoker() => new(CreateHandler(lifetime: TimeSpan.Zero).WithoutRetries());
+
+    private SocketsHttpHandler CreateHandler(TimeSpan lifetime) => new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
@@ -69,12 +86,12 @@ public sealed class ServerConnection
         ConnectTimeout = ConnectTimeout,
         MaxResponseHeadersLength = MaxHeadersKiB,
         PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
+        PooledConnectionLifetime = lifetime,
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint.Host, cancellation),
         PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
         SslOptions = _tls(),
-    }.WithLimitedHandshakes());
+    }.WithLimitedHandshakes();
 
     private async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellationToken) =>
         Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host);

@@ -109,6 +109,7 @@ public sealed class AggregatedRequestsTests : IDisposable
     [InlineData(Root + "/nodes/%2e%2e/secrets", null)]
     [InlineData(Root + "/nodes?fieldSelector=a&watch=1", Root + "/nodes?fieldSelector=a&watch=1")]
     [InlineData(Root + "/nodes?%46ieldSelector=a&fieldSelector=b", null)]
+    [InlineData(Root + "/nodes?watch=fal%C5%BFe", null)]
     [InlineData(Root + "/nodes?a=b;fieldSelector=&fieldSelector=b", null)]
     [InlineData(Root + "/nodes?fieldSelector=a%3Bb", Root + "/nodes?fieldSelector=a%3Bb")]
     public async Task The_server_gets_the_path_that_was_authorized(string target, string? expected)
