@@ -49,7 +49,7 @@ public sealed class PrintingTests
     }
 
     [Theory]
-    [InlineData("""{"kind":"Thing","metadata":{"name":"a","creationTimestamp":"1970-01-01T00:00:00Z"}}""", "a 45s")]
+    [InlineData("""{"kind":"Thing","items":1,"metadata":{"name":"a","creationTimestamp":"1970-01-01T00:00:00Z"}}""", "a 45s")]
     [InlineData("""{"kind":"ThingList","items":[{"metadata":{"name":"a"}}]}""", "a <unknown>")]
     [InlineData("""{"kind":"ThingList","items":null}""", "")]
     public void A_response_that_is_not_a_table_shows_names_and_ages(string answer, string cells)

@@ -11,7 +11,7 @@ public sealed class ServerTable(JsonObject table)
     public static JsonObject OrDefault(JsonObject answer, DateTimeOffset now)
     {
         if ((string?)answer["kind"] == "Table") return answer;
-        var items = answer.ContainsKey("items") ? answer["items"]?.AsArray().OfType<JsonObject>() : [answer];
+        var items = answer["metadata"]?["name"] is null ? (answer["items"] as JsonArray)?.OfType<JsonObject>() : [answer];
         return new JsonObject
         {
             ["columnDefinitions"] = new JsonArray(new JsonObject { ["name"] = "Name" }, new JsonObject { ["name"] = "Age" }),

@@ -19,9 +19,8 @@ public sealed class ResourceCatalog
     public static async Task<ResourceCatalog> ReadAsync(ApiSession session, CancellationToken cancellationToken, string? hint = null) =>
         new([.. (await new ApiDiscovery(session.Client).ReadAsync(cancellationToken)).All.Where(r => r.Kind.Length > 0)], hint);
 
-    /// <summary>The resource that a word means, or null. As in kubectl, short names come last.</summary>
-    public ResourceType? Find(string word) => All.Where(r => r.IsCalled(word.ToLowerInvariant()))
-        .OrderBy(r => r.ShortNames.Contains(word, StringComparer.OrdinalIgnoreCase)).FirstOrDefault();
+    /// <summary>The resource that a word means, or null.</summary>
+    public ResourceType? Find(string word) => All.Find(word);
 
     /// <exception cref="CommandException">The server has no such resource; in kubectl's words.</exception>
     public ResourceType Resolve(string word) =>

@@ -20,4 +20,11 @@ public static class ResourceNames
                 || string.Equals(name, type.Kind, StringComparison.OrdinalIgnoreCase);
         }
     }
+
+    /// <summary>The first resource that a word means. As in kubectl, short names come last.</summary>
+    public static ResourceType? Find(this IReadOnlyList<ResourceType> all, string word)
+    {
+        var name = word.ToLowerInvariant();
+        return all.Where(r => r.IsCalled(name)).OrderBy(r => !(r with { ShortNames = [] }).IsCalled(name)).FirstOrDefault();
+    }
 }
