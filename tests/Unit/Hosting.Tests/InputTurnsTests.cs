@@ -21,12 +21,19 @@ public sealed class InputTurnsTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(31)]
-    public async Task The_end_of_a_connection_and_a_TLS_alert_are_read_at_once(int length)
+    [InlineData(0, false, true)]
+    [InlineData(31, false, false)]
+    [InlineData(31, true, true)]
+    [InlineData(100, true, false)]
+    public async Task Only_the_end_of_a_connection_and_short_input_of_a_pooled_one_need_no_turn(int length, bool isPooled, bool isFree)
     {
-        using var busy = await _locks.EnterAsync("busy", default);
-        Assert.True(ReadAsync("busy", default, length).IsCompletedSuccessfully);
+        Task<int> read;
+        using (await _locks.EnterAsync("busy", default))
+        {
+            read = ReadAsync("busy", default, length, isPooled);
+            Assert.Equal(isFree, read.IsCompleted);
+        }
+        Assert.Equal(length, await read);
     }
 
     [Fact]
@@ -41,9 +48,9 @@ public sealed class InputTurnsTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
-    private async Task<int> ReadAsync(string tenant, CancellationToken cancellationToken, int length = 100)
+    private async Task<int> ReadAsync(string tenant, CancellationToken cancellationToken, int length = 100, bool isPooled = false)
     {
-        await using var connection = new InputTurns(_locks).Limit(new MemoryStream(new byte[length]), tenant);
+        await using var connection = new InputTurns(_locks).Limit(new MemoryStream(new byte[length]), tenant, isPooled);
         return await connection.ReadAsync(new byte[1000], cancellationToken);
     }
 }

@@ -36,7 +36,7 @@ internal static partial class AggregatedPath
             if (Authorized.FirstOrDefault(p => p != name && p.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } meant)
                 throw ApiErrors.BadRequest($"the parameter \"{name}\" must be spelled \"{meant}\"");
         }
-        // Go ignores case by the rules of Unicode, so it finds "false" in other text too.
+        // Go's Unicode case folding reads "false" with a long s (U+017F) as "false".
         if (!Ascii.IsValid(http.Request.Query["watch"].ToString()))
             throw ApiErrors.BadRequest("the parameter \"watch\" must not contain non-ASCII characters");
         // Servers with a proxy subresource redirect "proxy" to "proxy/".

@@ -94,7 +94,7 @@ public sealed class ServerConnection
     }.WithLimitedHandshakes();
 
     private async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellationToken) =>
-        Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host);
+        Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host, isPooled: true);
 
     private static SslClientAuthenticationOptions Tls(APIServiceSpec spec, Func<X509Certificate2>? identity)
     {

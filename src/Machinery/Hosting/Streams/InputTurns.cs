@@ -25,10 +25,11 @@ public sealed class InputTurns(KeyedLocks turns)
     {
     }
 
-    /// <summary>Limits a socket. A short read has emptied it, and needs no turn. HttpClient relies on this: it notices that an idle
-    /// connection was closed only if it can read the TLS alert at once.</summary>
+    /// <param name="isPooled">Lets short reads pass, which have emptied the socket. HttpClient notices that an idle connection was closed
+    /// only if it can read the TLS alert at once.</param>
     /// <returns>Owns the socket. If a read is canceled, the input that it was holding is lost.</returns>
-    public Stream Limit(Stream socket, string tenant) => new Connection(socket, this, tenant, freeBytes: 64);
+    public Stream Limit(Stream socket, string tenant, bool isPooled = false) =>
+        new Connection(socket, this, tenant, freeBytes: isPooled ? 64 : 0);
 
     /// <summary>Limits the connection if the request upgrades it to another protocol.</summary>
     public void Limit(HttpContext http, string tenant)

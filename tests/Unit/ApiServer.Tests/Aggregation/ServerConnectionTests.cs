@@ -1,6 +1,9 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.Machinery.Hosting.Tls;
@@ -13,16 +16,14 @@ public sealed class ServerConnectionTests
     [InlineData("GET", null, true)]
     [InlineData("GET", "websocket", false)]
     [InlineData("DELETE", null, false)]
+    [InlineData("POST", null, true)]
     public async Task Upgrades_and_writes_without_a_body_do_not_share_a_connection(string method, string? upgrade, bool shares)
     {
         using X509Certificate2 certificate = ServerTls.SelfSigned("api");
         await using LoopbackServer backend = await LoopbackServer.StartAsync(h => h.Response.WriteAsync(h.Connection.Id), certificate);
-        var server = new ServerConnection(
-            new() { Service = new() { Namespace = "default", Name = "api", Port = 443 }, InsecureSkipTLSVerify = true }, null, _ => true)
-        {
-            Endpoints = [new DnsEndPoint(backend.Address.Host, backend.Address.Port)],
-        };
+        ServerConnection server = To(backend);
         var http = new DefaultHttpContext { Request = { Method = method, Headers = { Upgrade = upgrade } } };
+        http.Features.Set<IHttpRequestBodyDetectionFeature>(new Body(CanHaveBody: method == "POST"));
 
         Assert.Equal(shares, await ConnectionAsync() == await ConnectionAsync());
 
@@ -33,4 +34,32 @@ public sealed class ServerConnectionTests
             return await response.Content.ReadAsStringAsync();
         }
     }
+
+    [Fact]
+    public async Task A_write_without_a_body_is_sent_only_once()
+    {
+        int requests = 0;
+        using X509Certificate2 certificate = ServerTls.SelfSigned("api");
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http =>
+        {
+            Interlocked.Increment(ref requests);
+            http.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket.Shutdown(SocketShutdown.Send);
+            return Task.CompletedTask;
+        }, certificate);
+        ServerConnection server = To(backend);
+        HttpMessageInvoker client = server.InvokerFor(new DefaultHttpContext { Request = { Method = "DELETE" } }.Request);
+        using var request = new HttpRequestMessage(HttpMethod.Delete, server.Url);
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.SendAsync(request, default));
+
+        Assert.Equal(1, requests);
+    }
+
+    private static ServerConnection To(LoopbackServer backend) =>
+        new(new() { Service = new() { Namespace = "default", Name = "api", Port = 443 }, InsecureSkipTLSVerify = true }, null, _ => true)
+        {
+            Endpoints = [new DnsEndPoint(backend.Address.Host, backend.Address.Port)],
+        };
+
+    private sealed record Body(bool CanHaveBody) : IHttpRequestBodyDetectionFeature;
 }
