@@ -7,14 +7,15 @@ public sealed class ShortNameTests
 {
     [Theory]
     [InlineData("vms", "b.example")]
+    [InlineData("guest", "b.example")]
     [InlineData("vm", "a.example")]
     [InlineData("vms.a.example", "a.example")]
-    public void A_short_name_does_not_hide_the_name_of_another_resource(string word, string group)
+    public void A_short_name_ranks_between_names_and_kinds(string word, string group)
     {
         ResourceType[] all =
         [
-            new() { Group = "a.example", Version = "v1", Kind = "VM", Plural = "machines", ShortNames = ["vm", "vms"] },
-            new() { Group = "b.example", Version = "v1", Kind = "VM", Plural = "vms" },
+            new() { Group = "a.example", Version = "v1", Kind = "Guest", Plural = "machines", Singular = "vm", ShortNames = ["vm", "vms"] },
+            new() { Group = "b.example", Version = "v1", Kind = "VM", Plural = "vms", ShortNames = ["guest"] },
         ];
         Assert.Equal(group, all.Find(word)?.Group);
     }

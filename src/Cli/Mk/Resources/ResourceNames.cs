@@ -21,10 +21,12 @@ public static class ResourceNames
         }
     }
 
-    /// <summary>The first resource that a word means. As in kubectl, short names come last.</summary>
+    /// <summary>The first resource that a word means. As in kubectl, names come first, then short names, then kinds.</summary>
     public static ResourceType? Find(this IReadOnlyList<ResourceType> all, string word)
     {
-        var name = word.ToLowerInvariant();
-        return all.Where(r => r.IsCalled(name)).OrderBy(r => !(r with { ShortNames = [] }).IsCalled(name)).FirstOrDefault();
+        word = word.ToLowerInvariant();
+        var name = word.Split('.')[0];
+        return all.Where(r => r.IsCalled(word))
+            .MinBy(r => name == r.Plural || name == r.Singular ? 0 : r.ShortNames.Contains(name) ? 1 : 2);
     }
 }
