@@ -72,12 +72,11 @@ public sealed class ServerConnection
         return request.Headers.Upgrade.Count == 0 && (hasBody || request.Method is "GET" or "HEAD") ? _invoker : _unshared;
     }
 
-    /// <summary>Connections are renewed so that new endpoints get their share.</summary>
-    private HttpMessageInvoker CreateInvoker() => new(CreateHandler(lifetime: TimeSpan.FromMinutes(5)));
+    private HttpMessageInvoker CreateInvoker() => new(CreateHandler());
 
-    private HttpMessageInvoker CreateUnsharedInvoker() => new(CreateHandler(lifetime: TimeSpan.Zero).WithoutRetries());
+    private HttpMessageInvoker CreateUnsharedInvoker() => new(new UnsharedConnections(CreateHandler()));
 
-    private SocketsHttpHandler CreateHandler(TimeSpan lifetime) => new SocketsHttpHandler
+    private SocketsHttpHandler CreateHandler() => new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
@@ -86,7 +85,7 @@ public sealed class ServerConnection
         ConnectTimeout = ConnectTimeout,
         MaxResponseHeadersLength = MaxHeadersKiB,
         PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
-        PooledConnectionLifetime = lifetime,
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint.Host, cancellation),
         PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),

@@ -16,19 +16,29 @@ internal sealed class UnsharedConnections : DelegatingHandler
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
     public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout,
-        InputTurns turns) =>
-        InnerHandler = new SocketsHttpHandler
+        InputTurns turns)
+        : this(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
             ActivityHeadersPropagator = null,
             ConnectTimeout = connectTimeout,
-            PooledConnectionLifetime = TimeSpan.Zero,
             ConnectCallback = async (context, cancellationToken) =>
-                turns.Limit(await ConnectAsync(context, allows, cancellationToken), TenantOf(context)),
+                turns.Limit(await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, cancellationToken), TenantOf(context)),
             SslOptions = tls,
-        }.WithoutRetries().WithLimitedHandshakes(TenantOf);
+        }.WithLimitedHandshakes(TenantOf))
+    {
+    }
+
+    /// <param name="handler">Must have a connect callback.</param>
+    public UnsharedConnections(SocketsHttpHandler handler)
+    {
+        var connect = handler.ConnectCallback!;
+        handler.ConnectCallback = (context, cancellationToken) => ConnectAsync(context, connect, cancellationToken);
+        handler.PooledConnectionLifetime = TimeSpan.Zero;
+        InnerHandler = handler.WithoutRetries();
+    }
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -48,12 +58,12 @@ internal sealed class UnsharedConnections : DelegatingHandler
     private static string TenantOf(SocketsHttpConnectionContext context) =>
         context.InitialRequestMessage.Options.TryGetValue(Tenant, out string? tenant) ? tenant : "";
 
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, Func<IPAddress, bool> allows,
-        CancellationToken cancellationToken)
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context,
+        Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>> connect, CancellationToken cancellationToken)
     {
         context.InitialRequestMessage.Options.TryGetValue(Failed, out CancellationToken failed);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, failed);
-        Stream connection = await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, stop.Token);
+        Stream connection = await connect(context, stop.Token);
         failed.Register(connection.Dispose); // ends a TLS handshake
         return connection;
     }
