@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections.Features;
@@ -21,7 +22,7 @@ public sealed class ServerConnectionTests
     {
         using X509Certificate2 certificate = ServerTls.SelfSigned("api");
         await using LoopbackServer backend = await LoopbackServer.StartAsync(h => h.Response.WriteAsync(h.Connection.Id), certificate);
-        ServerConnection server = To(backend);
+        ServerConnection server = To(backend.Address);
         var http = new DefaultHttpContext { Request = { Method = method, Headers = { Upgrade = upgrade } } };
         http.Features.Set<IHttpRequestBodyDetectionFeature>(new Body(CanHaveBody: method == "POST"));
 
@@ -46,7 +47,7 @@ public sealed class ServerConnectionTests
             http.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket.Shutdown(SocketShutdown.Send);
             return Task.CompletedTask;
         }, certificate);
-        ServerConnection server = To(backend);
+        ServerConnection server = To(backend.Address);
         HttpMessageInvoker client = server.InvokerFor(new DefaultHttpContext { Request = { Method = "DELETE" } }.Request);
         using var request = new HttpRequestMessage(HttpMethod.Delete, server.Url);
 
@@ -55,10 +56,30 @@ public sealed class ServerConnectionTests
         Assert.Equal(1, requests);
     }
 
-    private static ServerConnection To(LoopbackServer backend) =>
+    [Fact]
+    public async Task An_aborted_request_ends_its_unshared_connection()
+    {
+        using X509Certificate2 certificate = ServerTls.SelfSigned("api");
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        ServerConnection server = To(new Uri($"https://{listener.LocalEndpoint}"));
+        HttpMessageInvoker client = server.InvokerFor(new DefaultHttpContext { Request = { Method = "DELETE" } }.Request);
+        using var request = new HttpRequestMessage(HttpMethod.Delete, server.Url);
+        using var abort = new CancellationTokenSource();
+        Task sent = client.SendAsync(request, abort.Token);
+        using TcpClient accepted = await listener.AcceptTcpClientAsync();
+
+        await abort.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sent);
+
+        await using var tls = new SslStream(accepted.GetStream());
+        await Assert.ThrowsAnyAsync<IOException>(() => tls.AuthenticateAsServerAsync(certificate));
+    }
+
+    private static ServerConnection To(Uri backend) =>
         new(new() { Service = new() { Namespace = "default", Name = "api", Port = 443 }, InsecureSkipTLSVerify = true }, null, _ => true)
         {
-            Endpoints = [new DnsEndPoint(backend.Address.Host, backend.Address.Port)],
+            Endpoints = [new DnsEndPoint(backend.Host, backend.Port)],
         };
 
     private sealed record Body(bool CanHaveBody) : IHttpRequestBodyDetectionFeature;
