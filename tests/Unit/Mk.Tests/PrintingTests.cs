@@ -117,7 +117,7 @@ public sealed class PrintingTests
     [InlineData("Pod", true)]
     [InlineData("pods.apps", false)]
     [InlineData("podz", false)]
-    public void Resource_answers_to_its_names(string word, bool expected) => Assert.Equal(expected, Pods.IsCalled(word));
+    public void Resource_answers_to_its_names(string word, bool expected) => Assert.Equal(expected, new[] { Pods }.Find(word) is not null);
 
     [Theory]
     [InlineData("gpu=yes:NoSchedule", "gpu", "yes", "NoSchedule", false)]

@@ -7,7 +7,7 @@ namespace MiniKube.Cli.Mk.Printing;
 /// <summary>A <c>meta.k8s.io/v1 Table</c> as columns, the wide ones only when asked for.</summary>
 public sealed class ServerTable(JsonObject table)
 {
-    /// <summary>An aggregated server may respond with an object or a list instead. It gets the columns that kubectl shows.</summary>
+    /// <summary>Converts an object or a list to a table of names and ages, as kubectl does if a server returns no table.</summary>
     public static JsonObject OrDefault(JsonObject answer, DateTimeOffset now)
     {
         if ((string?)answer["kind"] == "Table") return answer;

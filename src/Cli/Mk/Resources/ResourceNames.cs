@@ -9,24 +9,17 @@ public static class ResourceNames
     {
         /// <summary><c>pod/web</c>, <c>deployment.apps/web</c>: how output names an object.</summary>
         public string Named(string name) => $"{(type.Group.Length == 0 ? type.Singular : $"{type.Singular}.{type.Group}")}/{name}";
-
-        /// <summary>Whether a word means this resource: its plural, singular, short name or kind, with or without the group.</summary>
-        public bool IsCalled(string word)
-        {
-            var dot = word.IndexOf('.');
-            var (name, group) = dot < 0 ? (word, null) : (word[..dot], word[(dot + 1)..]);
-            if (group is not null && group != type.Group && group != $"{type.Version}.{type.Group}") return false;
-            return name == type.Plural || name == type.Singular || type.ShortNames.Contains(name)
-                || string.Equals(name, type.Kind, StringComparison.OrdinalIgnoreCase);
-        }
     }
 
-    /// <summary>The first resource that a word means. As in kubectl, names come first, then short names, then kinds.</summary>
+    /// <summary>Finds a resource by its name, with or without the group. As in kubectl, plural and singular names take precedence over
+    /// short names, and short names over kinds.</summary>
     public static ResourceType? Find(this IReadOnlyList<ResourceType> all, string word)
     {
-        word = word.ToLowerInvariant();
-        var name = word.Split('.')[0];
-        return all.Where(r => r.IsCalled(word))
-            .MinBy(r => name == r.Plural || name == r.Singular ? 0 : r.ShortNames.Contains(name) ? 1 : 2);
+        var parts = word.ToLowerInvariant().Split('.', 2);
+        var name = parts[0];
+        var candidates = parts is [_, var group] ? [.. all.Where(r => group == r.Group || group == $"{r.Version}.{r.Group}")] : all;
+        return candidates.FirstOrDefault(r => name == r.Plural || name == r.Singular)
+            ?? candidates.FirstOrDefault(r => r.ShortNames.Contains(name))
+            ?? candidates.FirstOrDefault(r => string.Equals(name, r.Kind, StringComparison.OrdinalIgnoreCase));
     }
 }

@@ -11,7 +11,7 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// has the wrong type. Pure.</summary>
 internal static class OpenApiShapes
 {
-    /// <summary>These mean the same wherever they appear.</summary>
+    /// <summary>Members that have the same type in all objects.</summary>
     private static readonly (string Names, Shape Shape)[] Common =
     [
         ("description title format type pattern collectionFormat", IsText),
@@ -34,7 +34,7 @@ internal static class OpenApiShapes
         ("$schema dependencies", _ => false),
         (OpenApiSchemas.KindsExtension, ListOf(IsKind)));
 
-    /// <summary>Also describes headers, and the items of both.</summary>
+    /// <summary>Also used for headers, and for the array items of parameters and headers.</summary>
     private static readonly Shape Parameter = ObjectWith(
         ("name in", IsText),
         ("required allowEmptyValue", IsFlag),
@@ -65,7 +65,7 @@ internal static class OpenApiShapes
 
     public static bool IsPath(JsonNode? node) => Path(node);
 
-    /// <summary>Go ignores the case of names, and matches some other characters with ASCII letters.</summary>
+    /// <summary>Go matches names case-insensitively. Non-ASCII names are rejected, because some of them fold to ASCII.</summary>
     private static Shape ObjectWith(params (string Names, Shape Shape)[] members)
     {
         var shapes = members.Concat(Common).SelectMany(row => row.Names.Split(' ').Select(name => (name, row.Shape)))

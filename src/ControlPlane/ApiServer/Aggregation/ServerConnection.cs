@@ -64,8 +64,8 @@ public sealed class ServerConnection
     /// <summary>When the last check has started. Only for the <see cref="AggregationLoop"/>.</summary>
     internal DateTimeOffset CheckedAt { get; set; }
 
-    /// <summary>Two kinds of requests get a connection of their own. After an upgrade request, a server may no longer speak HTTP, even if
-    /// it has refused. A write without a body would be sent again if a shared connection closed.</summary>
+    /// <summary>Upgrade requests and writes without a body use a dedicated connection. A server may stop handling HTTP even after it
+    /// rejects an upgrade, and HttpClient retries a request without a body if a pooled connection closes.</summary>
     internal HttpMessageInvoker InvokerFor(HttpRequest request)
     {
         bool hasBody = request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true };

@@ -1,9 +1,9 @@
 namespace MiniKube.Machinery.Hosting.Loops;
 
-/// <summary>Paces work by the speed of the thread pool.</summary>
+/// <summary>Throttles callers while the thread pool is busy.</summary>
 public static class ThreadPoolTurns
 {
-    /// <summary>Passes once through the queue of the thread pool. The semaphore limits how many callers are in that queue, so other work
+    /// <summary>Yields to the thread pool once. The semaphore limits how many callers are queued there at a time, so other work
     /// waits behind only a few of them. It is released before the caller continues, so a slow caller delays nobody.</summary>
     public static async ValueTask TakeTurnAsync(this SemaphoreSlim turns, CancellationToken cancellationToken)
     {

@@ -25,13 +25,13 @@ public sealed class InputTurns(KeyedLocks turns)
     {
     }
 
-    /// <param name="isPooled">Lets short reads pass, which have emptied the socket. HttpClient notices that an idle connection was closed
-    /// only if it can read the TLS alert at once.</param>
-    /// <returns>Owns the socket. If a read is canceled, the input that it was holding is lost.</returns>
+    /// <param name="isPooled">Exempts short reads from the limit. HttpClient detects a closed idle connection only if it can read the TLS
+    /// alert synchronously.</param>
+    /// <returns>A stream that owns the socket. A canceled read may discard data.</returns>
     public Stream Limit(Stream socket, string tenant, bool isPooled = false) =>
         new Connection(socket, this, tenant, freeBytes: isPooled ? 64 : 0);
 
-    /// <summary>Limits the connection if the request upgrades it to another protocol.</summary>
+    /// <summary>Applies the limit to the connection if the request is upgraded to another protocol.</summary>
     public void Limit(HttpContext http, string tenant)
     {
         if (http.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true } upgrade)

@@ -4,8 +4,8 @@ using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Limits the handshakes with a server, as <see cref="TlsInput"/> does for clients. Those with the same key take turns, so that
-/// they cannot occupy all threads. Large ones also take turns with those of other keys, and very large ones are refused.</summary>
+/// <summary>Limits outgoing TLS handshakes, as <see cref="TlsInput"/> limits incoming ones. Concurrency is limited per key, so that
+/// handshakes cannot occupy all threads. Large handshakes run one at a time, and very large ones are rejected.</summary>
 /// <param name="key">The host or tenant whose turns the handshake uses.</param>
 internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(inner)
 {

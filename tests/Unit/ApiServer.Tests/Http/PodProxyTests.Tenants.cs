@@ -2,7 +2,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 
 namespace MiniKube.ApiServer.Tests.Http;
 
-// What a tenant must not achieve through the proxy.
+// Authorization and fairness of proxied requests.
 public sealed partial class PodProxyTests
 {
     [Theory]

@@ -9,7 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
 internal sealed class UnsharedConnections : DelegatingHandler
 {
-    /// <summary>Who has caused a request. The connections of a tenant take turns at their handshakes and responses.</summary>
+    /// <summary>The tenant that a request is sent for. Concurrent handshakes and reads are limited per tenant.</summary>
     public static readonly HttpRequestOptionsKey<string> Tenant = new(nameof(Tenant));
 
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
