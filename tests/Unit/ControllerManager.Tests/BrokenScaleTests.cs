@@ -131,10 +131,8 @@ public sealed class BrokenScaleTests
     {
         var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
         await using var client = api.Client("test");
-        var informers = new InformerFactory(client, logs, time);
         var autoscalers = client.Resource<HorizontalPodAutoscaler>();
         var deleted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        informers.For<HorizontalPodAutoscaler>().AddHandler(_ => { }, (_, _) => { }, _ => deleted.SetResult());
         var requests = 0;
         using var server = new Scales(api, async cancellationToken =>
         {
@@ -144,7 +142,9 @@ public sealed class BrokenScaleTests
             await deleted.Task.WaitAsync(cancellationToken);
             return $$"""{"spec":{"replicas":{{replicas}} },"status":{"replicas":1,"selector":"a=b"} }""";
         });
-        await using var context = new ControllerContext(informers, name => InMemoryApi.Client(name, server), new(), time, logs);
+        await using var context = new ControllerContext(new(client, logs, time), name => InMemoryApi.Client(name, server),
+            new MetricRegistry(), time, logs);
+        context.Watch<HorizontalPodAutoscaler>().AddHandler(deleted: _ => deleted.SetResult()); // the controller's own cache
         var metric = new MetricSpec { Type = "External", External = new() { Metric = new() { Name = "jobs" }, Target = new() } };
         await autoscalers.CreateAsync(Autoscaler with { Spec = Autoscaler.Spec! with { Metrics = [metric] } }, default);
 
