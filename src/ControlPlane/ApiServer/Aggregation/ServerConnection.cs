@@ -72,7 +72,7 @@ public sealed class ServerConnection
         return request.Headers.Upgrade.Count == 0 && (hasBody || request.Method is "GET" or "HEAD") ? _invoker : _unshared;
     }
 
-    private HttpMessageInvoker CreateInvoker() => new(CreateHandler());
+    private HttpMessageInvoker CreateInvoker() => new(CreateHandler().WithLimitedHandshakes());
 
     private HttpMessageInvoker CreateUnsharedInvoker() => new(new UnsharedConnections(CreateHandler()));
 
@@ -90,7 +90,7 @@ public sealed class ServerConnection
         ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint.Host, cancellation),
         PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
         SslOptions = _tls(),
-    }.WithLimitedHandshakes();
+    };
 
     private async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellationToken) =>
         Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host, isPooled: true);

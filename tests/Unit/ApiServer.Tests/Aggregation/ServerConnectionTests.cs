@@ -67,11 +67,12 @@ public sealed class ServerConnectionTests
         using var request = new HttpRequestMessage(HttpMethod.Delete, server.Url);
         using var abort = new CancellationTokenSource();
         Task sent = client.SendAsync(request, abort.Token);
-        using TcpClient accepted = await listener.AcceptTcpClientAsync();
+        using TcpClient accepted = await listener.AcceptTcpClientAsync().WaitAsync(TimeSpan.FromMinutes(5));
 
         await abort.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sent);
 
+        // The handshake would succeed if the client had kept its socket open.
         await using var tls = new SslStream(accepted.GetStream());
         await Assert.ThrowsAnyAsync<IOException>(() => tls.AuthenticateAsServerAsync(certificate));
     }

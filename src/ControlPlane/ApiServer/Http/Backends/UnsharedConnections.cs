@@ -9,7 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
 internal sealed class UnsharedConnections : DelegatingHandler
 {
-    /// <summary>The tenant that a request is sent for. Concurrent handshakes and reads are limited per tenant.</summary>
+    /// <summary>The tenant that a request to a pod or kubelet is sent for. Its handshakes and reads take turns.</summary>
     public static readonly HttpRequestOptionsKey<string> Tenant = new(nameof(Tenant));
 
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
@@ -27,17 +27,20 @@ internal sealed class UnsharedConnections : DelegatingHandler
             ConnectCallback = async (context, cancellationToken) =>
                 turns.Limit(await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, cancellationToken), TenantOf(context)),
             SslOptions = tls,
-        }.WithLimitedHandshakes(TenantOf))
+        }, TenantOf)
     {
     }
 
-    /// <param name="handler">Must have a connect callback.</param>
-    public UnsharedConnections(SocketsHttpHandler handler)
+    /// <param name="handler">Must have a connect callback. This instance changes its settings and disposes it.</param>
+    /// <param name="keyOf">See <see cref="ClientTls.WithLimitedHandshakes"/>.</param>
+    public UnsharedConnections(SocketsHttpHandler handler, Func<SocketsHttpConnectionContext, string>? keyOf = null)
     {
         var connect = handler.ConnectCallback!;
         handler.ConnectCallback = (context, cancellationToken) => ConnectAsync(context, connect, cancellationToken);
         handler.PooledConnectionLifetime = TimeSpan.Zero;
-        InnerHandler = handler.WithoutRetries();
+
+        // The limit comes last. A failed request closes only the socket below it, so a handshake that still computes keeps its turn.
+        InnerHandler = handler.WithoutRetries().WithLimitedHandshakes(keyOf);
     }
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
