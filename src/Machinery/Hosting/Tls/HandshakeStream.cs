@@ -50,7 +50,8 @@ internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(i
         if (read == 0) return 0;
         _keyTurn = await KeyTurns.EnterAsync(key, cancellationToken).ConfigureAwait(false);
         if (_received > UsualBytes) _largeTurn = await LargeTurns.EnterAsync("", cancellationToken).ConfigureAwait(false);
-        if (Volatile.Read(ref _hasEnded)) EndTurn(); // disposed meanwhile
+        Interlocked.MemoryBarrier(); // either End sees the turns, or the next line sees that it was called
+        if (_hasEnded) EndTurn();
         return read;
     }
 
