@@ -47,6 +47,18 @@ public sealed partial class GroupWorkerTests
     }
 
     [Theory]
+    [InlineData(Outage.RequestsFail)]
+    [InlineData(Outage.NotDiscovered)]
+    public async Task An_owner_waits_a_minute_for_a_group_that_does_not_recover(Outage outage)
+    {
+        await CreateOrphaningAsync("owner");
+        using var server = new Groups(_api) { Outage = outage };
+        var earliest = _time.GetUtcNow().AddMinutes(1);
+        await RunAsync(server, () => AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 100));
+        Assert.InRange(_time.GetUtcNow(), earliest, DateTimeOffset.MaxValue);
+    }
+
+    [Theory]
     [InlineData("ConfigMap")]
     [InlineData("configmap")]
     public async Task A_dependent_that_is_first_seen_after_its_owner_was_released_is_orphaned(string kind)
@@ -105,6 +117,7 @@ public sealed partial class GroupWorkerTests
             await server.WrittenAsync("DELETE first");
             OwnerReference? owner = null;
             await CreateOrphaningAsync("owner", reference => server.Add(new Thing("a", "dependent", [owner = reference])));
+            await Groups.UntilAsync(() => _api.Writes.Any(w => w.Contains("has-dependents", StringComparison.Ordinal)) || !Exists("owner"));
             await OrphanUnrelatedOwnersAsync();
             Assert.True(Exists("owner"));
 
@@ -121,6 +134,7 @@ public sealed partial class GroupWorkerTests
         using var server = new Groups(_api, new Thing("a", "same", [owner]), new Thing("b", "same", [owner]));
         await RunAsync(server, async () =>
         {
+            await Groups.UntilAsync(() => !server.Writes.IsEmpty || !Exists("owner")); // the first search must not time out
             await AdvanceUntilAsync(() => server.Writes.Count > 1 || !Exists("owner"));
             Assert.True(Exists("owner"));
         });
@@ -198,7 +212,11 @@ public sealed partial class GroupWorkerTests
     {
         await CreateOrphaningAsync("owner");
         using var server = new Groups(_api) { UnknownOnce = "GET /api/v1/namespaces/default/secrets" };
-        await RunAsync(server, () => AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50));
+        await RunAsync(server, async () =>
+        {
+            await Groups.UntilAsync(() => server.Requests.Contains(server.UnknownOnce)); // the owner's minute must not run out before
+            await AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50);
+        });
         Assert.InRange(server.Requests.Count(r => r == server.UnknownOnce), 2, int.MaxValue);
     }
 

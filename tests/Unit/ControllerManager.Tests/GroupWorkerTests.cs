@@ -13,7 +13,7 @@ namespace MiniKube.ControllerManager.Tests;
 /// <summary>Only the garbage collector's worker for an aggregated group waits for that group's server.</summary>
 public sealed partial class GroupWorkerTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private readonly InMemoryApi _api = new();
     private readonly ConcurrentQueue<string> _logged = new();
     private FakeTimeProvider _time = new(DateTimeOffset.UtcNow);

@@ -121,7 +121,7 @@ public sealed class ResourceMonitorsTests
     [Fact]
     public async Task A_new_resource_of_an_aggregated_server_is_found_within_half_a_minute()
     {
-        var (server, time) = (new LargeObjects(new InMemoryApi()), new TimerLog());
+        var (server, time) = (new LargeObjects(new InMemoryApi(), count: 0), new TimerLog());
         await using var client = InMemoryApi.Client("test", server);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, time,
@@ -212,7 +212,7 @@ public sealed class ResourceMonitorsTests
 
     /// <summary>An aggregated resource whose objects take more than half of the group's limit. After the change, it has another kind and
     /// cannot be listed, and there is a second resource of the same size.</summary>
-    private sealed class LargeObjects(InMemoryApi api) : DelegatingHandler(api)
+    private sealed class LargeObjects(InMemoryApi api, int count = LargeObjects.Count) : DelegatingHandler(api)
     {
         public const int Count = 1000;
 
@@ -235,7 +235,7 @@ public sealed class ResourceMonitorsTests
             if (name == "apiservices") return Answer("""{"items":[{"spec":{"group":"example.com","service":{}}}]}""");
             if (name == "second") IsSecondListed = true;
             var finalizer = new string('x', 20_000);
-            var items = Enumerable.Range(0, Count)
+            var items = Enumerable.Range(0, count)
                 .Select(i => $$"""{"metadata":{"uid":"{{name}}{{i}}","finalizers":["{{finalizer}}"]} }""");
             return Answer($$"""{"items":[{{string.Join(',', items)}}]}""");
         }

@@ -40,6 +40,8 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
         await _app.StartAsync();
         var options = new ApiServerOptions { Store = Patient([_app.Urls.First()]) };
         _storage = new StorageParts(options, TimeProvider.System, NullLoggerFactory.Instance);
+        // Connecting can time out on a busy machine. A read is then repeated, but a creation would need the feed.
+        await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "cached", default);
         await CreateAsync("cached");
         _following = _storage.Caches.Feed.RunAsync(_end.Token);
         await _storage.Caches.LoadAsync(Cache, default);
