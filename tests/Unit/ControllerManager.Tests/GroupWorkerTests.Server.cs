@@ -76,9 +76,13 @@ public sealed partial class GroupWorkerTests
         /// <summary>Removes all objects without events.</summary>
         public void Clear() => _things.Clear();
 
+        public static string Events(string type, IEnumerable<Thing> changed) =>
+            string.Concat(changed.Select(t => $$"""{"type":"{{type}}","object":{{t.Json}} }""" + "\n"));
+
         /// <summary>Sends events to the watch of <c>a.io</c>, without changing what is served.</summary>
-        public void Send(string type, params IEnumerable<Thing> changed) =>
-            _eventsOfA.Writer.TryWrite(string.Concat(changed.Select(t => $$"""{"type":"{{type}}","object":{{t.Json}} }""" + "\n")));
+        public void Send(string events) => _eventsOfA.Writer.TryWrite(events);
+
+        public void Send(string type, params IEnumerable<Thing> changed) => Send(Events(type, changed));
 
         /// <summary>Adds an object to <c>a.io</c>, and waits until the garbage collector has deleted one that is reported later.</summary>
         public Task ReportAsync(Thing thing)
