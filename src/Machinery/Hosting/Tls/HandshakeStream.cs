@@ -48,11 +48,17 @@ internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(i
         if (_received == 0) RefuseText(buffer.Span[..read]);
         _received += read;
         if (read == 0) return 0;
-        _keyTurn = await KeyTurns.EnterAsync(key, cancellationToken).ConfigureAwait(false);
-        if (_received > UsualBytes) _largeTurn = await LargeTurns.EnterAsync("", cancellationToken).ConfigureAwait(false);
-        Interlocked.MemoryBarrier(); // either End sees the turns, or the next line sees that it was called
-        if (_hasEnded) EndTurn();
-        return read;
+        try
+        {
+            _keyTurn = await KeyTurns.EnterAsync(key, cancellationToken).ConfigureAwait(false);
+            if (_received > UsualBytes) _largeTurn = await LargeTurns.EnterAsync("", cancellationToken).ConfigureAwait(false);
+            return read;
+        }
+        finally
+        {
+            Interlocked.MemoryBarrier(); // either End sees the turns, or the next line sees that it was called
+            if (_hasEnded) EndTurn();
+        }
     }
 
     /// <summary>A TLS record starts with a control character, and so does the reply of a SOCKS proxy.</summary>
