@@ -32,7 +32,7 @@ public sealed partial class GroupWorkerTests
     [Theory]
     [InlineData(Outage.RequestsFail)]
     [InlineData(Outage.NotDiscovered)]
-    public async Task An_owner_waits_for_a_group_that_no_leader_has_listed(Outage outage)
+    public async Task A_dependent_is_orphaned_if_its_group_recovers_while_the_collector_starts(Outage outage)
     {
         using var server = new Groups(_api, new Thing("b", "dependent", [await CreateOrphaningAsync("owner")])) { Outage = outage };
         var end = _time.GetUtcNow().AddSeconds(10);
@@ -117,6 +117,7 @@ public sealed partial class GroupWorkerTests
             await server.WrittenAsync("DELETE first");
             OwnerReference? owner = null;
             await CreateOrphaningAsync("owner", reference => server.Add(new Thing("a", "dependent", [owner = reference])));
+            // The clock stands still until then, so that the first search cannot time out.
             await Groups.UntilAsync(() => _api.Writes.Any(w => w.Contains("has-dependents", StringComparison.Ordinal)) || !Exists("owner"));
             await OrphanUnrelatedOwnersAsync();
             Assert.True(Exists("owner"));

@@ -80,9 +80,9 @@ public sealed partial class GroupWorkerTests
             string.Concat(changed.Select(t => $$"""{"type":"{{type}}","object":{{t.Json}} }""" + "\n"));
 
         /// <summary>Sends events to the watch of <c>a.io</c>, without changing what is served.</summary>
-        public void Send(string events) => _eventsOfA.Writer.TryWrite(events);
+        public void SendSerialized(string events) => _eventsOfA.Writer.TryWrite(events);
 
-        public void Send(string type, params IEnumerable<Thing> changed) => Send(Events(type, changed));
+        public void Send(string type, params IEnumerable<Thing> changed) => SendSerialized(Events(type, changed));
 
         /// <summary>Adds an object to <c>a.io</c>, and waits until the garbage collector has deleted one that is reported later.</summary>
         public Task ReportAsync(Thing thing)

@@ -160,7 +160,7 @@ public sealed partial class GroupWorkerTests
         await RunAsync(server, async () =>
         {
             await server.Hangs.Task.WaitAsync(Patience);
-            server.Send(events);
+            server.SendSerialized(events);
             await Groups.UntilAsync(() => IsLogged("default/last") || IsLogged("Not watching"));
         });
         Assert.False(IsLogged("Not watching"));

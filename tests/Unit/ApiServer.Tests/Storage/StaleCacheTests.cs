@@ -40,7 +40,8 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
         await _app.StartAsync();
         var options = new ApiServerOptions { Store = Patient([_app.Urls.First()]) };
         _storage = new StorageParts(options, TimeProvider.System, NullLoggerFactory.Instance);
-        // Connecting can time out on a busy machine. A read is then repeated, but a creation would need the feed.
+        // This read only opens the connection, which can time out on a busy machine. A read is then repeated. A creation would fail,
+        // because only the feed can tell whether its first attempt was written.
         await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "cached", default);
         await CreateAsync("cached");
         _following = _storage.Caches.Feed.RunAsync(_end.Token);

@@ -39,7 +39,7 @@ internal sealed class UnsharedConnections : DelegatingHandler
         handler.ConnectCallback = (context, cancellationToken) => ConnectAsync(context, connect, cancellationToken);
         handler.PooledConnectionLifetime = TimeSpan.Zero;
 
-        // The limit comes last. A failed request closes only the socket below it, so a handshake that still computes keeps its turn.
+        // The limit must be the outermost wrapper: a failed request then closes only the socket, and its handshake keeps its turn.
         InnerHandler = handler.WithoutRetries().WithLimitedHandshakes(keyOf);
     }
 
