@@ -117,7 +117,7 @@ public sealed partial class GroupWorkerTests
             await server.WrittenAsync("DELETE first");
             OwnerReference? owner = null;
             await CreateOrphaningAsync("owner", reference => server.Add(new Thing("a", "dependent", [owner = reference])));
-            // The clock stands still until then, so that the first search cannot time out.
+            // Wait for the first search before advancing the clock, so that it cannot time out.
             await Groups.UntilAsync(() => _api.Writes.Any(w => w.Contains("has-dependents", StringComparison.Ordinal)) || !Exists("owner"));
             await OrphanUnrelatedOwnersAsync();
             Assert.True(Exists("owner"));
@@ -135,7 +135,8 @@ public sealed partial class GroupWorkerTests
         using var server = new Groups(_api, new Thing("a", "same", [owner]), new Thing("b", "same", [owner]));
         await RunAsync(server, async () =>
         {
-            await Groups.UntilAsync(() => !server.Writes.IsEmpty || !Exists("owner")); // the first search must not time out
+            // Wait for the first search before advancing the clock, so that it cannot time out.
+            await Groups.UntilAsync(() => !server.Writes.IsEmpty || !Exists("owner"));
             await AdvanceUntilAsync(() => server.Writes.Count > 1 || !Exists("owner"));
             Assert.True(Exists("owner"));
         });
@@ -215,7 +216,8 @@ public sealed partial class GroupWorkerTests
         using var server = new Groups(_api) { UnknownOnce = "GET /api/v1/namespaces/default/secrets" };
         await RunAsync(server, async () =>
         {
-            await Groups.UntilAsync(() => server.Requests.Contains(server.UnknownOnce)); // the owner's minute must not run out before
+            // Wait for the first search before advancing the clock. After a minute, the search would not be repeated.
+            await Groups.UntilAsync(() => server.Requests.Contains(server.UnknownOnce));
             await AdvanceUntilAsync(() => !Exists("owner"), milliseconds: 50);
         });
         Assert.InRange(server.Requests.Count(r => r == server.UnknownOnce), 2, int.MaxValue);

@@ -154,7 +154,7 @@ public sealed partial class GroupWorkerTests
         // Together, they have more owners than the queue of a group can hold.
         var updates = Enumerable.Range(0, 4001)
             .Select(i => new Thing("a", "changing", [.. Enumerable.Range(i * 50, 50).Select(n => Owner("a", $"{n}"))]));
-        // They are serialized first, or the watch could time out. The last object is logged because the name of its owner is too long.
+        // Serialize the events in advance, or the watch could time out. The last object is logged because its owner's name is too long.
         var events = Groups.Events("MODIFIED", [.. updates, new Thing("a", "last", [Owner("a", new string('x', 2000))])]);
         bool IsLogged(string text) => _logged.Any(line => line.Contains(text, StringComparison.Ordinal));
         await RunAsync(server, async () =>

@@ -121,7 +121,7 @@ public sealed class ResourceMonitorsTests
     [Fact]
     public async Task A_new_resource_of_an_aggregated_server_is_found_within_half_a_minute()
     {
-        // A large list would pause the monitor, which also takes a timer of five minutes.
+        // Use empty lists. A large one would pause the monitor, which also creates a five-minute timer.
         var (server, time) = (new LargeObjects(new InMemoryApi(), count: 0), new TimerLog());
         await using var client = InMemoryApi.Client("test", server);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));

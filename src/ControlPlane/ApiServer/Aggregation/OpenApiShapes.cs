@@ -34,7 +34,7 @@ internal static class OpenApiShapes
         ("$schema dependencies", _ => false),
         (OpenApiSchemas.KindsExtension, ListOf(IsKind)));
 
-    /// <summary>Also used for headers, and for the array items of parameters and headers.</summary>
+    /// <summary>Validates a parameter, a header, or the <c>items</c> of either.</summary>
     private static readonly Shape Parameter = ObjectWith(
         ("name in", IsText),
         ("required allowEmptyValue", IsFlag),
@@ -65,7 +65,7 @@ internal static class OpenApiShapes
 
     public static bool IsPath(JsonNode? node) => Path(node);
 
-    /// <summary>Go matches names case-insensitively. Non-ASCII names are rejected, because some of them fold to ASCII.</summary>
+    /// <summary>Ignores the case of names, as Go does. Rejects non-ASCII names, because Go can match them to ASCII ones.</summary>
     private static Shape ObjectWith(params (string Names, Shape Shape)[] members)
     {
         var shapes = members.Concat(Common).SelectMany(row => row.Names.Split(' ').Select(name => (name, row.Shape)))

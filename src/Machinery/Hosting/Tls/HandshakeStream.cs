@@ -56,7 +56,8 @@ internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(i
         }
         finally
         {
-            Interlocked.MemoryBarrier(); // either End sees the turns, or the next line sees that it was called
+            // End can run concurrently. The barrier ensures that either End or this method releases the locks.
+            Interlocked.MemoryBarrier();
             if (_hasEnded) EndTurn();
         }
     }

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
-/// <summary>Wraps the encrypted input of a connection to limit the CPU time that a client can consume in TLS.</summary>
+/// <summary>Wraps the encrypted input of a connection to limit the CPU time spent on TLS for each client.</summary>
 /// <remarks>
 /// <para>The platform verifies every certificate of a chain before the client is known, which takes up to 15 ms for each kilobyte. So large
 /// handshakes take turns, and very large ones are refused.</para>

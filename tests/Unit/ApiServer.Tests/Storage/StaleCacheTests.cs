@@ -40,8 +40,7 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
         await _app.StartAsync();
         var options = new ApiServerOptions { Store = Patient([_app.Urls.First()]) };
         _storage = new StorageParts(options, TimeProvider.System, NullLoggerFactory.Instance);
-        // This read only opens the connection, which can time out on a busy machine. A read is then repeated. A creation would fail,
-        // because only the feed can tell whether its first attempt was written.
+        // Open the connection with a read, which is retried if connecting times out. A create cannot be retried until the feed runs.
         await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "cached", default);
         await CreateAsync("cached");
         _following = _storage.Caches.Feed.RunAsync(_end.Token);

@@ -9,7 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
 internal sealed class UnsharedConnections : DelegatingHandler
 {
-    /// <summary>The tenant that a request to a pod or kubelet is sent for. Its handshakes and reads take turns.</summary>
+    /// <summary>Identifies the tenant of a request to a pod or kubelet. Handshakes and reads are throttled per tenant.</summary>
     public static readonly HttpRequestOptionsKey<string> Tenant = new(nameof(Tenant));
 
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
@@ -39,7 +39,7 @@ internal sealed class UnsharedConnections : DelegatingHandler
         handler.ConnectCallback = (context, cancellationToken) => ConnectAsync(context, connect, cancellationToken);
         handler.PooledConnectionLifetime = TimeSpan.Zero;
 
-        // The limit must be the outermost wrapper: a failed request then closes only the socket, and its handshake keeps its turn.
+        // Add the handshake limit last, so that a failed request closes the socket without releasing the limit early.
         InnerHandler = handler.WithoutRetries().WithLimitedHandshakes(keyOf);
     }
 
