@@ -63,7 +63,7 @@ public static class CommandLine
                 continue;
             }
 
-            if (path[^1].Subcommands.FirstOrDefault(c => c.Name == words[i] || c.Aliases.Contains(words[i])) is not { } next)
+            if (Subcommand(path[^1], words[i]) is not { } next)
             {
                 // After an unknown option, the word may be its value, and the option is the mistake to report.
                 if (rest is not [.., (['-', _] or ['-', '-', ..]) and var flag] || Find(known, flag.Split('=')[0]) is not null)
@@ -123,7 +123,7 @@ public static class CommandLine
 
     private static void Add(Option option, string flag, string? value, List<string> rest, ref int i, List<string> result)
     {
-        if (value is null && TakesValue(option) && !DefaultsWhenBare(option))
+        if (value is null && NeedsValue(option))
         {
             if (i + 1 >= rest.Count) throw new CommandLineException($"Error: flag needs an argument: {flag}");
             value = rest[++i];
@@ -132,15 +132,21 @@ public static class CommandLine
         result.Add(value is null ? flag : $"{flag}={value}");
     }
 
+    /// <summary>Whether the word after the option is its value.</summary>
+    internal static bool NeedsValue(Option option) => TakesValue(option) && !DefaultsWhenBare(option);
+
+    internal static Command? Subcommand(Command parent, string word) =>
+        parent.Subcommands.FirstOrDefault(c => c.Name == word || c.Aliases.Contains(word));
+
     private static bool TakesValue(Option option) => option is not (Option<bool> or Option<bool?>) && option.ValueType != typeof(void);
 
     /// <summary>Like kubectl, accepts <c>--dry-run</c> and <c>--cascade</c> without a value.</summary>
     private static bool DefaultsWhenBare(Option option) => option.Arity.MinimumNumberOfValues == 0 && option.ValueType == typeof(string);
 
-    private static Option? Find(IEnumerable<Option> options, string flag) =>
+    internal static Option? Find(IEnumerable<Option> options, string flag) =>
         options.FirstOrDefault(o => o.Name == flag || o.Aliases.Contains(flag));
 
-    private static IEnumerable<Option> AllOptions(Command command) => command.Options.Concat(command.Subcommands.SelectMany(AllOptions));
+    internal static IEnumerable<Option> AllOptions(Command command) => command.Options.Concat(command.Subcommands.SelectMany(AllOptions));
 }
 
 /// <summary>The command line is wrong; the message is complete, in kubectl's words.</summary>

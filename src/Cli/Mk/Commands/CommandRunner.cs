@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.ComponentModel;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
+using MiniKube.Cli.Mk.Commands.Completion;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
@@ -18,6 +19,7 @@ public static class CommandRunner
         var failure = 1;
         try
         {
+            if (args is [CompletionCommand.Request, .. var typed]) return await CompletionCommand.AnswerAsync(root, typed);
             if (CommandLine.CommandOf(root, args) is CommandWithFailureCode command) failure = command.FailureCode;
             return await InvokeAsync(root, args);
         }

@@ -50,6 +50,7 @@ public static class CommandTree
             ConfigCommands.Build(),
             VersionCommand.Build(),
             VersionCommand.ClusterInfo(),
+            Completion.CompletionCommand.Build(),
         };
         foreach (var command in ProcessCommands.Build(time).Concat(FaultCommands.Build(time))) root.Add(command);
         return root;

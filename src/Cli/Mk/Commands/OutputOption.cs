@@ -19,6 +19,7 @@ public static class OutputOption
         {
             Description = "output format: json|yaml|name|wide|jsonpath=…|jsonpath-file=…|custom-columns=…",
             HelpName = "FORMAT",
+            CompletionSources = { Allowed },
         };
 
     /// <summary>Whether the output is the table that the server returns.</summary>
