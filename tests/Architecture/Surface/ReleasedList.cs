@@ -1,0 +1,32 @@
+namespace MiniKube.Architecture.Tests.Surface;
+
+/// <param name="Owner">A type or a command.</param>
+/// <param name="Member">One of its members or flags; empty for the owner itself.</param>
+internal sealed record Entry(string Owner, string Member)
+{
+    public override string ToString() => $"{Owner} {Member}".TrimEnd();
+}
+
+/// <summary>The file with what releases have offered of one library or executable. Members are indented below their owner.</summary>
+internal sealed class ReleasedList(string name)
+{
+    private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Architecture", "Surface", "released");
+
+    private readonly string _file = Path.Combine(Folder, name + ".txt");
+
+    public static IEnumerable<string> Names => Directory.EnumerateFiles(Folder).Select(file => Path.GetFileNameWithoutExtension(file));
+
+    public IEnumerable<Entry> Read()
+    {
+        var owner = "";
+        foreach (var line in File.Exists(_file) ? File.ReadAllLines(_file) : [])
+            yield return line.StartsWith(' ') ? new Entry(owner, line.Trim()) : new Entry(owner = line, "");
+    }
+
+    /// <summary>Keeps the entries that the file has.</summary>
+    public void Add(IEnumerable<Entry> entries) => File.WriteAllLines(_file,
+    [
+        .. Read().Union(entries).OrderBy(e => e.Owner, StringComparer.Ordinal).ThenBy(e => e.Member, StringComparer.Ordinal)
+            .Select(e => e.Member.Length == 0 ? e.Owner : "  " + e.Member),
+    ]);
+}
