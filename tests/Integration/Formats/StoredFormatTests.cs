@@ -1,0 +1,123 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Claims;
+using MiniKube.Node.Kubelet.Volumes.Types;
+using MiniKube.Node.Kubelet.Volumes.Types.Local;
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
+
+namespace MiniKube.Integration.Tests.Formats;
+
+/// <summary>What any named version of the stored format has written opens whole.</summary>
+public sealed class StoredFormatTests
+{
+    private const string Kept = "kept";
+
+    public static TheoryData<string> Recordings =>
+        [.. Directory.GetFiles(RecordedCluster.Recordings, "format-*.tar.gz").Select(file => Path.GetFileName(file))];
+
+    [Theory]
+    [MemberData(nameof(Recordings))]
+    public async Task A_state_folder_opens_whole(string recording)
+    {
+        await using var cluster = new RecordedCluster();
+        await cluster.UnpackAsync(recording);
+
+        await AssertWholeAsync(cluster);
+    }
+
+    [Theory]
+    [MemberData(nameof(Recordings))]
+    public async Task A_snapshot_opens_whole(string recording)
+    {
+        await using var cluster = new RecordedCluster();
+        await cluster.UnpackAsync(recording);
+        Directory.Delete(cluster.Paths.Store(1), recursive: true);
+
+        var status = await Tool.RunAsync(cluster.Paths.Binary("mk-store"), ["snapshot", "status", cluster.Snapshot, "--write-out=json"]);
+        (await Tool.RunAsync(cluster.Paths.Binary("mk"), ["store", "snapshot", "restore", cluster.Snapshot, "--state", cluster.Paths.Root]))
+            .Require();
+
+        Assert.True((int)JsonNode.Parse(status.Require())!["totalKey"]! >= cluster.Objects.Sum(list => list.Value!.AsArray().Count));
+        await AssertWholeAsync(cluster);
+    }
+
+    private static async Task AssertWholeAsync(RecordedCluster cluster)
+    {
+        await using var client = await cluster.StartAsync();
+        List<string> differences = [];
+        foreach (var (path, recorded) in cluster.Objects)
+        {
+            var response = await client.Raw.SendAsync(HttpMethod.Get, path, default, null, "application/json", default);
+            var served = JsonNode.Parse(response.EnsureSuccess().Body)!["items"]!.AsArray().ToDictionary(NameOf);
+            differences.AddRange(
+                recorded!.AsArray().SelectMany(o => Changes(o!, served.GetValueOrDefault(NameOf(o)), $"{path} {NameOf(o)}")));
+            Assert.DoesNotContain($"{Kept}/deleted", served.Keys);
+        }
+
+        Assert.True(differences.Count == 0, string.Join('\n', differences));
+        Assert.Equal("written-before-the-snapshot", await PasswordAsync(client, "early"));
+        Assert.Equal("written-after-the-snapshot", await PasswordAsync(client, "late"));
+        foreach (var claim in cluster.Objects["/api/v1/persistentvolumeclaims"]?.AsArray() ?? [])
+        {
+            var name = (string)claim!["metadata"]!["name"]!;
+            Assert.Equal(name, await ReadVolumeAsync(client, cluster.Paths, name));
+        }
+    }
+
+    private static string NameOf(JsonNode? item) => $"{item!["metadata"]!["namespace"]}/{item["metadata"]!["name"]}";
+
+    /// <summary>An API server updates the objects that it maintains, such as the built-in roles, and removes the leases of ended ones.
+    /// </summary>
+    private static IEnumerable<string> Changes(JsonNode recorded, JsonNode? served, string name)
+    {
+        var metadata = recorded["metadata"]!;
+        if (metadata["labels"]?["apiserver.kubernetes.io/identity"] is not null) return [];
+        if (served is null) return [$"{name} is gone"];
+        var isUpdated = !JsonNode.DeepEquals(metadata["resourceVersion"], served["metadata"]!["resourceVersion"]);
+        return isUpdated && (string?)metadata["namespace"] != Kept
+            ? Missing(metadata["uid"], served["metadata"]!["uid"], name + " uid")
+            : Missing(recorded, served, name);
+    }
+
+    /// <summary>The recorded values that are not served. Members may have been added, such as new defaults.</summary>
+    private static IEnumerable<string> Missing(JsonNode? recorded, JsonNode? served, string path) => (recorded, served) switch
+    {
+        (JsonObject before, JsonObject after) => before.SelectMany(m => Missing(m.Value, after[m.Key], $"{path}.{m.Key}")),
+        (JsonArray before, JsonArray after) when before.Count == after.Count =>
+            before.SelectMany((item, i) => Missing(item, after[i], $"{path}[{i}]")),
+        _ => JsonNode.DeepEquals(recorded, served) ? [] : [$"{path}: {recorded?.ToJsonString()} is {served?.ToJsonString() ?? "gone"}"],
+    };
+
+    private static async Task<string> PasswordAsync(KubeClient client, string secret) =>
+        Encoding.UTF8.GetString((await client.Resource<Secret>().GetAsync(Kept, secret, default)).Data!["password"]);
+
+    /// <summary>Mounts the volume of a claim as the kubelet does, and returns the file that the recorded pod has written.</summary>
+    private static async Task<string> ReadVolumeAsync(KubeClient client, ClusterPaths paths, string claim)
+    {
+        var pod = await client.Resource<Pod>().GetAsync(Kept, "writer", default);
+        var node = await client.Resource<KubeNode>().GetAsync(null, pod.Spec!.NodeName!, default);
+        var source = await new ClaimResolver(new StorageObjects(client), () => node)
+            .ResolveAsync(pod, pod.Spec.Volumes!.Single(v => v.Name == claim), default);
+        var spec = source.Persistent!.Spec!;
+        var copy = Path.Combine(paths.Volumes, Path.GetRelativePath(new ClusterPaths(ClusterPaths.DefaultRoot).Volumes, spec.Local!.Path));
+        source = source with { Persistent = source.Persistent with { Spec = spec with { Local = spec.Local with { Path = copy } } } };
+        var kubelet = new KubeletPaths(paths.Node(1), paths.Logs);
+        var type = new IVolumeType[] { new LocalType(_ => false), new LoopType(kubelet) }.Single(t => t.Handles(source));
+        var context = new VolumeContext(pod, source, new PodFacts([], [], new Dictionary<string, Quantity>()));
+        try
+        {
+            await type.StageAsync(context, default);
+            return await File.ReadAllTextAsync(Path.Combine((await type.PublishAsync(context, default)).HostPath, "claim"));
+        }
+        finally
+        {
+            VolumeFolders.Remove(paths.Node(1));
+        }
+    }
+}
