@@ -43,6 +43,12 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not announce load balancer addresses: {Problem}")]
     public static partial void AddressesNotAnnounced(this ILogger log, string problem);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "Using {Program}, because the kernel does not support the default variant")]
+    public static partial void IptablesChosen(this ILogger log, string program);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The kernel lacks {Feature}, so {Consequence}")]
+    public static partial void FeatureMissing(this ILogger log, string feature, string consequence);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Kernel setting refused: {Problem}")]
     public static partial void SettingRefused(this ILogger log, string problem);
 

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Services;
@@ -28,6 +29,7 @@ public sealed class ProxyLoop
     private readonly ProxyOptions _options;
     private readonly string _nodeName;
     private readonly Uri _server;
+    private readonly KernelFeatures _features;
     private readonly IReadOnlyList<FamilyRules> _families;
     private readonly LoopbackAddresses _addresses;
     private readonly AddressAnnouncer _announcer;
@@ -49,9 +51,10 @@ public sealed class ProxyLoop
 
     /// <param name="server">The API server that this proxy uses.</param>
     public ProxyLoop(ProxyOptions options, string nodeName, Uri server, InformerFactory informers, ICommandRunner commands,
-        HealthCheckPorts healthChecks, ProxyMetrics metrics, IEventRecorder events, TimeProvider time, ILogger log)
+        HealthCheckPorts healthChecks, ProxyMetrics metrics, IEventRecorder events, TimeProvider time, ILogger log,
+        KernelFeatures? features = null)
     {
-        (_healthChecks, _server) = (healthChecks, server);
+        (_healthChecks, _server, _features) = (healthChecks, server, features ?? new());
         (_options, _nodeName, _metrics, _time, _log) = (options, nodeName, metrics, time, log);
         _routes = options.Families.ToDictionary(family => family, family => new RouteTable(commands, family, log));
         _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
@@ -125,9 +128,9 @@ public sealed class ProxyLoop
             _metrics.RulesSynced(took, ports.Count, _families.Sum(f => f.HeldChains));
             if (changed > 0) _log.RulesSynced(changed, ports.Count, took.TotalMilliseconds);
         }
-        catch (CommandException)
+        catch (CommandException e)
         {
-            _problem = "the kernel has refused the rules; the log says why";
+            _problem = "cannot write the rules of Services: " + e.Summary;
             _metrics.RulesFailed();
             throw;
         }
@@ -139,13 +142,19 @@ public sealed class ProxyLoop
         var (family, self) = (rules.Family, _nodes.Lister.Get(null, _nodeName));
         var nodeIP = family.First(self?.InternalIPs ?? []);
         if (!_tables.TryGetValue(family, out var table) || table.Zone != ZoneOf(self) || table.NodeIP != nodeIP)
-            _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self), _options.NamespaceSizeLimit) { NodeIP = nodeIP };
+        {
+            _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self), _options.NamespaceSizeLimit)
+            {
+                NodeIP = nodeIP,
+                HasSessionAffinity = _features.HasSessionAffinity,
+            };
+        }
         var ports = table.Build(_services.Lister.List(), _slices.Lister.List());
         var podCidrs = RoutePlan.PodCidrs(self, family);
         var before = rules.Written;
         var changed = await rules.ApplyAsync(ports, _loadBalancers, _healthChecks.Port, set =>
         {
-            if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers());
+            if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers(), _features.HasConnectionLimits);
             PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
         }, cancellationToken);
         _flows.Add(ConntrackPlan.Between(before, rules.Written, family));

@@ -1,10 +1,16 @@
+using MiniKube.Machinery.Api.Errors;
+
 namespace MiniKube.Node.Proxy.Commands;
 
 /// <summary>How a program ended. <see cref="Output"/> and <see cref="Error"/> are complete.</summary>
 public sealed record CommandResult(int ExitCode, string Output, string Error);
 
 /// <summary>A program of the node could not do what it was asked; the message carries its own words.</summary>
-public sealed class CommandException(string message) : Exception(message);
+public sealed class CommandException(string message) : Exception(message)
+{
+    /// <summary>The message in one short line, for a health check.</summary>
+    public string Summary => LongText.Shorten(string.Join(' ', Message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)), 200);
+}
 
 /// <summary>Runs the node's network programs (iptables-restore, ip, conntrack). The one way out of this process.</summary>
 public interface ICommandRunner

@@ -58,7 +58,8 @@ public static class PodNetworkRules
     /// resets that only the node sees, so its connections also get source ports by which the load balancer counts them separately. To be
     /// called before <see cref="AddTo"/>.</summary>
     /// <param name="servers">The addresses of the API servers and their load balancer.</param>
-    public static void AddLimits(RuleSet rules, IReadOnlyList<string> podCidrs, IEnumerable<IPEndPoint> servers)
+    /// <param name="canCount">Whether the kernel has the match <c>connlimit</c>. Without it, only the source ports are set.</param>
+    public static void AddLimits(RuleSet rules, IReadOnlyList<string> podCidrs, IEnumerable<IPEndPoint> servers, bool canCount = true)
     {
         const string Comment = "connections of pods to API servers";
         rules.Filter.Declare(LimitChain);
@@ -67,6 +68,7 @@ public static class PodNetworkRules
             var connection = new Rule { Source = cidr, Destination = server.Address.ToString(), Protocol = "tcp", Comment = Comment };
             rules.Nat.Add(Chain,
                 connection with { DestinationPort = server.Port, Target = $"MASQUERADE --to-ports {ApiSourcePorts} --random-fully" });
+            if (!canCount) continue;
             rules.Filter.Add(LimitChain, connection with
             {
                 Match = $"-m tcp --dport {server.Port} "

@@ -38,12 +38,15 @@ public sealed class PolicyLoop : IDisposable
     private SharedInformer<Namespace>? _namespaces;
     private KubeNode? _self;
     private TimeSpan _pause;
+    private volatile string? _problem = "network policies were not written yet";
     private SortedSet<string> _tooLarge = [];
 
-    public PolicyLoop(ProxyOptions options, InformerFactory informers, ICommandRunner commands, TimeProvider time, ILogger log)
+    public PolicyLoop(ProxyOptions options, InformerFactory informers, ICommandRunner commands, TimeProvider time, ILogger log,
+        KernelFeatures? features = null)
     {
+        var tables = TablesFor(features ??= new());
         (_options, _informers, _time, _log) = (options, informers, time, log);
-        _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), Tables));
+        _iptables = features.PolicyFamilies.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), tables));
         _podPackets = new PodPacketLoop(options, _addresses, commands, time, log);
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         _released = new ReleasedAddresses(options.NodeName, commands, time, log);
@@ -59,7 +62,12 @@ public sealed class PolicyLoop : IDisposable
     /// <summary>When the rules last agreed with the cluster; null before the first time.</summary>
     public DateTimeOffset? LastSynced { get; private set; }
 
+    /// <summary>The reason why the rules are out of date, or null if the last sync succeeded.</summary>
+    public string? Problem => _problem;
+
     public IReadOnlyList<LocalPod> LocalPods => _podPackets.Pods;
+
+    public static IReadOnlyList<string> TablesFor(KernelFeatures features) => features.HasSenderCheck ? Tables : ["mangle"];
 
     /// <summary>Runs until cancelled. The rules stay, so that policies hold while the proxy is away.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -112,7 +120,21 @@ public sealed class PolicyLoop : IDisposable
         if (node.Name == _options.NodeName) _queue.Add(Rules);
     }
 
-    private async Task SyncAsync(CancellationToken cancellationToken)
+    internal async Task SyncAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await WriteAsync(cancellationToken);
+            _problem = null;
+        }
+        catch (CommandException e)
+        {
+            _problem = "cannot write the rules of network policies: " + e.Summary;
+            throw;
+        }
+    }
+
+    private async Task WriteAsync(CancellationToken cancellationToken)
     {
         var policies = _policies.Lister.List();
         var pods = policies.Count == 0 && _pods is null ? [] : await PodsAsync(cancellationToken);

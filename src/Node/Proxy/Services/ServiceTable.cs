@@ -30,6 +30,9 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     /// <summary>The node's address in this family; null if it is not known.</summary>
     public string? NodeIP { get; init; }
 
+    /// <summary>False if the kernel cannot remember clients.</summary>
+    public bool HasSessionAffinity { get; init; } = true;
+
     /// <summary>The Services that the last <see cref="Build"/> left out because their namespace exceeds the limit.</summary>
     public IReadOnlyList<Service> TooLarge { get; private set; } = [];
 
@@ -113,7 +116,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
                 ExternalIPs = Sorted(spec.ExternalIPs),
                 LoadBalancerIPs = balancers,
                 SourceRanges = ranges,
-                AffinitySeconds = spec.SessionAffinity == "ClientIP"
+                AffinitySeconds = HasSessionAffinity && spec.SessionAffinity == "ClientIP"
                     ? spec.SessionAffinityConfig?.ClientIP?.TimeoutSeconds ?? DefaultAffinitySeconds
                     : null,
                 InternalLocal = spec.InternalTrafficPolicy == "Local",

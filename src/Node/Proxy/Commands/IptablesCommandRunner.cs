@@ -1,0 +1,10 @@
+using MiniKube.Machinery.Hosting;
+
+namespace MiniKube.Node.Proxy.Commands;
+
+/// <summary>Runs the chosen variant of iptables, and all other programs unchanged.</summary>
+public sealed class IptablesCommandRunner(ICommandRunner inner, IptablesPrograms programs) : ICommandRunner
+{
+    public Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
+        CancellationToken cancellationToken) => inner.RunAsync(programs.NameOf(program), arguments, input, cancellationToken);
+}
