@@ -12,49 +12,34 @@ public static class PullSecrets
     public const int MaxSecrets = 100, MaxCredentials = 32;
 
     /// <summary>The credentials that fit the image, the most exact registry entry first. Unreadable secrets count as empty.</summary>
-    public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets) =>
-        [.. secrets.SelectMany(s => Matches(image, s)).OrderByDescending(m => m.Length).Select(m => m.Auth).Take(MaxCredentials)];
+    public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets)
+    {
+        var entries = secrets.SelectMany(s => Candidates(image, s)).ToList();
+        var matches = entries.FindAll(e => e.Key.Matches(image)) is [_, ..] exact ? exact : entries;
+        // In this order, a path precedes its prefixes, and a name precedes a wildcard.
+        return [.. matches.OrderByDescending(m => m.Key.ToString(), StringComparer.Ordinal).Select(m => m.Auth).Take(MaxCredentials)];
+    }
 
     public static byte[] ContentOf(Secret secret) =>
         secret.Data?.GetValueOrDefault(".dockerconfigjson") ?? secret.Data?.GetValueOrDefault(".dockercfg") ?? [];
 
-    private static List<(int Length, Cri.AuthConfig Auth)> Matches(ImageName image, Secret secret)
+    private static List<(RegistryKey Key, Cri.AuthConfig Auth)> Candidates(ImageName image, Secret secret)
     {
         if (ContentOf(secret) is not { Length: > 0 } content) return [];
         try
         {
             using var document = JsonDocument.Parse(content);
-            var entries = secret.Data!.ContainsKey(".dockerconfigjson") ? document.RootElement.GetProperty("auths") : document.RootElement;
-            var matches = from entry in entries.EnumerateObject()
-                          let location = Location(entry.Name)
-                          where entry.Value.ValueKind == JsonValueKind.Object && Fits(location, image)
-                          select (location.Length, Auth(entry.Value));
-            return [.. matches.OrderByDescending(m => m.Length).Take(MaxCredentials)];
+            var entries = secret.Data!.ContainsKey(".dockerconfigjson") ? Field(document.RootElement, "auths") : document.RootElement;
+            return [.. from entry in entries.EnumerateObject()
+                       let key = RegistryKey.Parse(entry.Name)
+                       where entry.Value.ValueKind == JsonValueKind.Object
+                           && (key.Matches(image) || (key.IsDockerHub && image.Registry == "docker.io"))
+                       select (key, Auth(entry.Value))];
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or KeyNotFoundException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return [];
         }
-    }
-
-    private static string Location(string key)
-    {
-        var scheme = key.IndexOf("://", StringComparison.Ordinal);
-        var rest = (scheme < 0 ? key : key[(scheme + 3)..]).TrimEnd('/');
-        foreach (var version in new[] { "/v1", "/v2" })
-        {
-            if (rest.EndsWith(version, StringComparison.Ordinal)) rest = rest[..^version.Length];
-        }
-        return rest is "index.docker.io" or "registry-1.docker.io" ? "docker.io" : rest;
-    }
-
-    private static bool Fits(string location, ImageName image)
-    {
-        var full = $"{image.Registry}/{image.Repository}";
-        if (!location.StartsWith("*.", StringComparison.Ordinal))
-            return full == location || full.StartsWith(location + "/", StringComparison.Ordinal);
-        var dot = image.Registry.IndexOf('.', StringComparison.Ordinal);
-        return dot > 0 && image.Registry[dot..] == location[1..];
     }
 
     private static Cri.AuthConfig Auth(JsonElement entry)
@@ -67,6 +52,7 @@ public static class PullSecrets
             RegistryToken = Text(entry, "registrytoken"),
         };
         if (Text(entry, "auth") is not { Length: > 0 } encoded) return auth;
+        if (!encoded.TrimEnd().EndsWith('=')) encoded += new string('=', -encoded.Count(c => !char.IsWhiteSpace(c)) & 3);
         var buffer = new byte[encoded.Length];
         if (!Convert.TryFromBase64String(encoded, buffer, out var length)) return auth;
         var pair = Encoding.UTF8.GetString(buffer, 0, length).Split(':', 2);
@@ -75,5 +61,9 @@ public static class PullSecrets
     }
 
     private static string Text(JsonElement entry, string name) =>
-        entry.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
+        Field(entry, name) is { ValueKind: JsonValueKind.String } value ? value.GetString()! : "";
+
+    /// <summary>Ignores the case of the name, as Go does.</summary>
+    private static JsonElement Field(JsonElement entry, string name) =>
+        entry.EnumerateObject().LastOrDefault(field => field.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
 }

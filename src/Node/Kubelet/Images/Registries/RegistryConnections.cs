@@ -18,8 +18,8 @@ internal sealed class RegistryConnections(RegistryHost registry, string owner)
     /// <summary>The scheme counts too: the registry's name may now resolve to another address, which only TLS would detect.</summary>
     private bool IsRegistry(Uri url) => url.Scheme == registry.Url.Scheme && url.Authority == registry.Url.Authority;
 
-    private static bool IsForProxy(HttpRequestMessage request) => request.Method == HttpMethod.Connect
-        || (!HttpClient.DefaultProxy.IsBypassed(request.RequestUri!) && HttpClient.DefaultProxy.GetProxy(request.RequestUri!) is not null);
+    private static bool IsForProxy(HttpRequestMessage request) =>
+        request.Method == HttpMethod.Connect || !EnvironmentProxy.OfProcess.IsBypassed(request.RequestUri!);
 
     /// <summary>A loopback address alone does not make a registry trustworthy: a node port there leads to a pod.</summary>
     private bool Allows(IPAddress address) =>

@@ -14,7 +14,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     : IImagePulls
 {
     private const int ParallelLayers = 3, DownloadAttempts = 3;
-    private const int MaxErrorLength = 1024;
+    private const int MaxErrorLength = 2048;
 
     /// <summary>The source of a layer that was downloaded without credentials.</summary>
     private const string Public = "public";

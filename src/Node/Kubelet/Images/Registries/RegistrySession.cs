@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.WebUtilities;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Node.Kubelet.Registration;
 
@@ -14,6 +15,9 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     private const int MaxRedirects = 10, MaxRetries = 3;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500), DocumentTimeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>If a server asks for a longer pause, the pull fails, and the pod's back-off decides when it is repeated.</summary>
+    private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromSeconds(10);
+
     /// <summary>Keyed by origin, so that a redirect does not leak a token to another server.</summary>
     private readonly ConcurrentDictionary<string, string> _authorizations = new(StringComparer.Ordinal);
 
@@ -22,6 +26,7 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
         SslOptions = host.TlsOptions(),
         ConnectCallback = new RegistryConnections(host, owner).ConnectAsync,
         ConnectTimeout = host.DialTimeout,
+        Proxy = EnvironmentProxy.OfProcess,
         AllowAutoRedirect = false,
         UseCookies = false,
     }.WithLimitedHandshakes())
@@ -45,15 +50,16 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
         {
             var response = await FollowAsync(url, next => RegistryRequest(method, next), cancellationToken);
             if (response.IsSuccessStatusCode) return response;
-            response.Dispose();
-            if (!hasLoggedIn && response.StatusCode == HttpStatusCode.Unauthorized)
+            using var refusal = response;
+            if (!hasLoggedIn && refusal.StatusCode == HttpStatusCode.Unauthorized)
             {
                 hasLoggedIn = true;
-                _authorizations[Origin(response.RequestMessage!.RequestUri!)] =
-                    await LogInAsync(response, cancellationToken) ?? throw Refusal(response);
+                _authorizations[Origin(refusal.RequestMessage!.RequestUri!)] =
+                    await LogInAsync(refusal, cancellationToken) ?? throw await RefusalAsync(refusal, cancellationToken);
             }
-            else if (method == HttpMethod.Head && response.StatusCode == HttpStatusCode.MethodNotAllowed) method = HttpMethod.Get;
-            else throw Refusal(response);
+            // Some servers do not support HEAD, and only the response to a GET has an explanation.
+            else if (method == HttpMethod.Head && (int)refusal.StatusCode is >= 400 and < 500 and not (401 or 404)) method = HttpMethod.Get;
+            else throw await RefusalAsync(refusal, cancellationToken);
         }
     }
 
@@ -83,11 +89,12 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
             var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             var status = (int)response.StatusCode;
             var location = status / 100 == 3 ? response.Headers.Location : null;
-            var mayRetry = status is 408 or 429 or 500 or 502 or 503 or 504 && retries < MaxRetries;
+            var pause = RegistryErrors.RetryAfter(response) is { Ticks: > 0 } asked ? asked : RetryPause * (retries + 1);
+            var mayRetry = status is 408 or 429 or 500 or 502 or 503 or 504 && retries < MaxRetries && pause <= MaxRetryAfter;
             if (location is null && !mayRetry) return response;
             response.Dispose();
-            if (location is null) await Task.Delay(RetryPause * ++retries, cancellationToken);
-            else (url, redirects) = (new Uri(url, location), redirects + 1);
+            (url, redirects, retries) = location is null ? (url, redirects, retries + 1) : (new Uri(url, location), redirects + 1, retries);
+            if (location is null) await Task.Delay(pause, cancellationToken);
         }
         throw new HttpRequestException($"stopped after {MaxRedirects} redirects");
     }
@@ -99,7 +106,7 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
         if (challenges["Bearer"].FirstOrDefault() is not { } challenge) return challenges.Contains("Basic") ? Basic : null;
         if (credentials is { RegistryToken.Length: > 0 }) return "Bearer " + credentials.RegistryToken;
         using var response = await RequestTokenAsync(challenge, cancellationToken);
-        if (!response.IsSuccessStatusCode) throw Refusal(response);
+        if (!response.IsSuccessStatusCode) throw await RefusalAsync(response, cancellationToken);
         var body = ImageJson.Parse(await ReadDocumentAsync(response, cancellationToken));
         return new[] { body["access_token"].Text, body["token"].Text }.FirstOrDefault(t => t?.Length > 0) is { } token
             ? "Bearer " + token
@@ -150,16 +157,17 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
 
     private static string Origin(Uri url) => $"{url.Scheme}://{url.Authority}";
 
-    /// <summary>Leaves out the query, which may be signed, and the body, which may come from any server that the node can reach.</summary>
-    private HttpRequestException Refusal(HttpResponseMessage response)
+    /// <summary>Leaves out the query, which may be signed.</summary>
+    private async Task<HttpRequestException> RefusalAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         var request = response.RequestMessage!;
         var (url, code) = (request.RequestUri!, (int)response.StatusCode);
         var cause = credentials is null ? $"the pod has no pull secret for {image.Registry}" : "the pod's pull secret was rejected";
         var hint = code is 401 or 403 ? $"pull access denied, repository does not exist or {cause}: " : "";
+        var explanation = await RegistryErrors.ExplainAsync(response, Origin(url) == Origin(host.Url), cancellationToken);
         return new HttpRequestException(
             $"{hint}unexpected status from {request.Method} request to {Origin(url)}{url.AbsolutePath}: {code} "
-            + ReasonPhrases.GetReasonPhrase(code), null, response.StatusCode);
+            + ReasonPhrases.GetReasonPhrase(code) + explanation, null, response.StatusCode);
     }
 
     [GeneratedRegex("""\b(?<name>\w+)=(?:"(?<value>[^"]*)"|(?<value>[^,\s]*))""")]
