@@ -42,7 +42,7 @@ public sealed class KubeletParts : IAsyncDisposable
         var pids = NodeRoomReader.ReadPidLimits(settings.NodesOnMachine);
         Pids = pids with { OnePod = settings.PodMaxPids ?? pids.OnePod };
         Cgroups = new PodCgroups();
-        Node = Describe(settings, Facts, Pids);
+        Node = Describe(settings, Facts, Pids) with { HasCgroupV2 = Cgroups.Unified };
         _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
         Room = new NodeRoomReader(
             settings.RootDir, Node.MemoryBytes, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));

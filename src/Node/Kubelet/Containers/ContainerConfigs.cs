@@ -36,6 +36,8 @@ public sealed record ContainerInputs
 
     public long NodeMemoryBytes { get; init; }
 
+    public bool HasCgroupV2 { get; init; }
+
     /// <summary>The folder of the seccomp profiles that pods can name.</summary>
     public string SeccompProfiles { get; init; } = "/var/lib/kubelet/seccomp";
 
@@ -67,7 +69,7 @@ public static class ContainerConfigs
             Tty = container.Tty == true,
             Linux = new Cri.LinuxContainerConfig
             {
-                Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes),
+                Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes, inputs.HasCgroupV2),
                 SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles, inputs.Users),
             },
         };

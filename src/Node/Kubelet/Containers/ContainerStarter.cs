@@ -100,6 +100,7 @@ public sealed class ContainerStarter(
                 Devices = ContainerMounts.Devices(container, context.Volumes.ByName),
                 TerminationMessageFile = message,
                 NodeMemoryBytes = node.MemoryBytes,
+                HasCgroupV2 = node.HasCgroupV2,
                 SeccompProfiles = paths.SeccompProfiles,
                 TargetId = context.TargetOf(container),
                 Users = context.Sandbox.Linux.SecurityContext.NamespaceOptions.UsernsOptions,

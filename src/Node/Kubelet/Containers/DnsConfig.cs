@@ -12,15 +12,16 @@ public sealed record ResolverConfig(IReadOnlyList<string> Servers, IReadOnlyList
         foreach (var line in resolvConf.Split('\n'))
         {
             var words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length < 2 || words[0].StartsWith('#') || words[0].StartsWith(';')) continue;
+            if (words.Length == 0 || words[0].StartsWith('#') || words[0].StartsWith(';')) continue;
             switch (words[0])
             {
-                case "nameserver": servers.Add(words[1]); break;
-                case "search": searches = words[1..]; break;
+                case "nameserver": servers.AddRange(words.Skip(1).Take(1)); break;
+                // systemd-resolved writes "search ." for an empty list, which older versions of musl cannot handle.
+                case "search": searches = [.. words.Skip(1).Select(w => w.TrimEnd('.')).Where(w => w.Length > 0).Distinct()]; break;
                 case "options": options.AddRange(words[1..]); break;
             }
         }
-        return new ResolverConfig(servers, searches, options);
+        return new ResolverConfig(servers, searches, [.. options.GroupBy(o => o.Split(':')[0]).Select(same => same.Last())]);
     }
 }
 
@@ -29,6 +30,8 @@ public static class DnsConfig
 {
     /// <summary>The kernel resolver takes no more name servers than this.</summary>
     public const int MaxServers = 3;
+
+    private const int MaxSearches = 32, MaxDomainLength = 253, MaxSearchLineLength = 2048;
 
     public static ResolverConfig For(Pod pod, IReadOnlyList<string> clusterDns, string clusterDomain, ResolverConfig node)
     {
@@ -63,5 +66,11 @@ public static class DnsConfig
             options));
     }
 
-    private static ResolverConfig Limit(ResolverConfig config) => config with { Servers = [.. config.Servers.Take(MaxServers)] };
+    private static ResolverConfig Limit(ResolverConfig config)
+    {
+        var length = -1;
+        var searches = config.Searches.Take(MaxSearches).Where(domain => domain.Length <= MaxDomainLength)
+            .TakeWhile(domain => (length += domain.Length + 1) <= MaxSearchLineLength);
+        return config with { Servers = [.. config.Servers.Take(MaxServers)], Searches = [.. searches] };
+    }
 }

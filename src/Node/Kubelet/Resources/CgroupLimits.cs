@@ -41,12 +41,12 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         || (spec.Containers ?? []).Concat(spec.InitContainers ?? []).All(c => Amount.Milli(c.Resources?.Limits, resource) > 0);
 
     /// <summary>The CRI form of a container's requests and limits.</summary>
-    public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes)
+    public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes, bool hasCgroupV2 = false)
     {
         var limits = InheritedLimits.Effective(pod, container).Limits;
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
         var cpuRequest = Amount.Milli(container.Resources?.Requests, "cpu") ?? cpuLimit;
-        return new Cri.LinuxContainerResources
+        var resources = new Cri.LinuxContainerResources
         {
             CpuPeriod = CpuPeriodMicroseconds,
             CpuQuota = QuotaFor(cpuLimit),
@@ -54,5 +54,8 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
             MemoryLimitInBytes = Amount.Units(limits, "memory") ?? 0,
             OomScoreAdj = OomScore.Of(pod, container, nodeMemoryBytes),
         };
+        // An OOM kill ends all processes of the container. Runtimes refuse this setting on cgroup v1.
+        if (hasCgroupV2) resources.Unified["memory.oom.group"] = "1";
+        return resources;
     }
 }

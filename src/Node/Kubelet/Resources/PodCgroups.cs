@@ -42,7 +42,8 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
 
     private long? _namespacePids;
 
-    private bool Unified => File.Exists(Path.Combine(mountPoint, "cgroup.controllers"));
+    /// <summary>Whether the machine has version 2.</summary>
+    public bool Unified => File.Exists(Path.Combine(mountPoint, "cgroup.controllers"));
 
     private string PidsTree => Unified ? mountPoint : Controller("pids");
 
