@@ -31,7 +31,7 @@ public static class CommandRunner
             when (e is CommandException or ClusterException or KubeConfigException or IOException or UnauthorizedAccessException
                 or Win32Exception or CryptographicException or WebSocketException)
         {
-            return await FailAsync(failure, "error: " + e.Message);
+            return await FailAsync(failure, "error: " + Installation.Hint(e.Message));
         }
         catch (StatusException e)
         {

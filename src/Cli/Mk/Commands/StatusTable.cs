@@ -1,5 +1,6 @@
 using System.Globalization;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -27,7 +28,8 @@ public static class StatusTable
             Memory(p.ResidentBytes), Role(p), Health(p)];
 
     private static string Health(ProcessStatus p) =>
-        !p.IsHealthy ? p.Reason : p.LastFailure.Length == 0 ? "ok" : $"ok, restarted after: {p.LastFailure}";
+        !p.IsHealthy ? Installation.Hint(p.Reason)
+        : p.LastFailure.Length == 0 ? "ok" : $"ok, restarted after: {p.LastFailure}";
 
     private static string Role(ProcessStatus p) => p.Role.Length == 0 ? "-" : p.Role;
 

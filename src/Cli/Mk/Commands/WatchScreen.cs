@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -23,7 +24,8 @@ internal sealed class WatchScreen(WatchedObjects objects, string shell)
             text.Append(CultureInfo.InvariantCulture, $"{problem.Title}, for {Age.Short(view.Time - problem.Since)}.\n");
             text.Append(CultureInfo.InvariantCulture, $"  does not work:  {problem.Fails}\n  still works:    {problem.Works}\n");
             if (problem.Repair.Length > 0)
-                text.Append("  to repair it:   ").AppendJoin(" && ", problem.Repair.Split(" && ").Select(c => shell + c)).Append('\n');
+                text.Append("  to repair it:   ")
+                    .AppendJoin(" && ", problem.Repair.Split(" && ").Select(c => shell + Installation.Hint(c))).Append('\n');
         }
 
         text.Append('\n').Append(StatusTable.Full(view.Processes)).Append('\n').Append(objects.Text()).Append('\n');

@@ -1,5 +1,6 @@
 using System.Text;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -15,7 +16,7 @@ public static class Diagnosis
         foreach (var finding in results.SelectMany(r => r.Findings).OrderBy(f => f.Severity))
         {
             var mark = finding.Severity switch { Severity.Error => "✗", Severity.Warning => "!", _ => "i" };
-            string[] lines = ["", $"{mark} {finding.Title}", $"    {finding.Why}", $"    fix: {finding.Fix}"];
+            string[] lines = ["", $"{mark} {finding.Title}", $"    {finding.Why}", $"    fix: {Installation.Hint(finding.Fix)}"];
             foreach (var line in lines) text.Append(TerminalText.Line(line)).Append('\n');
         }
 

@@ -18,7 +18,7 @@ internal static class AddonManifest
         using var reader = new StreamReader(stream);
         var text = reader.ReadToEnd()
             .Replace("$(IMAGE)", image.Name, StringComparison.Ordinal)
-            .Replace("$(DOTNET_ROOT)", image.DotnetRoot, StringComparison.Ordinal)
+            .Replace("$(DOTNET_ROOT)", JsonValue.Create(image.DotnetRoot).ToJsonString(), StringComparison.Ordinal)
             .Replace("$(VOLUMES_DIR)", volumes, StringComparison.Ordinal);
         return [.. YamlDocuments.Parse(text).Cast<JsonObject>()];
     }

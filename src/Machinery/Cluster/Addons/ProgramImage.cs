@@ -43,6 +43,7 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
         CancellationToken cancellationToken)
     {
         var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
+        RequireReadable(root, RuntimeEnvironment.GetRuntimeDirectory());
         var libraries = await SystemLibraries.FindAsync(RuntimeEnvironment.GetRuntimeDirectory(), cancellationToken).ConfigureAwait(false);
         var own = programs.Select(p => (Folder: Path.GetDirectoryName(p)!, Name: Path.GetFileName(p)))
             .SelectMany(p => ProgramFiles.Of(p.Name, p.Folder).Select(file => Path.Combine(p.Folder, file)));
@@ -76,8 +77,22 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
         return file;
     }
 
-    private static LayerEntry Entry(string path, string file) =>
-        new(path, TarEntryType.RegularFile, File.ReadAllBytes(file), Mode: File.GetUnixFileMode(file) | UnixFileMode.OtherRead);
+    /// <summary>The pods run as several users, without the capability to read the files of others.</summary>
+    /// <exception cref="ClusterException">The runtime was unpacked with a restrictive umask.</exception>
+    internal static void RequireReadable(string root, string runtime)
+    {
+        if (File.GetUnixFileMode(root).HasFlag(UnixFileMode.OtherExecute)
+            && Directory.EnumerateFiles(runtime).All(f => File.GetUnixFileMode(f).HasFlag(UnixFileMode.OtherRead))) return;
+        throw new ClusterException($"the pods of the add-ons cannot read the .NET runtime; allow it: chmod -R o+rX '{root}'");
+    }
+
+    /// <summary>What the owner of the file may execute, every user of a pod may: NuGet installs programs for their owner only.</summary>
+    internal static LayerEntry Entry(string path, string file)
+    {
+        var mode = File.GetUnixFileMode(file) | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+        if (mode.HasFlag(UnixFileMode.UserExecute)) mode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+        return new(path, TarEntryType.RegularFile, File.ReadAllBytes(file), Mode: mode);
+    }
 
     private static string Digest(IEnumerable<LayerEntry> files)
     {

@@ -15,7 +15,7 @@ public static class ShutdownCommand
         {
             var node = arguments.GetValue(name)!;
             await LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time).ShutDownAsync(node, cancellationToken);
-            await Console.Out.WriteLineAsync($"{node} is shut down; start it with `mk start {node}`");
+            await Console.Out.WriteLineAsync($"{node} is shut down; start it with `{Installation.RootCommand} start {node}`");
         });
         return command;
     }

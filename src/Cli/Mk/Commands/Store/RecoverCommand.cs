@@ -36,8 +36,8 @@ internal static class RecoverCommand
             var code = await StoreProgram.RunAsync(["recover", .. chosen.Select(f => $"--data-dir={f}"),
                 .. confirmed ? ["--yes"] : Array.Empty<string>()], cancellation);
             if (code == 0 && confirmed && local)
-                await Console.Out.WriteLineAsync(
-                    "To restore all members of the local cluster, run `mk store snapshot restore` with the saved file, and then `mk up`.");
+                await Console.Out.WriteLineAsync(Installation.Hint(
+                    "To restore all members of the local cluster, run `mk store snapshot restore` with the saved file, and then `mk up`."));
             return code;
         });
         return command;

@@ -51,7 +51,7 @@ internal static class SnapshotCommands
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
             await StoreSnapshot.RestoreAsync(cluster, Path.GetFullPath(arguments.GetValue(file)!), cancellation);
             await Console.Out.WriteLineAsync(
-                $"restored {cluster.Spec.Stores} members from {arguments.GetValue(file)}; start them with `mk up`");
+                $"restored {cluster.Spec.Stores} members from {arguments.GetValue(file)}; start them with `{Installation.RootCommand} up`");
             return 0;
         });
         return command;

@@ -1,0 +1,109 @@
+using System.Text.RegularExpressions;
+
+namespace MiniKube.Machinery.Cluster;
+
+/// <summary>Commands and paths for hints, as the user can type them in the current folder. All are quoted for a shell.</summary>
+public static class Installation
+{
+    /// <summary><c>mk</c> if that is this program on the <c>PATH</c>, else a path such as <c>./mk</c>.</summary>
+    public static string Command => Invocation.Current().Command;
+
+    /// <summary>For commands that need root: starts with <c>sudo</c>, unless the user is logged in as root.</summary>
+    public static string RootCommand => Invocation.Current().RootCommand;
+
+    /// <summary>The folder with the examples.</summary>
+    public static string Examples => Invocation.Current().Examples;
+
+    /// <summary>Replaces <c>mk</c> in the commands of a message by <see cref="Command"/> or <see cref="RootCommand"/>. A command starts
+    /// the text, or follows a backtick, a colon, a semicolon or <c>&amp;&amp;</c>. Text in quotes is left alone.</summary>
+    public static string Hint(string text) => text.Contains("mk ", StringComparison.Ordinal) ? Invocation.Current().Hint(text) : text;
+}
+
+/// <summary>How this program was started.</summary>
+/// <param name="Binaries">The folder with the executables: <c>lib</c> in a package, <c>artifacts/bundle</c> in a source tree.</param>
+/// <param name="Folder">The current folder; null if it has been deleted.</param>
+/// <param name="SearchPath">The value of <c>PATH</c>.</param>
+internal sealed partial record Invocation(string Binaries, string? Folder, string SearchPath)
+{
+    /// <summary>The folders that sudo searches on every distribution.</summary>
+    private static readonly string[] SystemFolders = ["/usr/bin", "/bin", "/usr/sbin", "/sbin"];
+
+    public bool NeedsSudo { get; init; }
+
+    /// <summary>The link through which the .NET tool was started. Its target has a much longer path.</summary>
+    public string? Launcher { get; init; }
+
+    public string Command => Entry is not { } entry || FolderOnPath(entry) is not null ? "mk" : Typed(Launcher ?? entry);
+
+    public string RootCommand => !NeedsSudo || Entry is not { } entry ? Command : "sudo " + FolderOnPath(entry) switch
+    {
+        null => Command,
+        var folder => SystemFolders.Contains(folder, StringComparer.Ordinal) ? "mk" : Typed(Path.Combine(folder, "mk")),
+    };
+
+    /// <summary>The containers of compose have the source tree as their current folder.</summary>
+    public string Examples => Home is { } home ? Quote(Relative(home.Examples)) : "deploy/examples";
+
+    /// <summary>The file that users start; null in a container and in the output folder of a single project.</summary>
+    private string? Entry => Home is { } home ? Path.Combine(home.Root, "mk") : null;
+
+    private (string Root, string Examples)? Home => Find("..", "examples") ?? Find("../..", "deploy/examples");
+
+    public static Invocation Current() => new(AppContext.BaseDirectory, CurrentFolder(), Environment.GetEnvironmentVariable("PATH") ?? "")
+    {
+        NeedsSudo = !Environment.IsPrivilegedProcess || Environment.GetEnvironmentVariable("SUDO_UID") is not (null or "" or "0"),
+        Launcher = Environment.GetEnvironmentVariable("MK_LAUNCHER") is ['/', ..] launcher ? Path.GetFullPath(launcher) : null,
+    };
+
+    public string Hint(string text) => CommandInText().Replace(text,
+        match => match.Groups["quoted"].Success ? match.Value : match.Groups["root"].Success ? RootCommand : Command);
+
+    private (string Root, string Examples)? Find(string up, string examples)
+    {
+        var root = Path.GetFullPath(up, Binaries);
+        var folder = Path.Combine(root, examples);
+        return File.Exists(Path.Combine(root, "mk")) && Directory.Exists(folder) ? (root, folder) : null;
+    }
+
+    /// <summary>Null if the shell would find no <c>mk</c>, or another one.</summary>
+    private string? FolderOnPath(string entry) =>
+        SearchPath.Split(':').FirstOrDefault(f => f.StartsWith('/') && File.Exists(Path.Combine(f, "mk"))) is { } folder
+        && string.Equals(Target(Path.Combine(folder, "mk")), Target(entry), StringComparison.Ordinal)
+            ? folder
+            : null;
+
+    private static string Target(string file) => File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? Path.GetFullPath(file);
+
+    private string Typed(string program)
+    {
+        var folder = Relative(Path.GetDirectoryName(program)!);
+        return $"{Quote(folder)}/{Quote(Path.GetFileName(program))}";
+    }
+
+    /// <summary>Relative if the path is in the current folder, unless that is the root.</summary>
+    private string Relative(string path) =>
+        Folder is not null && (path + "/").StartsWith(Folder + "/", StringComparison.Ordinal) ? Path.GetRelativePath(Folder, path) : path;
+
+    private static string Quote(string word) =>
+        PlainWord().IsMatch(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private static string? CurrentFolder()
+    {
+        try
+        {
+            return Environment.CurrentDirectory;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    [GeneratedRegex(@"\A[\w./+@-]+\z")]
+    private static partial Regex PlainWord();
+
+    /// <summary>The script <c>mk</c> of the source tree has the same list of the commands that need root.</summary>
+    [GeneratedRegex(@"(?<quoted> (?:'[^']*'|\\')+|""[^""]*"")|(?<=^|`|[:;] |&& )mk(?= (?:(?<root>up|down|start|stop|kill|pause|resume"
+        + @"|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew|image load)\b|[a-z]))")]
+    private static partial Regex CommandInText();
+}
