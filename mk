@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds what has changed, then runs a command. `./mk --help` lists the commands. Those that need the source tree (test, bench, simulate, fuzz, compare)
-# are handled here. MK_NO_BUILD=1 skips the build.
+# Builds what has changed, then runs a command. `./mk --help` lists the commands. Those that need the source tree (test, bench, simulate, fuzz, compare,
+# package) are handled here. MK_NO_BUILD=1 skips the build.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 bundle=$here/artifacts/bundle
@@ -8,45 +8,94 @@ stamp=$bundle/.built-$OSTYPE-$HOSTTYPE
 
 say() { printf '%s\n' "$*" >&2; }
 
+# shellcheck source=deploy/bundle/find-dotnet
+. "$here/deploy/bundle/find-dotnet"
+
 require_dotnet() {
-  command -v dotnet >/dev/null && return
-  say "error: the .NET 10 SDK is required, but 'dotnet' was not found on the PATH"
+  use_dotnet sdk && return
+  say "error: the .NET 10 SDK is required, but it was not found in DOTNET_ROOT, on the PATH or in ~/.dotnet"
   exit 1
+}
+
+require_root() { # arguments of mk
+  [ "$EUID" != 0 ] || return 0
+  case " $* " in *" --help "* | *" -h "*) return ;; esac
+  say "error: this command needs root; run it with sudo: sudo $(printf '%q ' "$0" "$@" | sed 's/ $//')"
+  exit 1
+}
+
+# True under sudo in the user's own source tree, where files that belong to root would break the user's next build.
+is_users_tree() { [ "$EUID" = 0 ] && [ "${SUDO_UID:-0}" != 0 ] && [ -n "$(find "$here" -maxdepth 0 -user "$SUDO_UID")" ]; }
+
+# Gives the build output to the user. Other folders in artifacts may hold the files of a whole system, which must keep their owners.
+restore_owner() {
+  [ -d "$here/artifacts" ] || return 0
+  local owner=(-user 0 -execdir chown -h "$SUDO_UID:$SUDO_GID" {} +)
+  PATH=/usr/bin:/bin find "$here/artifacts" -maxdepth 1 "${owner[@]}"
+  PATH=/usr/bin:/bin find "$here"/artifacts/{bin,obj,bundle*,packages,test-results} "${owner[@]}" 2>/dev/null || true
+}
+
+as_user() { # command: under sudo, runs it as the user who typed sudo
+  if [ -n "${MK_BUILD_AS_ROOT:-}" ] || ! is_users_tree; then "$@"; return; fi
+  restore_owner
+  setpriv --reuid "$SUDO_UID" --regid "$SUDO_GID" --init-groups \
+    env HOME="$(sudo_home)" USER="$SUDO_USER" LOGNAME="$SUDO_USER" "$@"
+}
+
+run() { # command: the last one of this script, which may build as root
+  is_users_tree || exec "$@"
+  trap restore_owner EXIT
+  HOME=~root MK_BUILD_AS_ROOT=1 "$@"
+  exit
 }
 
 is_stale() {
   [ -f "$stamp" ] || return 0
-  [ -n "$(find "$here/src" "$here/protos" "$here/deploy/bundle" "$here/deploy/manifests" "$here"/Directory.*.props "$here/global.json" \
-      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.yaml' -o -name '*.awk' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
+  [ -n "$(find "$here/src" "$here/protos" "$here/deploy/bundle" "$here/deploy/manifests" "$here"/Directory.* "$here/global.json" \
+      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.targets' -o -name '*.yaml' -o -name '*.awk' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
 }
 
-build() {
-  if [ -n "${MK_NO_BUILD:-}" ] || ! is_stale; then return; fi
+compile() {
   require_dotnet
   say "… build            compiling the executables (about two minutes the first time)"
   local begin=$SECONDS log=$here/artifacts/bundle-build.log
-  mkdir -p "$here/artifacts"
-  # Analyzers are left to `./mk test`. The tools of the SDK would spend much of their short lives optimizing themselves.
-  if ! RunAnalyzers=${RunAnalyzers:-false} DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=400 DOTNET_EnableWriteXorExecute=0 \
-      dotnet publish "$here/deploy/bundle/Bundle.csproj" -c Release -v minimal -nologo >"$log" 2>&1; then
-    grep -E 'error|Error' "$log" | sort -u | head -20 >&2
+  as_user mkdir -p "$here/artifacts"
+  as_user touch "$log"
+  if ! as_user "$here/deploy/bundle/publish" >"$log" 2>&1; then
+    grep -E 'error|Error' "$log" | sort -u | head -20 >&2 || true
     say "error: the build failed; see $log"
     exit 1
   fi
-  touch "$stamp"
+  as_user touch "$stamp"
   say "✓ build            done ($((SECONDS - begin))s)"
+}
+
+build() {
+  [ -z "${MK_NO_BUILD:-}" ] || return 0
+  ! is_stale || compile
+  "$here/deploy/bundle/record-commit" "$bundle"
 }
 
 run_tool() { # project folder, program, arguments
   local project=$1 program=$2
   shift 2
   require_dotnet
-  dotnet build "$here/tests/$project" -c Release -v quiet -nologo -clp:ErrorsOnly >&2
-  exec "$here/artifacts/bin/$program" "$@"
+  as_user dotnet build "$here/tests/$project" -c Release -v quiet -nologo -clp:ErrorsOnly >&2
+  run "$here/artifacts/bin/$program" "$@"
 }
 
+case "${1:-} ${2:-}" in "drill run" | "certs renew" | "image load") require_root "$@" ;; esac
 case "${1:-}" in
-  test) exec "$here/tests/run" "${@:2}" ;;
+  up | down | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
+  test)
+    require_dotnet
+    run "$here/tests/run" "${@:2}"
+    ;;
+  package)
+    require_dotnet
+    as_user "$here/deploy/packages/build" "${@:2}"
+    exit
+    ;;
   bench)
     case "${2:-}" in apiserver | cluster | store) build ;; esac
     run_tool Benchmarks Benchmarks/release/mk-bench "${@:2}"
@@ -56,4 +105,5 @@ case "${1:-}" in
   compare) run_tool Integration Integration.Tests/release/MiniKube.Integration.Tests "${@:2}" ;;
 esac
 build
+use_dotnet shared/Microsoft.AspNetCore.App || true
 exec "$bundle/mk" "$@"

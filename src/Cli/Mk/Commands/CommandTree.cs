@@ -10,7 +10,7 @@ public static class CommandTree
 {
     public static RootCommand Build(TimeProvider time)
     {
-        var root = new RootCommand("MiniKube: a small distributed Kubernetes. The source tree also has the commands test, bench, simulate and fuzz.")
+        var root = new RootCommand("MiniKube: a small distributed Kubernetes. The source tree also has the commands test, bench, simulate, fuzz and package.")
         {
             UpCommand.Build(time),
             DownCommand.Build(time),

@@ -8,17 +8,32 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 /// <summary><c>mk version</c> and <c>mk cluster-info</c>.</summary>
 public static class VersionCommand
 {
+    private static readonly Version Kubernetes = typeof(VersionCommand).Assembly.GetName().Version!;
+
     public static Command Build()
     {
         var client = new Option<bool>("--client") { Description = "show the client version only (no server required)" };
         var output = new Option<string?>("--output", "-o") { Description = "output format: json|yaml", HelpName = "FORMAT" };
         var kubeconfig = new Option<string?>("--kubeconfig") { Description = "path to the kubeconfig file", HelpName = "FILE" };
-        var command = new Command("version", "Print the client and server version information") { client, output, kubeconfig };
+        var command = new Command("version", "Print the version of MiniKube, and the Kubernetes versions of the client and the server")
+        {
+            client, output, kubeconfig,
+        };
         command.SetAction(async (arguments, cancellation) =>
         {
-            var own = Own();
-            await WriteAsync(arguments.GetValue(output), own,
-                arguments.GetValue(client) ? null : await ServerAsync(arguments.GetValue(kubeconfig), cancellation));
+            var format = arguments.GetValue(output);
+            if (format is not (null or "" or "json" or "yaml")) throw new CommandException("--output must be 'yaml' or 'json'");
+            JsonObject? server = null;
+            try
+            {
+                if (!arguments.GetValue(client)) server = await ServerAsync(arguments.GetValue(kubeconfig), cancellation);
+            }
+            finally
+            {
+                // Like kubectl, prints what it knows before the error if there is no server.
+                await WriteAsync(format, server);
+            }
+
             return 0;
         });
         return command;
@@ -32,18 +47,22 @@ public static class VersionCommand
             return 0;
         });
 
-    private static JsonObject Own()
+    /// <summary>The version of Kubernetes that this program implements, as kubectl reports its own.</summary>
+    private static JsonObject Client() => new()
     {
-        var assembly = typeof(VersionCommand).Assembly;
-        var version = assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
-            ?? assembly.GetName().Version?.ToString() ?? "0";
-        return new JsonObject
-        {
-            ["gitVersion"] = "v" + version.Split('+')[0],
-            ["gitCommit"] = version.Contains('+', StringComparison.Ordinal) ? version.Split('+')[1] : "",
-            ["platform"] = $"linux/{System.Runtime.InteropServices.RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
-        };
-    }
+        ["major"] = $"{Kubernetes.Major}",
+        ["minor"] = $"{Kubernetes.Minor}",
+        ["gitVersion"] = $"v{Kubernetes.ToString(3)}",
+        ["gitCommit"] = Commit(),
+        ["platform"] = $"linux/{System.Runtime.InteropServices.RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
+    };
+
+    private static string OwnVersion() =>
+        "v" + typeof(VersionCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
+
+    /// <summary>Empty if it is unknown. It is in a file, so that a new commit compiles nothing.</summary>
+    private static string Commit() =>
+        Path.Combine(AppContext.BaseDirectory, "mk.commit") is var file && File.Exists(file) ? File.ReadAllText(file).Trim() : "";
 
     private static async Task<JsonObject> ServerAsync(string? kubeconfig, CancellationToken cancellationToken)
     {
@@ -53,17 +72,19 @@ public static class VersionCommand
         return await session.GetAsync("/version", cancellationToken);
     }
 
-    private static async Task WriteAsync(string? format, JsonObject own, JsonObject? server)
+    private static async Task WriteAsync(string? format, JsonObject? server)
     {
-        if (format is not (null or "" or "json" or "yaml")) throw new CommandException("--output must be 'yaml' or 'json'");
+        var client = Client();
         if (string.IsNullOrEmpty(format))
         {
-            await Console.Out.WriteLineAsync($"Client Version: {(string?)own["gitVersion"]}");
+            await Console.Out.WriteLineAsync($"MiniKube Version: {OwnVersion()} (commit {(Commit() is [_, ..] id ? id : "unknown")})");
+            await Console.Out.WriteLineAsync($"Client Version: {(string?)client["gitVersion"]}");
             if (server is not null) await Console.Out.WriteLineAsync($"Server Version: {(string?)server["gitVersion"]}");
             return;
         }
 
-        var document = new JsonObject { ["clientVersion"] = own };
+        var own = new JsonObject { ["gitVersion"] = OwnVersion(), ["gitCommit"] = Commit() };
+        var document = new JsonObject { ["clientVersion"] = client, ["minikubeVersion"] = own };
         if (server is not null) document["serverVersion"] = server;
         await Console.Out.WriteAsync(OutputOption.Format(format, document, _ => throw new CommandException("a version has no name")));
     }

@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# shellcheck disable=SC2154 # The variables are those of `build`, which sources this file.
+# The Debian package. It has no maintainer scripts and depends on no package with a service, so installing it starts nothing.
+
+maintainer="MiniKube developers <root@localhost>"
+
+link() { # target, path
+  mkdir -p "$(dirname "$2")"
+  ln -s "$1" "$2"
+}
+
+deb_control() { # Debian architecture, size in KiB
+  cat <<END
+Package: $name
+Version: $version
+Architecture: $1
+Maintainer: $maintainer
+Installed-Size: $2
+Depends: libc6 (>= 2.27), libgcc-s1, libstdc++6, libssl3 | libssl3t64, ca-certificates, tzdata
+Section: admin
+Priority: optional
+Description: $summary
+ MiniKube runs a replicated store, API servers, schedulers, controller managers
+ and nodes as processes of one machine, for use with the real kubectl.
+ .
+ The package contains its own .NET runtime and starts no service. "sudo mk up"
+ installs the other programs that a cluster needs, and starts one.
+END
+}
+
+build_deb() { # architecture, folder
+  local architecture=${1/x64/amd64} tree=$work/deb-$1 compression=(-Zxz)
+  local file=$work/${name}_${version}_$architecture.deb share=$tree/usr/share
+  mkdir -p "$tree"/{DEBIAN,usr/lib}
+  cp -al "$2" "$tree/usr/lib/$name"
+  link "../lib/$name/lib/mk" "$tree/usr/bin/mk"
+  link "../../../lib/$name/examples" "$share/doc/$name/examples"
+  link "../../../lib/$name/docs" "$share/doc/$name/docs"
+  install -D -m 644 "$2/completions/mk.bash" "$share/bash-completion/completions/mk"
+  install -D -m 644 "$2/completions/_mk" "$share/zsh/vendor-completions/_mk"
+  install -D -m 644 "$2/completions/mk.fish" "$share/fish/vendor_completions.d/mk.fish"
+  printf '%s (%s) unstable; urgency=medium\n\n  * Built from commit %s.\n\n -- %s  %s\n' "$name" "$version" \
+    "$(cat "$2/lib/mk.commit" 2>/dev/null || echo unknown)" "$maintainer" "$(date -R)" | gzip -9n >"$share/doc/$name/changelog.gz"
+  (cd "$tree" && find usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
+  deb_control "$architecture" "$(du -sk --apparent-size "$tree/usr" | cut -f1)" >"$tree/DEBIAN/control"
+  chmod -R g-s "$tree"
+  [ -z "$quick" ] || compression=(-Zzstd -z1)
+  quietly dpkg-deb --root-owner-group "${compression[@]}" --build "$tree" "$file"
+  deliver "$file"
+}

@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+using MiniKube.EndToEnd.Tests.Machine;
+
+namespace MiniKube.EndToEnd.Tests;
+
+/// <summary>Builds the tarball and the .NET tool for this machine, and installs them outside the source tree.</summary>
+public sealed class PackageTests : IDisposable
+{
+    private static readonly string OwnArchitecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "x64";
+    private readonly string _folder = Directory.CreateTempSubdirectory("mk-package-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task The_tarball_and_the_tool_work_where_they_are_installed()
+    {
+        (await RunAsync($"{LocalClusterFixture.Root}/mk package tarball tool --arch {OwnArchitecture} --quick --output .")).MustSucceed();
+        var version = (await RunAsync($"{LocalClusterFixture.Root}/mk version --client")).MustSucceed().Output;
+        Assert.Matches(@"^MiniKube Version: v[\d.]+ \(commit \w+\)\nClient Version: v1\.36\.0\n$", version);
+        await CheckTarballAsync(version);
+        await CheckToolAsync(version);
+    }
+
+    [Theory]
+    [InlineData("rpm", "unknown argument \"rpm\"")]
+    [InlineData("deb --arch=mips", "--arch must be x64 or arm64, not \"mips\"")]
+    [InlineData("--output", "--output needs a folder")]
+    public async Task A_wrong_selection_is_refused(string arguments, string error) =>
+        (await RunAsync($"{LocalClusterFixture.Root}/mk package {arguments}")).MustFail().MustSay(error);
+
+    private async Task CheckTarballAsync(string version)
+    {
+        Assert.InRange(new FileInfo(Directory.GetFiles(_folder, "*.tar.gz").Single()).Length, 0, 80_000_000);
+        Assert.Equal("", (await RunAsync("tar -xpf *.tar.gz && find minikube-mk ! -perm -o=r")).MustSucceed().Output);
+        // The executables would fail if they used this installation of .NET, which is empty.
+        var alone = $"env -i DOTNET_ROOT={_folder}";
+        (await RunAsync($"{alone} minikube-mk/mk version --client")).MustSucceed().MustSay(version);
+        (await RunAsync($"for file in minikube-mk/lib/mk-*.runtimeconfig.json; do {alone} ${{file%%.*}} --version || exit; done"))
+            .MustSucceed();
+        (await RunAsync($"{alone} minikube-mk/mk status --state none")).MustFail().MustSay("`minikube-mk/mk up`");
+        (await RunAsync("cd minikube-mk; grep -l mk completions/mk.bash completions/_mk completions/mk.fish; cat examples/web.yaml"))
+            .MustSucceed().MustSay("mk.bash").MustSay("_mk").MustSay("mk.fish");
+    }
+
+    private async Task CheckToolAsync(string version)
+    {
+        // A package cache of its own, so that no earlier build of this version is installed.
+        (await RunAsync("NUGET_PACKAGES=$PWD/cache dotnet tool install MiniKube.Tool --tool-path tools --source .")).MustSucceed();
+        (await RunAsync("tools/mk version --client")).MustSucceed().MustSay(version);
+        (await RunAsync("env -u SUDO_UID tools/mk status --state none")).MustFail().MustSay("`tools/mk up`");
+        (await RunAsync("env -u SUDO_UID PATH=$PWD/tools:$PATH mk status --state none")).MustFail().MustSay("`mk up`");
+    }
+
+    private Task<ToolResult> RunAsync(string script) => Shell.RunAsync($"cd {_folder}; {script}", timeout: Shell.BuildTimeout);
+}
