@@ -118,6 +118,15 @@ public sealed class DrillTests
         StoreDrills.MembersToLose("store-1", [.. Enumerable.Range(1, members).Select(n => $"store-{n}")])));
 
     [Fact]
+    public void Only_the_drill_with_a_slow_disk_is_skipped_where_there_is_no_disk()
+    {
+        var inMemory = new LocalCluster(new ClusterSpec(), new ClusterPaths("/dev/shm/mk"), TimeProvider.System);
+        Assert.Equal(
+            ["drill \"store-slow-disk\" cannot run here: /dev/shm/mk/store-1 is on tmpfs, where the writes of one process cannot be slowed down"],
+            DrillCatalogue.All.Select(d => d.Obstacle(inMemory)).OfType<string>());
+    }
+
+    [Fact]
     public void The_same_seed_draws_the_same_faults()
     {
         var processes = ClusterLayout.Plan(new ClusterSpec(), new ClusterPaths("/x"));

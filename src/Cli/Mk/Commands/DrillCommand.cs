@@ -102,10 +102,10 @@ public static class DrillCommand
         List<DrillReport> reports = [];
         foreach (var drill in drills)
         {
-            if (drill.Obstacle(cluster.Processes.Select(p => p.Spec)) is { } obstacle)
+            if (drill.Obstacle(cluster) is { } obstacle)
             {
                 if (drills.Count == 1) throw new CommandException(obstacle);
-                await text.WriteLineAsync($"\nSkipped: {obstacle}");
+                await (isJson ? Console.Error : text).WriteLineAsync($"\nSkipped: {obstacle}");
                 continue;
             }
 

@@ -5,7 +5,10 @@ namespace MiniKube.Cli.Mk.Drills;
 /// <param name="Break">The command that breaks something.</param>
 /// <param name="Hold">How long it stays broken.</param>
 /// <param name="Repair">The command that repairs it.</param>
-public sealed record ChaosStep(string Break, TimeSpan Hold, string Repair);
+public sealed record ChaosStep(string Break, TimeSpan Hold, string Repair)
+{
+    public bool SlowsDisk => Break.StartsWith("slow-disk ", StringComparison.Ordinal);
+}
 
 /// <summary>Draws faults at random. The same seed gives the same steps for clusters with the same processes.</summary>
 public static class ChaosSchedule

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Drills;
@@ -13,6 +14,13 @@ public sealed record Drill(string Name, string Title, string Expected, Func<Dril
 
     /// <summary>The kind of process of which the cluster must have several, because another one has to take over.</summary>
     public ProcessKind? NeedsSeveral { get; init; }
+
+    /// <summary>Whether it needs a machine that can slow down a disk.</summary>
+    public bool SlowsDisk { get; init; }
+
+    /// <summary>Why the drill cannot run on this cluster and its machine; null if it can.</summary>
+    public string? Obstacle(LocalCluster cluster) => Obstacle(cluster.Processes.Select(p => p.Spec))
+        ?? (SlowsDisk && cluster.Faults.FindSlowDiskObstacle() is { } reason ? $"drill \"{Name}\" cannot run here: {reason}" : null);
 
     /// <summary>Why the drill cannot run on a cluster with these processes; null if it can.</summary>
     public string? Obstacle(IEnumerable<ProcessSpec> processes) =>

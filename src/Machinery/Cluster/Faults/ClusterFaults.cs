@@ -75,6 +75,21 @@ public sealed class ClusterFaults
         Add(new Fault(FaultKind.SlowDisk, name));
     }
 
+    /// <summary>Why this machine cannot slow down the disks of the store; null if it can.</summary>
+    public string? FindSlowDiskObstacle()
+    {
+        try
+        {
+            foreach (var store in _cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store))
+                DiskThrottle.RequirePossible(store, DiskOf(store.Name).Folder);
+            return null;
+        }
+        catch (ClusterException e)
+        {
+            return e.Message;
+        }
+    }
+
     /// <summary>Ends the faults of a process or node. Members of the store are restarted if their disk was full.</summary>
     /// <param name="name">Null for all. For a process, the faults of its node are healed, too.</param>
     /// <returns>What was healed.</returns>

@@ -16,7 +16,9 @@ internal static class ChaosDrill
         async drill =>
         {
             var end = drill.Now + duration;
-            foreach (var step in ChaosSchedule.Draw(seed, [.. drill.Processes]))
+            var obstacle = drill.Cluster.Faults.FindSlowDiskObstacle();
+            if (obstacle is not null) drill.Check($"slow disks are skipped: {obstacle}", holds: true);
+            foreach (var step in ChaosSchedule.Draw(seed, [.. drill.Processes]).Where(s => obstacle is null || !s.SlowsDisk))
             {
                 var broken = drill.Now;
                 if (broken >= end) return;

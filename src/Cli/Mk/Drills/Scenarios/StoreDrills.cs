@@ -67,7 +67,10 @@ public static class StoreDrills
             await drill.RecoveredAsync("writes succeed", drill.Works(RequestKind.Write));
             await drill.StayAsync(TimeSpan.FromSeconds(5));
             await drill.RepairAsync($"heal {leader}");
-        });
+        })
+    {
+        SlowsDisk = true,
+    };
 
     public static Drill QuorumLost { get; } = new("store-quorum", "The store loses its majority", """
         Without a majority nothing can be written, and clients are told so at once. `kubectl get` is answered from the
