@@ -21,6 +21,7 @@ public static class CommandTree
             CertsCommand.Build(time),
             WatchCommand.Build(time),
             ConsoleCommand.Build(time),
+            ImageCommand.Build(time),
             SshCommand.Build(time),
             ShutdownCommand.Build(time),
             CrictlCommand.Build(time),

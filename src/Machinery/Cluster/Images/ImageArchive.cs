@@ -23,6 +23,8 @@ public static class ImageArchive
 {
     private const string Manifest = "manifest.json";
 
+    internal static string NodeArchitecture => RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "amd64";
+
     public static void Write(string file, IReadOnlyList<ImageSpec> images)
     {
         var temporary = file + ".tmp";
@@ -55,7 +57,7 @@ public static class ImageArchive
         var digest = Digest(layer);
         var config = JsonBytes(new JsonObject
         {
-            ["architecture"] = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "amd64",
+            ["architecture"] = NodeArchitecture,
             ["os"] = "linux",
             ["created"] = "2026-01-01T00:00:00Z",
             ["config"] = new JsonObject { ["Cmd"] = Strings(image.Command), ["Env"] = Strings(image.Environment), ["WorkingDir"] = "/" },
