@@ -45,7 +45,8 @@ services:
   console:
     <<: *control-plane
     command: console
-    environment: {NET: "${MK_NET:-172.30.0}", API_PORT: "${MK_PORT:-6443}", CONSOLE_PORT: "${MK_CONSOLE_PORT:-8080}"}
+    environment: {NET: "${MK_NET:-172.30.0}", API_PORT: "${MK_PORT:-6443}", CONSOLE_PORT: "${MK_CONSOLE_PORT:-8080}", WEB_PORT: "${MK_WEB_PORT:-30080}"}
+    labels: [dev.mk.console] # `mk image load` on the machine finds the cluster by this
     init: false
     cpu_shares: 8192 # not a limit: on a busy machine, `mk` must get enough time to observe all other containers
     pid: host
@@ -81,7 +82,13 @@ services:
   cloud-controller-manager-1: {<<: *control-plane, command: serve cloud-controller-manager-1}
 
   # Each node has a state folder of its own, with its own credentials only.
-  node-1: {<<: *node, hostname: node-1, volumes: ["node-1:/var/lib/mk"], networks: {default: {ipv4_address: "${MK_NET:-172.30.0}.11"}}}
+  node-1:
+    <<: *node
+    hostname: node-1
+    volumes: ["node-1:/var/lib/mk"]
+    networks: {default: {ipv4_address: "${MK_NET:-172.30.0}.11"}}
+    # The node port of deploy/examples/web.yaml. With Docker Desktop, the machine cannot reach the addresses of containers.
+    ports: ["127.0.0.1:${MK_WEB_PORT:-30080}:30080"]
   node-2: {<<: *node, hostname: node-2, volumes: ["node-2:/var/lib/mk"], networks: {default: {ipv4_address: "${MK_NET:-172.30.0}.12"}}}
   node-3: {<<: *node, hostname: node-3, volumes: ["node-3:/var/lib/mk"], networks: {default: {ipv4_address: "${MK_NET:-172.30.0}.13"}}}
 

@@ -62,4 +62,4 @@ spec:
     - name: http
       port: 80
       targetPort: http
-      nodePort: 30080
+      nodePort: 30080 # with docker compose, this is also http://127.0.0.1:30080/

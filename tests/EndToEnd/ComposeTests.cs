@@ -21,6 +21,8 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         (await compose.KubectlAsync("rollout status deployment/web --timeout=300s")).MustSucceed();
         await ExpectPodDiskAsync();
         await AnswersAsync();
+        (await compose.ShellAsync($"curl -s -m 60 http://127.0.0.1:{ComposeFixture.WebPort}/")).MustSay("Hello");
+        await LoadedImageRunsAndResolvesNamesAsync();
 
         await NodesAreKeptOutAsync();
         await ConsoleBreaksAndRepairsAsync(token);
@@ -35,6 +37,26 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         (await compose.ComposeAsync("start store-1 apiserver-1")).MustSucceed();
         await compose.HealthyAsync();
         (await compose.KubectlAsync("get deployment web")).MustSucceed();
+    }
+
+    /// <summary>Only Docker's name server knows the name of a container, so it stands for all names outside the cluster.</summary>
+    private async Task LoadedImageRunsAndResolvesNamesAsync()
+    {
+        const string image = "mk-e2e-own:1";
+        (await compose.ExecAsync("node-1",
+            "ctr -a /var/lib/mk/nodes/node-1/containerd.sock -n k8s.io images export - docker.io/library/mk-web:1 | docker load"))
+            .MustSucceed();
+        (await compose.ShellAsync($"docker tag mk-web:1 {image} && {LocalClusterFixture.Paths.Binary("mk")} image load --compose {image}"))
+            .MustSucceed().MustSay($"{image} loaded into node-1, node-2, node-3");
+        (await compose.ShellAsync($"docker rmi mk-web:1 {image}")).MustSucceed();
+        (await compose.KubectlAsync($"run own --image={image} --image-pull-policy=Never")).MustSucceed();
+        (await compose.KubectlAsync("wait --for=condition=Ready pod/own --timeout=300s")).MustSucceed();
+        await Shell.UntilAsync("the name of a container resolved in a pod", async () =>
+        {
+            var answer = await compose.KubectlAsync("exec own -- nslookup -type=a node-2.");
+            return (answer.Output.Contains(ComposeFixture.NodeAddress(2), StringComparison.Ordinal), answer.Output + answer.Error);
+        });
+        (await compose.KubectlAsync("delete pod own --now")).MustSucceed();
     }
 
     private async Task NodesAreKeptOutAsync()

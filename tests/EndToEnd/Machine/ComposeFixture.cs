@@ -7,6 +7,7 @@ public sealed class ComposeFixture : IAsyncLifetime
 {
     public const string ConsolePort = "18080";
     public const string ConsoleUrl = $"http://127.0.0.1:{ConsolePort}";
+    public const string WebPort = "18081";
     public const string ControlPlaneAddress = $"{Network}.1";
 
     private const string Folder = "/var/lib/mk-compose-docker";
@@ -22,6 +23,7 @@ public sealed class ComposeFixture : IAsyncLifetime
         ["COMPOSE_PROJECT_NAME"] = "mk-e2e",
         ["MK_PORT"] = "16443",
         ["MK_CONSOLE_PORT"] = ConsolePort,
+        ["MK_WEB_PORT"] = WebPort,
         ["MK_NET"] = Network,
         ["KUBECONFIG"] = $"{LocalClusterFixture.Root}/.mk/admin.conf",
     };
