@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # The variables are those of `build`, which sources this file.
 # The Debian package. It has no maintainer scripts and depends on no package with a service, so installing it starts nothing.
 
-maintainer="MiniKube developers <root@localhost>"
+maintainer="${DEBFULLNAME:-MiniKube developers} <${DEBEMAIL:-root@localhost}>"
 
 link() { # target, path
   mkdir -p "$(dirname "$2")"
@@ -39,6 +39,8 @@ build_deb() { # architecture, folder
   install -D -m 644 "$2/completions/mk.bash" "$share/bash-completion/completions/mk"
   install -D -m 644 "$2/completions/_mk" "$share/zsh/vendor-completions/_mk"
   install -D -m 644 "$2/completions/mk.fish" "$share/fish/vendor_completions.d/mk.fish"
+  printf '%s\n' "This package states no licence for MiniKube. The libraries that it contains have their own terms." \
+    "Those of the .NET runtime are in the folders below /usr/lib/$name/dotnet/shared." >"$share/doc/$name/copyright"
   printf '%s (%s) unstable; urgency=medium\n\n  * Built from commit %s.\n\n -- %s  %s\n' "$name" "$version" \
     "$(cat "$2/lib/mk.commit" 2>/dev/null || echo unknown)" "$maintainer" "$(date -R)" | gzip -9n >"$share/doc/$name/changelog.gz"
   (cd "$tree" && find usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)

@@ -47,6 +47,7 @@ public sealed class PackageTests : IDisposable
         // A package cache of its own, so that no earlier build of this version is installed.
         (await RunAsync("NUGET_PACKAGES=$PWD/cache dotnet tool install MiniKube.Tool --tool-path tools --source .")).MustSucceed();
         (await RunAsync("tools/mk version --client")).MustSucceed().MustSay(version);
+        Assert.Equal("", (await RunAsync("find tools -type f -name mk ! -perm -o=x")).MustSucceed().Output);
         (await RunAsync("env -u SUDO_UID tools/mk status --state none")).MustFail().MustSay("`tools/mk up`");
         (await RunAsync("env -u SUDO_UID PATH=$PWD/tools:$PATH mk status --state none")).MustFail().MustSay("`mk up`");
     }
