@@ -10,8 +10,8 @@ RUN /mk/system /out
 # Separates the commit from the sources, so that a commit that changes none of them compiles nothing.
 FROM ${SDK} AS context
 COPY . /src
-RUN mkdir -p /commit /src/artifacts/bundle && /src/deploy/bundle/record-commit /src/artifacts/bundle \
-  && find /src/artifacts/bundle -name mk.commit -exec mv {} /commit \; && rm -rf /src/.git
+RUN cd /src && mkdir -p artifacts/bundle && deploy/bundle/record-commit artifacts/bundle \
+  && touch artifacts/bundle/mk.commit && mv artifacts/bundle/mk.commit / && rm -rf .git
 
 # The executables. They are compiled here, unless this machine has done that since the last change.
 FROM ${SDK} AS build
@@ -22,6 +22,6 @@ FROM scratch
 COPY --from=system /out /
 COPY --from=build /out /usr/share/dotnet
 COPY --from=build /src/artifacts/bundle /opt/mk/bin
-COPY --from=context /commit /opt/mk/bin
+COPY --from=context /mk.commit /opt/mk/bin/
 COPY deploy/compose /opt/mk/compose
 ENV DOTNET_ROOT=/usr/share/dotnet PATH=/opt/mk/bin:/opt/mk/compose:/usr/sbin:/usr/bin
