@@ -40,6 +40,7 @@ public static class AdmissionServices
         (CertificateSubjectRestriction.PluginName, _ => new CertificateSubjectRestriction()),
         (DefaultIngressClass.PluginName, _ => new DefaultIngressClass()),
         (ServiceExternalIPs.PluginName, s => new ServiceExternalIPs(s.GetRequiredService<Authorization.IAuthorizer>())),
+        (PodResizeValidator.PluginName, _ => new PodResizeValidator()),
         (MutatingPolicies.PluginName, s => new MutatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             s.GetRequiredService<Resources.ServedResources>())),

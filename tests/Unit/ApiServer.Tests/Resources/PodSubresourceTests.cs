@@ -155,6 +155,47 @@ public sealed class PodSubresourceTests
         Assert.Equal("200m", (string?)obj["spec"]!["containers"]![0]!["resources"]!["requests"]!["cpu"]);
     }
 
+    [Theory]
+    [InlineData("""{"cpu": "2", "ephemeral-storage": "1Gi"}""", "")]
+    [InlineData("""{"cpu": "1", "ephemeral-storage": "2Gi"}""",
+        "spec.initContainers[0]: Forbidden: only cpu and memory resources for init or sidecar containers are mutable")]
+    [InlineData("""{"ephemeral-storage": "1Gi", "memory": "1Mi"}""",
+        "spec.initContainers[0].resources.requests: Forbidden: resource requests cannot be removed")]
+    public async Task An_ordinary_init_container_can_be_resized(string requests, string expected)
+    {
+        static string Pod(string requests) => $$"""
+            {"spec": {"containers": [{"name": "a", "image": "x:1"}],
+                      "initContainers": [{"name": "i", "image": "x:1", "resources": {"requests": {{requests}} } }]} }
+            """;
+
+        (_, string errors) = await UpdateAsync("resize", Pod(requests), before: Pod("""{"cpu": "1", "ephemeral-storage": "1Gi"}"""));
+
+        Assert.Equal(expected, errors);
+    }
+
+    [Fact]
+    public async Task Only_a_stored_init_container_can_ask_for_a_restart_and_it_cannot_be_resized()
+    {
+        static ApiObject Pod(string cpu) => new(Requests.Json($$"""
+            {"metadata": {"name": "p", "namespace": "default", "resourceVersion": "1"},
+             "spec": {"containers": [{"name": "a", "image": "x:1"}],
+                      "initContainers": [{"name": "i", "image": "x:1", "resources": {"requests": {"cpu": "{{cpu}}"} } }]} }
+            """));
+        RequestContext context = Strategies.Context(PodResource.Descriptor, "resize");
+        JsonObject stored = await Strategies.CreateAsync(context, Pod("1").Document);
+        stored["metadata"]!["resourceVersion"] = "1";
+        JsonNode init = stored["spec"]!["initContainers"]![0]!;
+        init["resizePolicy"] = JsonNode.Parse("""[{"resourceName": "cpu", "restartPolicy": "RestartContainer"}]""");
+        var resized = (JsonObject)stored.DeepClone();
+        resized["spec"]!["initContainers"]![0]!["resources"]!["requests"]!["cpu"] = "2";
+
+        Assert.Equal(
+            "spec.initContainers[0]: Forbidden: non-sidecar init containers with a resize policy of RestartContainer cannot be resized",
+            await Strategies.UpdateErrorsAsync(context, new ApiObject(resized), new ApiObject(stored)));
+        Assert.Contains("must not be set to 'RestartContainer' for non-sidecar initContainers",
+            await Strategies.CreateErrorsAsync(context, stored), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_resize_does_not_reorder_containers()
     {
