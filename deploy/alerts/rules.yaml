@@ -183,6 +183,14 @@ groups:
         expr: mk_doctor_findings{check="WebhookUnreachable"} > 0
         labels: { severity: critical }
         annotations: { summary: Requests fail because a webhook is unreachable., fix: mk doctor }
+      - alert: PodStuckTerminating
+        expr: mk_doctor_findings{check="PodStuckTerminating"} > 0
+        labels: { severity: warning }
+        annotations: { summary: Pods still exist long after their grace period., fix: mk doctor }
+      - alert: NamespaceStuckTerminating
+        expr: mk_doctor_findings{check="NamespaceStuckTerminating"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The deletion of a namespace does not finish., fix: mk doctor }
       - alert: ControlPlaneCPULimited
         expr: mk_doctor_findings{check="ControlPlaneCPULimited"} > 0
         labels: { severity: warning }

@@ -46,6 +46,11 @@ public sealed record ApiFacts
 {
     public IReadOnlyList<Pod> Pods { get; init; } = [];
 
+    public IReadOnlyList<Namespace> Namespaces { get; init; } = [];
+
+    /// <summary>The events in which kubelets say why they cannot end a pod.</summary>
+    public IReadOnlyList<Event> FailedKills { get; init; } = [];
+
     public IReadOnlyList<ConfigMap> ConfigMaps { get; init; } = [];
 
     public IReadOnlyList<ClusterRoleBinding> ClusterRoleBindings { get; init; } = [];

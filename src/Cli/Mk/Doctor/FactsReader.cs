@@ -52,18 +52,21 @@ internal static class FactsReader
     {
         await using var client = cluster.Connect();
         // The caches are recent enough, and they respond at once when the store does not.
-        async Task<IReadOnlyList<T>> ListAsync<T>()
+        async Task<IReadOnlyList<T>> ListAsync<T>(string? fields = null)
             where T : class, IKubeObject =>
-            (await client.Resource<T>().ListAsync(null, new ListOptions { ResourceVersion = "0" }, deadline)).Items;
+            (await client.Resource<T>().ListAsync(null, new ListOptions { ResourceVersion = "0", FieldSelector = fields }, deadline)).Items;
         try
         {
             var response = await client.Raw.SendAsync(HttpMethod.Get, "/metrics", default, null, "text/plain", deadline);
             var metrics = new MetricsText(Encoding.UTF8.GetString(response.EnsureSuccess().Body));
+            var pods = await ListAsync<Pod>();
             return (new ApiFacts
             {
                 UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets") ?? 0),
                 UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
-                Pods = await ListAsync<Pod>(),
+                Pods = pods,
+                Namespaces = await ListAsync<Namespace>(),
+                FailedKills = pods.Any(pod => pod.IsBeingDeleted) ? await ListAsync<Event>("reason=FailedKillPod") : [],
                 ConfigMaps = await ListAsync<ConfigMap>(),
                 ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),
                 Nodes = await ListAsync<Node>(),

@@ -98,6 +98,6 @@ internal static class WorkloadChecks
         _ => null,
     };
 
-    private static string Names(IReadOnlyList<IKubeObject> items) =>
+    public static string Names(IReadOnlyList<IKubeObject> items) =>
         string.Join(", ", items.Take(Shown).Select(i => i.Key)) + (items.Count > Shown ? ", …" : "");
 }
