@@ -18,6 +18,8 @@ public sealed partial class KubeletConfiguration
         ["cgroupDriver"] = "cgroupfs",
         ["cgroupsPerQOS"] = "true",
         ["cpuManagerPolicy"] = "none",
+        ["enableSystemLogHandler"] = "true",
+        ["enableSystemLogQuery"] = "false",
         ["failSwapOn"] = "false",
         ["logging.flushFrequency"] = "0",
         ["logging.options.json.infoBufferSize"] = "0",

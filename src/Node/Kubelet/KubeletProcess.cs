@@ -14,6 +14,7 @@ using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Server;
 using MiniKube.Node.Kubelet.StaticPods;
+using MiniKube.Node.Kubelet.Stats;
 using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Claims;
@@ -99,6 +100,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("subPaths", _subPaths.RunAsync)
             .Add("node lease", Lease().RunAsync)
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup().RunAsync)
+            .Add("stopped tasks", new StoppedTasks(_parts.Channel, _parts.Time, _parts.Log).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
             .Add("log limits", new OverfullLogs(_pods, _parts.Paths, _parts.Time).RunAsync)
             .Add("process limits", new NamespacePids(_pods.List, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Pids, _parts.Events,
@@ -252,7 +254,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             new ContainerLogs(lookup, _parts.Runtime, new LogReader(new KeyedLocks(), _parts.Time), _parts.Time),
             new Sessions(lookup, _parts.Runtime, _parts.Time, _parts.Log), new PortForwarding(lookup),
             new InputTurns(),
-            new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName,
+            new StatsSummary(new SummaryReader(_parts, _pods.List, _volumes.Records), _parts.Runtime,
                 () => NodeUsage.Read(_parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Node.MemoryBytes), _parts.Time),
             _services.ProbeMetrics, _parts.Settings);
         var reviews = new AccessReviews(_parts.Client, _parts.Settings.NodeName, _parts.Time);

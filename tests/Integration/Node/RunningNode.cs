@@ -33,6 +33,10 @@ public sealed class RunningNode : IAsyncDisposable
     private KubeletParts? _parts;
     private Task _kubelet = Task.CompletedTask;
 
+    public string NodeFolder => new ClusterPaths(_folder.Path).Node(1);
+
+    public GrpcChannel Channel => _channel!;
+
     private string Socket => new ClusterPaths(_folder.Path).ContainerdSocket(1);
 
     private string CgroupRoot => "/mk-it-" + Path.GetFileName(_folder.Path);
@@ -77,6 +81,8 @@ public sealed class RunningNode : IAsyncDisposable
         if (_kubelet.IsCompleted) await _kubelet;
         return await StatusAsync() is { } status && wanted(status);
     });
+
+    public Task WaitUntilAsync(Func<Task<bool>> condition) => _containerd!.WaitUntilAsync(condition);
 
     /// <summary>Waits until the kubelet has logged a text, such as the message of an event.</summary>
     public Task HearAsync(string text) =>

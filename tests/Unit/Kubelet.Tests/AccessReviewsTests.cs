@@ -29,6 +29,7 @@ public sealed class AccessReviewsTests : IAsyncLifetime
 
     [Theory]
     [InlineData("GET", "/metrics/probes", "get metrics", 403)]
+    [InlineData("GET", "/logs/syslog", "get log", 403)]
     [InlineData("GET", "/stats/summary", "get stats", 403)]
     [InlineData("GET", "/pods", "get pods, get proxy", 200)]
     [InlineData("GET", "/healthz/ping", "get healthz, get proxy", 200)]

@@ -32,6 +32,31 @@ public sealed class PodResizeTests
     }
 
     [Fact]
+    public async Task A_running_init_container_is_resized_in_place()
+    {
+        await using var world = new WorkerWorld();
+        world.Start(WithInit("100m"));
+        await world.SeeAsync(s => s.InitContainerStatuses is [{ State.Running: not null }]);
+        world.Worker.Update(new PodTarget(WithInit("200m")));
+        var status = await world.SeeAsync(s => s.InitContainerStatuses![0].Resources!.Requests!["cpu"].Text == "200m");
+        Assert.Equal(0, status.InitContainerStatuses![0].RestartCount);
+        Assert.Single(world.Runtime.Calls, c => c.StartsWith("resize", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_completed_init_container_has_its_new_resources_even_if_it_was_removed()
+    {
+        var (before, after) = (WithInit("200m"), WithInit("100m"));
+        var main = Running(before.Spec!.Containers[0]);
+        var previous = PodStatusBuilder.Build(Inputs(before, State(main, Exited(before.Spec.InitContainers![0], 0))));
+        var status = PodStatusBuilder.Build(Inputs(after, State(main)) with { Previous = previous }).InitContainerStatuses![0];
+        Assert.Equal(("100m", "100m"), (status.AllocatedResources!["cpu"].Text, status.Resources!.Requests!["cpu"].Text));
+    }
+
+    private static Pod WithInit(string cpu) =>
+        Pod(Container("main")).With(s => s with { InitContainers = [Requesting(cpu).Spec!.Containers[0] with { Name = "init" }] });
+
+    [Fact]
     public void Conditions_of_resizing_disappear_with_their_cause()
     {
         var pod = Requesting("1");

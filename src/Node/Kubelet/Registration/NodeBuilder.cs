@@ -104,5 +104,11 @@ public static class NodeBuilder
                     Swap = new NodeSwapStatus { Capacity = facts.SwapBytes },
                 },
                 Images = images,
+                // The scheduler and API server of Kubernetes allow these features only on nodes that declare them. The list must be sorted.
+                DeclaredFeatures =
+                [
+                    "InPlacePodLevelResourcesVerticalScaling", "InPlacePodVerticalScalingInitContainers",
+                    "RestartAllContainersOnContainerExits",
+                ],
             };
 }

@@ -14,6 +14,7 @@ public static class KubeletAuthorization
         (HttpMethods.IsGet(request.Method) ? request.Path.Value?.Split('/').ElementAtOrDefault(1) : null) switch
         {
             "metrics" => ("get", ["metrics"]),
+            "logs" => ("get", ["log"]),
             "stats" => ("get", ["stats"]),
             "pods" or "runningpods" => ("get", ["pods", "proxy"]),
             "healthz" => ("get", ["healthz", "proxy"]),

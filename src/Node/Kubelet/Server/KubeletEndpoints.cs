@@ -40,7 +40,9 @@ public sealed class KubeletEndpoints(
         }
         app.MapMethods("/portForward/{ns}/{pod}", ["GET", "POST"], Session(forwarding.ServeAsync));
         app.MapMethods("/portForward/{ns}/{pod}/{uid}", ["GET", "POST"], Session(forwarding.ServeAsync));
-        app.MapGet("/stats/summary", async http => await WriteJsonAsync(http, await stats.SummaryAsync(http.RequestAborted)));
+        app.MapGet("/stats/summary", async http =>
+            await WriteJsonAsync(http, await stats.SummaryAsync(http.Request.Query["only_cpu_and_memory"] == "true", http.RequestAborted)));
+        app.MapMethods("/logs/{**path}", ["GET", "HEAD"], http => new NodeLogs(NodeLogs.SystemFolder, settings.LogRoot).ServeAsync(http));
         app.MapGet("/metrics", http => WriteTextAsync(http, metrics.Render()));
         app.MapGet("/metrics/resource", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
         app.MapGet("/metrics/cadvisor", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));

@@ -1,45 +1,16 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Json.Nodes;
-using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Stats;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Use of CPU and memory by the node, its pods and containers, as the runtime measures it.</summary>
-public sealed class StatsSummary(PodManager pods, IContainerRuntime runtime, string nodeName, Func<NodeUsage> readNode, TimeProvider time)
+public sealed class StatsSummary(SummaryReader summaries, IContainerRuntime runtime, Func<NodeUsage> readNode, TimeProvider time)
 {
     /// <summary>The document of <c>/stats/summary</c>.</summary>
-    public async Task<byte[]> SummaryAsync(CancellationToken cancellationToken)
-    {
-        var byPod = await ReadAsync(cancellationToken);
-        var list = new JsonArray();
-        foreach (var pod in pods.List())
-        {
-            var stats = byPod.GetValueOrDefault(pod.Uid) ?? [];
-            list.Add(new JsonObject
-            {
-                ["podRef"] = new JsonObject { ["name"] = pod.Name, ["namespace"] = pod.Namespace, ["uid"] = pod.Uid },
-                ["startTime"] = pod.Status?.StartTime?.ToString(),
-                ["containers"] = new JsonArray([.. stats.Select(s => (JsonNode)Container(s))]),
-                ["cpu"] = Cpu(stats.Sum(s => Nanoseconds(s))),
-                ["memory"] = Memory(stats.Sum(s => WorkingSet(s))),
-            });
-        }
-        var usage = readNode();
-        var node = new JsonObject
-        {
-            ["nodeName"] = nodeName,
-            ["cpu"] = Cpu((long)(usage.CpuSeconds * 1e9)),
-            ["memory"] = new JsonObject
-            {
-                ["time"] = Now(),
-                ["availableBytes"] = usage.AvailableBytes,
-                ["workingSetBytes"] = usage.WorkingSetBytes,
-            },
-        };
-        return Encoding.UTF8.GetBytes(new JsonObject { ["node"] = node, ["pods"] = list }.ToJsonString());
-    }
+    public async Task<byte[]> SummaryAsync(bool onlyCpuAndMemory, CancellationToken cancellationToken) =>
+        (await summaries.ReadAsync(isComplete: !onlyCpuAndMemory, cancellationToken)).ToJson();
 
     /// <summary>The metrics of <c>/metrics/resource</c>, in the Prometheus text format. Each has the time when it was measured.</summary>
     public async Task<string> ResourceMetricsAsync(CancellationToken cancellationToken)
@@ -80,19 +51,6 @@ public sealed class StatsSummary(PodManager pods, IContainerRuntime runtime, str
             .GroupBy(s => s.Attributes.Labels[RuntimeLabels.PodUid], StringComparer.Ordinal)
             .ToDictionary(g => g.Key, g => g.ToList(), StringComparer.Ordinal);
     }
-
-    private JsonObject Container(Cri.ContainerStats stats) => new()
-    {
-        ["name"] = stats.Attributes.Metadata.Name,
-        ["cpu"] = Cpu(Nanoseconds(stats)),
-        ["memory"] = Memory(WorkingSet(stats)),
-    };
-
-    private JsonObject Cpu(long nanoseconds) => new() { ["time"] = Now(), ["usageCoreNanoSeconds"] = nanoseconds };
-
-    private JsonObject Memory(long bytes) => new() { ["time"] = Now(), ["workingSetBytes"] = bytes };
-
-    private string Now() => new Time(time.GetUtcNow()).ToString();
 
     private static long Nanoseconds(Cri.ContainerStats stats) => (long)(stats.Cpu?.UsageCoreNanoSeconds?.Value ?? 0);
 

@@ -36,14 +36,14 @@ public static class ContainerStatuses
         // An init container that is not needed again stays completed if its record is removed.
         if (record is null && init && !container.IsSidecar() && previous is { State.Terminated.ExitCode: 0 }
             && (PodPlanner.MainStarted(inputs.Pod, inputs.Runtime) || PodPlanner.IsFinished(inputs.Pod, inputs.Runtime)))
-            return previous;
+            return previous with { Resources = container.Resources, AllocatedResources = AllocatedTo(container) };
         var status = record is null ? WithoutRecord(inputs, container, previous) : FromRecord(inputs, container, record, previous);
         status = status with
         {
             Resources = record is { IsRunning: true, Resources: { } actual } && !inputs.IsLoweringMemory
                 ? InheritedLimits.RemoveFrom(actual, inputs.Pod, container)
                 : container.Resources,
-            AllocatedResources = container.Resources?.Requests is { Count: > 0 } requests ? requests : null,
+            AllocatedResources = AllocatedTo(container),
             VolumeMounts = container.VolumeMounts is { Count: > 0 } mounts ? [.. mounts.Select(MountStatus)] : null,
         };
         if (record is null) return status;
@@ -52,6 +52,9 @@ public static class ContainerStatuses
             ? status with { Ready = record.Succeeded, Started = record.IsRunning }
             : status with { Ready = inputs.Health.Ready(container, record), Started = inputs.Health.Started(container, record) };
     }
+
+    private static IReadOnlyDictionary<string, Quantity>? AllocatedTo(Container container) =>
+        container.Resources?.Requests is { Count: > 0 } requests ? requests : null;
 
     private static ContainerStatus FromRecord(PodStatusInputs inputs, Container container, ContainerRecord record,
         ContainerStatus? previous)

@@ -71,6 +71,8 @@ public sealed class VolumeManager(
     /// <summary>The local volumes of pods that are limited to the size of their claims.</summary>
     public IReadOnlyList<VolumeRecord> LimitedFolders() => [.. records.List().Where(r => r.Source.FolderLimit is not null)];
 
+    public IReadOnlyList<VolumeRecord> Records() => records.List();
+
     /// <summary>Reads what an earlier kubelet recorded, and prepares the folders, and the memory file system if the machine allows one.
     /// </summary>
     public void Prepare()

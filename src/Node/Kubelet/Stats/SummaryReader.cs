@@ -1,0 +1,112 @@
+using System.Net.Sockets;
+using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Server;
+using MiniKube.Node.Kubelet.Volumes.State;
+
+namespace MiniKube.Node.Kubelet.Stats;
+
+/// <summary>Measures the node, its pods and their containers for <c>/stats/summary</c>. Thread-safe: requests take turns.</summary>
+/// <param name="volumes">Lists the volumes of all pods.</param>
+public sealed partial class SummaryReader(KubeletParts parts, Func<IReadOnlyList<Pod>> pods, Func<IReadOnlyList<VolumeRecord>> volumes)
+{
+    private const int SocketLevel = 1, PeerCredentials = 17; // SOL_SOCKET, SO_PEERCRED
+
+    private readonly KernelCounters _kernel = new();
+    private readonly CpuRates _rates = new(parts.Time);
+    private readonly KeyedLocks _turns = new();
+
+    private Time Now => new(parts.Time.GetUtcNow());
+
+    /// <param name="isComplete">False for only CPU and memory.</param>
+    /// <exception cref="RuntimeException">The runtime did not answer.</exception>
+    public async Task<Summary> ReadAsync(bool isComplete, CancellationToken cancellationToken)
+    {
+        using var turn = await _turns.EnterAsync("", cancellationToken);
+        var running = await ListRunningAsync(cancellationToken);
+        var runtime = await RuntimeProcessAsync(cancellationToken);
+        _rates.BeginRound();
+        var node = NodeStats(runtime);
+        var list = running.ConvertAll(PodStats);
+        if (!isComplete) return new Summary(node, list);
+
+        var images = (await parts.Runtime.ImageFileSystemsAsync(cancellationToken)) is [var first, ..] ? first : null;
+        var nodeDisk = DiskRoom.Read(parts.Paths.Root);
+        var imageDisk = Directory.Exists(images?.FsId?.Mountpoint) ? DiskRoom.Read(images.FsId.Mountpoint) : nodeDisk;
+        var imageFs = PodStorage.On(imageDisk, Used(images), Now);
+        var storage = await MeasureStorageAsync(running, cancellationToken);
+        var room = parts.Room.Read();
+        node = node with
+        {
+            Network = _kernel.NetworkOf("self", Now),
+            Fs = PodStorage.On(nodeDisk, DiskUsage.OfFileSystem(parts.Paths.Root), Now),
+            Runtime = new RuntimeStats(imageFs, imageFs),
+            Rlimit = new RlimitStats(Now, room.PidsMax, room.PidsUsed),
+        };
+        return new Summary(node,
+            [.. list.Zip(running, (stats, pod) => Complete(stats, pod, storage.GetValueOrDefault(pod.Pod.Uid), nodeDisk, imageDisk))]);
+    }
+
+    private static DiskUsage Used(Cri.FilesystemUsage? usage) =>
+        new((long)(usage?.UsedBytes?.Value ?? 0), (long)(usage?.InodesUsed?.Value ?? 0));
+
+    private NodeStats NodeStats(int runtime)
+    {
+        var (root, boot, machine) = (parts.Settings.CgroupRoot, _kernel.BootTime, NodeRoomReader.MemoryInfo());
+        var usage = NodeUsage.Read(parts.Cgroups, root, parts.Node.MemoryBytes);
+        var cgroup = _kernel.OfCgroup("/" + root.Trim('/')) ?? new Counters(0, 0, 0, 0, 0, 0);
+        // These are the numbers of /metrics/resource.
+        var counters = cgroup with
+        {
+            CpuNanoseconds = (long)(usage.CpuSeconds * 1e9),
+            Usage = Math.Max(cgroup.Usage, usage.WorkingSetBytes),
+            WorkingSet = usage.WorkingSetBytes,
+            Limit = usage.WorkingSetBytes + usage.AvailableBytes,
+            Swap = machine.GetValueOrDefault("SwapTotal") - machine.GetValueOrDefault("SwapFree"),
+            SwapLimit = machine.GetValueOrDefault("SwapTotal"),
+        };
+        (string Name, (Counters Counters, DateTimeOffset Started)? Usage)[] system =
+        [
+            ("kubelet", _kernel.OfProcess(Environment.ProcessId)),
+            ("runtime", _kernel.OfProcess(runtime)),
+            ("pods", _kernel.OfCgroup(CgroupPath.Kubepods(root)) is { } all ? (all, boot) : null),
+        ];
+        return Fill(new NodeStats(parts.Settings.NodeName), "node", counters, boot) with
+        {
+            SystemContainers = [.. system.Where(s => s.Usage is not null)
+                .Select(s => Fill(new ContainerStats(s.Name), s.Name, s.Usage!.Value.Counters, s.Usage.Value.Started))],
+        };
+    }
+
+    /// <param name="key">Identifies it from one request to the next.</param>
+    private T Fill<T>(T stats, string key, Counters c, DateTimeOffset started) where T : ResourceStats => stats with
+    {
+        StartTime = new Time(started),
+        Cpu = new CpuStats(Now, _rates.NanoCores(key, c.CpuNanoseconds, started), c.CpuNanoseconds, c.CpuPressure),
+        Memory = new MemoryStats(Now, Left(c.Limit, c.WorkingSet), c.Usage, c.WorkingSet, c.Rss, c.PageFaults, c.MajorPageFaults,
+            c.MemoryPressure),
+        Io = c.IoPressure is { } pressure ? new IoStats(Now, pressure) : null,
+        Swap = new SwapStats(Now, Left(c.SwapLimit, c.Swap), c.Swap),
+    };
+
+    private static long? Left(long? limit, long used) => limit is { } most ? Math.Max(0, most - used) : null;
+
+    /// <returns>The ID of the process behind the runtime's socket; 0 if it is unknown, or in another PID namespace.</returns>
+    private async Task<int> RuntimeProcessAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(parts.Settings.RuntimeEndpoint.Split("://", 2)[^1]), cancellationToken);
+            var credentials = new byte[12];
+            socket.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
+            return BitConverter.ToInt32(credentials);
+        }
+        catch (SocketException)
+        {
+            return 0;
+        }
+    }
+}
