@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Authentication;
@@ -22,14 +23,15 @@ public sealed class ConfiguredServer
     private readonly TimeProvider _time;
 
     /// <param name="authorities">PEM; empty for the authorities of the machine.</param>
+    /// <param name="proxy">By default, that of <c>HTTPS_PROXY</c> and <c>NO_PROXY</c>.</param>
     /// <exception cref="ConfigurationException">The text contains no certificate.</exception>
-    public ConfiguredServer(Uri url, string authorities, Func<X509Certificate2>? certificate, TimeProvider time)
+    public ConfiguredServer(Uri url, string authorities, Func<X509Certificate2>? certificate, TimeProvider time, IWebProxy? proxy = null)
     {
         (Url, _time) = (url, time);
         _invoker = new HttpMessageInvoker(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
-            UseProxy = false,
+            Proxy = proxy ?? EnvironmentProxy.OfProcess,
             UseCookies = false,
             ActivityHeadersPropagator = null,
             MaxConnectionsPerServer = Connections,
