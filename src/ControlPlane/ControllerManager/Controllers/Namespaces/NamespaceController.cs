@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -11,6 +12,13 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 public sealed class NamespaceController : KeyedController
 {
     private const string Name = "namespace-controller", Finalizer = "kubernetes";
+
+    /// <summary>As in Kubernetes, the content stays this long. So all API servers see the deletion first, and <c>kubectl delete -f</c>
+    /// still finds the objects that follow their Namespace in a file.</summary>
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(5);
+
+    /// <summary>By name: when this process first saw the deletion. The clock of <c>deletionTimestamp</c> is another machine's.</summary>
+    private readonly ConcurrentDictionary<string, (string? Uid, DateTimeOffset At)> _seen = new();
     private readonly ILister<Namespace> _namespaces;
     private readonly NamespaceContentDeleter _content;
 
@@ -24,6 +32,7 @@ public sealed class NamespaceController : KeyedController
         _content = new NamespaceContentDeleter(context.ClientFor(Name, rateFactor: 10));
         // A webhook can change the conditions in each pass, so they must not cause the next one.
         namespaces.AddHandler(Enqueue, (old, now) => { if (!IsSameDeletion(old, now)) Enqueue(now); });
+        namespaces.AddHandler(deleted: ns => Queue.Add(ns.Name));
         pods.AddHandler(deleted: p => { if (_namespaces.Get(null, p.Namespace) is { } ns) Enqueue(ns); });
     }
 
@@ -31,7 +40,19 @@ public sealed class NamespaceController : KeyedController
     {
         // The cache may still show a namespace that has been replaced by a new one of the same name.
         var ns = await Client.Resource<Namespace>().FindAsync(null, key, cancellationToken);
-        if (ns is not { IsBeingDeleted: true } || ns.Spec?.Finalizers?.Contains(Finalizer) != true) return;
+        if (ns is not { IsBeingDeleted: true } || ns.Spec?.Finalizers?.Contains(Finalizer) != true)
+        {
+            _seen.TryRemove(key, out _);
+            return;
+        }
+
+        if (!_seen.TryGetValue(key, out var seen) || seen.Uid != ns.Uid) _seen[key] = seen = (ns.Uid, SteadyNow);
+        if (seen.At + GracePeriod - SteadyNow is { Ticks: > 0 } wait)
+        {
+            EnqueueAfter(key, wait);
+            return;
+        }
+
         var content = await _content.DeleteAsync(key, cancellationToken);
         var conditions = NamespaceConditions.For(content, ns.Status?.Conditions, Now);
         if (ns.Status?.Phase != "Terminating" || !NamespaceConditions.Same(ns.Status?.Conditions, conditions))
