@@ -6,9 +6,9 @@ public static class ApiLimits
     /// <summary>The body of a request. More is answered with 413.</summary>
     public const int BodyBytes = 3 * 1024 * 1024;
 
-    /// <summary>How deep objects and lists nest in an object, the object itself counted. Readers of JSON on .NET take 64 levels unless they
-    /// are told otherwise, and an object stands up to four levels deep in what is sent: a row of a Table inside a watch event.</summary>
-    public const int ObjectDepth = 60;
+    /// <summary>How deep objects and lists nest in an object, the object itself counted. Real definitions reach 58 levels. Readers and
+    /// serializers of .NET stop at 64 unless they get the options of <see cref="ApiJson"/>.</summary>
+    public const int ObjectDepth = 256;
 
     /// <summary>An object as JSON, with its defaults filled in. The store may take less: etcd's own limit is 1.5 MiB.</summary>
     public const int ObjectBytes = 2 * 1024 * 1024;
@@ -28,11 +28,17 @@ public static class ApiLimits
     /// <summary>The maximum stored size of a pod that a user writes. It leaves room for the status.</summary>
     public const int PodBytes = 1024 * 1024;
 
+    /// <summary>The values of a pod that a user writes. They leave room for the status.</summary>
+    public const int PodValues = 145_000;
+
     /// <summary>The size above which a kubelet leaves details out of the status of a pod.</summary>
     public const int PodStatusBytes = 256 * 1024;
 
     /// <summary>The maximum stored size of any object that a node writes. It leaves room for the changes of others.</summary>
     public const int NodeWriteBytes = 1400 * 1024;
+
+    /// <summary>The values of any object that a node writes.</summary>
+    public const int NodeWriteValues = 185_000;
 
     /// <summary>The maximum length of a list in the spec or status of an object that a node writes.</summary>
     public const int NodeWriteItems = 9000;
@@ -63,7 +69,7 @@ public static class ApiLimits
 
     /// <summary>How deep our own readers follow what a server sends or a store holds: an object that is deeper than
     /// <see cref="ObjectDepth"/> came there in another way, and can still be seen and deleted.</summary>
-    public const int ReaderDepth = 512;
+    public const int ReaderDepth = 1000;
 
     /// <summary>The JSON that the anchors, aliases and merge keys of a YAML document may add to it.</summary>
     public const int YamlAliasBytes = 3 * 1024 * 1024;

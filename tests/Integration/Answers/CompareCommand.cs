@@ -4,23 +4,31 @@ namespace MiniKube.Integration.Tests.Answers;
 internal static class CompareCommand
 {
     private const string Usage = """
-        Usage: mk compare [--peer PATH | --accept]
+        Usage: mk compare [--peer PATH | --odd PATH | --accept]
 
         Sends recorded requests to our API server, and prints the answers that differ from those of kube-apiserver, by cause.
 
           --peer PATH  first generates the requests and records the answers of this kube-apiserver
+          --odd PATH   only records the answers of this kube-apiserver to the objects in odd.yaml
           --accept     lists the present differences as known, so that the test allows them and no others
         """;
 
     public static async Task<int> RunAsync(string[] args)
     {
-        if (args is not ([] or ["--accept"] or ["--peer", _]))
+        if (args is not ([] or ["--accept"] or ["--peer" or "--odd", _]))
         {
             await Console.Error.WriteLineAsync(Usage);
             return args is ["--help" or "-h"] ? 0 : 2;
         }
 
-        if (args is ["--peer", var peer]) (await Recording.RecordAsync(peer)).Write();
+        if (args is ["--odd", var server])
+        {
+            (await Recording.RecordAsync(server, OddValues.Requests())).Write(OddValues.Name);
+            return 0;
+        }
+
+        if (args is ["--peer", var peer])
+            (await Recording.RecordAsync(peer, Requests.For(Sample.Read($"{Recording.Folder}/samples.yaml")))).Write();
         var recording = Recording.Read();
         List<Difference> differences = await recording.ReplayAsync();
         if (args is ["--accept"]) await File.WriteAllLinesAsync(Difference.KnownFile, differences.Select(d => d.Request));

@@ -20,6 +20,7 @@ internal static class Conversation
                 answer = await SendAsync(http, request);
             }
 
+            if (request.OnlyRows) answer["body"] = new JsonObject { ["rows"] = answer["body"]!["rows"]?.DeepClone() };
             exchanges.Add(new Exchange(request, Normalization.Apply(answer)!));
         }
 

@@ -13,6 +13,7 @@ internal sealed record Exchange(Request Request, JsonNode Answer);
 /// recording useless.</summary>
 internal sealed record Recording(string Version, List<Exchange> Exchanges)
 {
+    private const string Generated = "recording";
     private const string Issuer = "https://kubernetes.default.svc";
 
     /// <summary>Features of the API that are on in 1.36, but not yet in 1.34.</summary>
@@ -25,22 +26,20 @@ internal sealed record Recording(string Version, List<Exchange> Exchanges)
 
     public static string Folder { get; } = Path.GetFullPath($"{AppContext.BaseDirectory}/../../../../tests/Integration/Answers/testdata");
 
-    private static string FileName => $"{Folder}/recording.json.br";
-
-    public static Recording Read()
+    public static Recording Read(string name = Generated)
     {
-        using var file = new BrotliStream(File.OpenRead(FileName), CompressionMode.Decompress);
+        using var file = new BrotliStream(File.OpenRead($"{Folder}/{name}.json.br"), CompressionMode.Decompress);
         return JsonSerializer.Deserialize<Recording>(file)!;
     }
 
-    public void Write()
+    public void Write(string name = Generated)
     {
-        using var file = new BrotliStream(File.Create(FileName), new BrotliCompressionOptions { Quality = 9 });
+        using var file = new BrotliStream(File.Create($"{Folder}/{name}.json.br"), new BrotliCompressionOptions { Quality = 9 });
         JsonSerializer.Serialize(file, this);
     }
 
     /// <param name="peer">The path of a kube-apiserver.</param>
-    public static async Task<Recording> RecordAsync(string peer)
+    public static async Task<Recording> RecordAsync(string peer, List<Request> requests)
     {
         using var folder = new TemporaryFolder();
         var certificates = new ApiCertificates(folder);
@@ -60,7 +59,7 @@ internal sealed record Recording(string Version, List<Exchange> Exchanges)
         http.BaseAddress = new Uri($"https://127.0.0.1:{port}");
         await server.WaitUntilAsync(() => RunningApiServer.IsReadyAsync(http));
         string version = (string)JsonNode.Parse(await http.GetStringAsync("/version"))!["gitVersion"]!;
-        return new Recording(version, await Conversation.RunAsync(http, Requests.For(Sample.Read($"{Folder}/samples.yaml"))));
+        return new Recording(version, await Conversation.RunAsync(http, requests));
     }
 
     /// <summary>Sends the requests to a new API server of ours.</summary>

@@ -13,6 +13,9 @@ internal sealed record Request(string Name, string Method, string Path, JsonNode
 
     /// <summary>The request is repeated until the answer contains this text, which a controller in the server writes.</summary>
     public string? Until { get; init; }
+
+    /// <summary>Of a Table, only the rows are compared. The descriptions of its columns are our own.</summary>
+    public bool OnlyRows { get; init; }
 }
 
 /// <summary>The requests about one sample, in the order in which they are sent.</summary>

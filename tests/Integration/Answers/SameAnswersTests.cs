@@ -17,4 +17,15 @@ public sealed class SameAnswersTests
             $"{regressions.Length} answers are no longer identical:\n{string.Join('\n', regressions.Take(20))}");
         Assert.InRange(100 - (100.0 * differences.Count / recording.Exchanges.Count), LeastPercent, 100);
     }
+
+    [Fact]
+    public async Task Odd_values_get_the_answers_of_Kubernetes()
+    {
+        var recording = Recording.Read(OddValues.Name);
+
+        List<Difference> differences = await recording.ReplayAsync();
+
+        Assert.Equal(OddValues.Requests().Select(r => r.Name), recording.Exchanges.Select(e => e.Request.Name));
+        Assert.True(differences.Count == 0, string.Join('\n', differences));
+    }
 }

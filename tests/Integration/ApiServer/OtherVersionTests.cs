@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
 using MiniKube.Integration.Tests.Parts;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
@@ -128,8 +129,9 @@ public sealed class OtherVersionTests : IAsyncLifetime
         if (isMutated) await LabelByPolicyAsync("v1");
         JsonNode app = (await _server.GetAsync(App)).Body;
         app["metadata"]!.AsObject().Remove("resourceVersion");
-        app["spec"]!["free"] = JsonNode.Parse(
-            isWide ? $"[{string.Join(',', Enumerable.Repeat(0, 200_000))}]" : new string('[', 59) + new string(']', 59));
+        app["spec"]!["free"] = JsonNode.Parse(isWide
+            ? $"[{string.Join(',', Enumerable.Repeat(0, 200_000))}]"
+            : new string('[', ApiLimits.ObjectDepth - 1) + new string(']', ApiLimits.ObjectDepth - 1), default, ApiJson.ReadingDocuments);
         await new KV.KVClient(_etcd.Channel).PutAsync(new PutRequest
         {
             Key = ByteString.CopyFromUtf8("/registry/example.com/apps/default/a"),
@@ -192,7 +194,7 @@ public sealed class OtherVersionTests : IAsyncLifetime
 
     private async Task<Answer> SendAsync(HttpMethod method, string path, string body, string type = "application/json")
     {
-        Answer answer = await _server.SendAsync(method, path, JsonNode.Parse(body), type);
+        Answer answer = await _server.SendAsync(method, path, JsonNode.Parse(body, default, ApiJson.ReadingDocuments), type);
         Assert.True(answer.Code is 200 or 201, answer.Body.ToJsonString());
         return answer;
     }

@@ -8,6 +8,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Integration.Tests.Parts;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
@@ -93,7 +94,8 @@ public sealed class RunningApiServer : IAsyncDisposable
         using HttpResponseMessage response = await _http.SendAsync(request);
         string text = await response.Content.ReadAsStringAsync();
         string warning = response.Headers.TryGetValues("Warning", out IEnumerable<string>? values) ? string.Join('\n', values) : "";
-        return new Answer((int)response.StatusCode, text.Length > 0 && text[0] is '{' ? JsonNode.Parse(text)!.AsObject() : [], warning);
+        JsonObject json = text is ['{', ..] ? JsonNode.Parse(text, documentOptions: ApiJson.ReadingDocuments)!.AsObject() : [];
+        return new Answer((int)response.StatusCode, json, warning);
     }
 
     /// <summary>All further requests are sent as this user.</summary>
@@ -127,7 +129,7 @@ public sealed class RunningApiServer : IAsyncDisposable
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
         while (await lines.ReadLineAsync() is { } line)
         {
-            JsonNode frame = JsonNode.Parse(line)!;
+            JsonNode frame = JsonNode.Parse(line, documentOptions: ApiJson.ReadingDocuments)!;
             yield return ((string)frame["type"]!, frame["object"]!.AsObject());
         }
     }

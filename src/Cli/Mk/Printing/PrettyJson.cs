@@ -1,6 +1,6 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.Cli.Mk.Printing;
@@ -8,7 +8,7 @@ namespace MiniKube.Cli.Mk.Printing;
 /// <summary>JSON as kubectl prints it: four spaces, keys sorted, nothing escaped that need not be.</summary>
 public static class PrettyJson
 {
-    public static JsonSerializerOptions Compact { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    public static JsonSerializerOptions Compact { get; } = new(ApiJson.Options);
 
     private static readonly JsonSerializerOptions Indented = new(Compact) { WriteIndented = true, IndentSize = 4 };
 

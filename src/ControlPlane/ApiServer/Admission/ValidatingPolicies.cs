@@ -47,8 +47,9 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
             void Act(PolicyViolation violation)
             {
                 if (actions.Contains("Deny")) refusal ??= Refusal(policy, violation);
-                if (actions.Contains("Warn") && violation.Message.Length <= ApiLimits.WarningText) // a longer warning would be dropped
-                    a.Context.AddWarning($"Validation failed for {Describe(policy)}: {violation.Message}");
+                // A message can be huge, and is not copied beyond the length at which the warning is certain to be shortened.
+                ReadOnlySpan<char> message = violation.Message.AsSpan(0, Math.Min(violation.Message.Length, 2 * ApiLimits.WarningText));
+                if (actions.Contains("Warn")) a.Context.AddWarning($"Validation failed for {Describe(policy)}: {message}");
                 audit?.Add(policy.Name, policy.BindingName, actions, violation);
             }
         }

@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -113,13 +114,22 @@ public sealed class CustomResourceStrategy(
             if ((node = parent[step]) is null)
                 return null;
         }
-        bool isNumber = node!.GetValueKind() == JsonValueKind.Number;
-        return !isNumber || !long.TryParse(node.ToJsonString(), provider: null, out long count)
-            ? FieldError.Invalid(field, 0, "should be an integer")
+        JsonValueKind kind = node!.GetValueKind();
+        return kind != JsonValueKind.Number || !long.TryParse(node.ToJsonString(), provider: null, out long count)
+            ? FieldError.Invalid(field, 0, $"{field} accessor error: {GoText.Plain(node)} is of the type {GoType(kind)}, expected int64")
             : count < 0 ? FieldError.Invalid(field, count, "should be a non-negative integer")
             : count > int.MaxValue ? FieldError.Invalid(field, count, $"should be less than or equal to {int.MaxValue}")
             : null;
     }
+
+    private static string GoType(JsonValueKind kind) => kind switch
+    {
+        JsonValueKind.String => "string",
+        JsonValueKind.Number => "float64",
+        JsonValueKind.Object => "map[string]interface {}",
+        JsonValueKind.Array => "[]interface {}",
+        _ => "bool",
+    };
 
     private IReadOnlyList<FieldError> CheckRules(RequestContext c, ApiObject obj, ApiObject? old)
     {

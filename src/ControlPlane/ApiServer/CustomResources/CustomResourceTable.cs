@@ -3,8 +3,9 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Selectors;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
@@ -14,19 +15,22 @@ public sealed class CustomResourceTable : TablePrinter
 {
     private const int LongestRow = 16 * 1024;
 
+    /// <summary>The values that the paths of a row may visit, for each byte of its object.</summary>
+    private const int VisitsPerByte = 8;
+
     private static readonly CustomResourceColumnDefinition[] AgeOnly =
     [
         new() { Name = "Age", Type = "date", JsonPath = ".metadata.creationTimestamp", Description = "Time since the object was created." },
     ];
 
-    private readonly (string Type, JsonPathExpression Path)[] _cells;
+    private readonly (string Type, ColumnPath Path)[] _cells;
 
-    /// <param name="columns">Null for the age.</param>
+    /// <param name="columns">Null for the age. As in Kubernetes, the first one whose path is malformed ends the table.</param>
     public CustomResourceTable(IReadOnlyList<CustomResourceColumnDefinition>? columns)
     {
         columns ??= AgeOnly;
-        _cells = [.. columns.Select(c => (c.Type, JsonPathExpression.Parse(c.JsonPath)))];
-        Columns = [TableColumns.Name, .. columns.Select(Describe)];
+        _cells = [.. columns.Select(c => (c.Type, Path: ColumnPath.TryParse(c.JsonPath)!)).TakeWhile(c => c.Path is not null)];
+        Columns = [TableColumns.Name, .. columns.Take(_cells.Length).Select(Describe)];
     }
 
     public override IReadOnlyList<TableColumn> Columns { get; }
@@ -36,9 +40,10 @@ public sealed class CustomResourceTable : TablePrinter
         JsonNode obj = ObjectCodec.Parse(json);
         cells.Add((string?)obj["metadata"]?["name"]);
         long left = LongestRow + json.Length; // otherwise each column could repeat the whole object
+        var budget = new ColumnPath.Budget(VisitsPerByte * (long)json.Length + LongestRow);
         foreach (var (type, path) in _cells)
         {
-            JsonNode? cell = left >= 0 && path.Select(obj, obj).FirstOrDefault() is { } value ? Cell(value, type, cells.Now) : null;
+            JsonNode? cell = left >= 0 && path.Select(obj, budget) is [var value, ..] ? Cell(value, type, cells.Now) : null;
             left -= cell?.GetValueKind() == JsonValueKind.String ? ((string)cell!).Length : 0;
             cells.Add(cell);
         }
@@ -49,21 +54,26 @@ public sealed class CustomResourceTable : TablePrinter
         column.Description is { Length: > 0 } text ? text : $"Custom resource definition column (in JSONPath format): {column.JsonPath}");
 
     /// <summary>Null where the value is not of the column's type.</summary>
-    private static JsonNode? Cell(JsonNode value, string type, DateTimeOffset now)
+    private static JsonNode? Cell(JsonNode? value, string type, DateTimeOffset now)
     {
+        if (value is null)
+            return type == "string" ? "<no value>" : null;
         JsonValueKind kind = value.GetValueKind();
         return type switch
         {
-            "string" => JsonPathExpression.Text(value),
+            "string" => GoText.Plain(value),
             "date" => kind == JsonValueKind.String ? Age((string)value!, now) : null,
-            "integer" => kind == JsonValueKind.Number ? (long)(double)value : null,
+            "integer" => kind == JsonValueKind.Number ? Whole(value.ToJsonString()) : null,
             "number" => kind == JsonValueKind.Number ? value : null,
             _ => kind is JsonValueKind.True or JsonValueKind.False ? value : null,
         };
     }
 
+    private static long Whole(string text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out long whole) ? whole : (long)double.Parse(text, CultureInfo.InvariantCulture);
+
     private static string Age(string text, DateTimeOffset now) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset then)
-            ? Ages.Since(new Time(then), now)
+        text is "" or "null" ? "<unknown>"
+            : ValueFormats.Fits(text, "date-time") ? Ages.Since(new Time(DateTimeOffset.Parse(text, CultureInfo.InvariantCulture)), now)
             : "<invalid>";
 }

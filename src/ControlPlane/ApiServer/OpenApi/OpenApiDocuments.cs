@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 
@@ -15,7 +16,7 @@ public static class OpenApiDocuments
     /// <summary>A copy in the form of version 3, or of version 2.</summary>
     public static JsonObject Copy(JsonElement schema, bool v3)
     {
-        var copy = JsonNode.Parse(schema.GetRawText()) as JsonObject ?? [];
+        var copy = JsonNode.Parse(schema.GetRawText(), documentOptions: ApiJson.ReadingDocuments) as JsonObject ?? [];
         if (!v3) ToVersion2(copy);
         return copy;
     }

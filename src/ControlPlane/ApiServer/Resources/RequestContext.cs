@@ -3,7 +3,6 @@ using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Storage;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -13,9 +12,9 @@ namespace MiniKube.ControlPlane.ApiServer.Resources;
 /// Lives as long as the request. Not thread-safe, but the contexts that <see cref="For"/> returns can be used in parallel.</summary>
 public sealed class RequestContext
 {
-    private readonly List<string> _warnings;
+    private readonly ResponseWarnings _warnings;
 
-    public RequestContext() => _warnings = [];
+    public RequestContext() => _warnings = new();
 
     [SetsRequiredMembers]
     private RequestContext(RequestContext from)
@@ -109,11 +108,8 @@ public sealed class RequestContext
     /// <summary>The same request as a dry run.</summary>
     public RequestContext AsDryRun() => new(this) { DryRun = true };
 
-    /// <summary>
-    /// The texts of the <c>Warning: 299</c> headers of the response, in order and without duplicates. Texts beyond
-    /// <see cref="ApiLimits.WarningText"/> are dropped.
-    /// </summary>
-    public IReadOnlyList<string> Warnings => _warnings;
+    /// <summary>The texts of the <c>Warning: 299</c> headers of the response.</summary>
+    public IReadOnlyList<string> Warnings => _warnings.Texts;
 
     public void BeginWrite() => Locks = [];
 
@@ -125,14 +121,5 @@ public sealed class RequestContext
         Locks = null;
     }
 
-    public void AddWarning(string text)
-    {
-        if (text.Length == 0)
-            return;
-        lock (_warnings)
-        {
-            if (!_warnings.Contains(text, StringComparer.Ordinal) && _warnings.Sum(w => w.Length) + text.Length <= ApiLimits.WarningText)
-                _warnings.Add(text);
-        }
-    }
+    public void AddWarning(string text) => _warnings.Add(text);
 }

@@ -20,7 +20,7 @@ public static class ForeignValues
         bool isProtobuf = ProtobufBody.HasPrefix(value.Span);
         string? beta = BetaVersion(resource);
         if (!isProtobuf && (beta is null || JsonMember.Text(value.Span, "apiVersion"u8) != beta))
-            return value;
+            return WithPullPolicies(resource, value);
         JsonObject obj = isProtobuf ? FromProtobuf(resource, value.Span) : ObjectCodec.Parse(value.Span, ObjectCodec.Caches);
         if ((string?)obj["apiVersion"] == beta)
         {
@@ -35,6 +35,20 @@ public static class ForeignValues
             own.Normalize(resource.Schema);
         }
         return own.Json;
+    }
+
+    /// <summary>A stored image volume may lack its default pull policy. An update would add it, and be refused as a change.</summary>
+    private static ReadOnlyMemory<byte> WithPullPolicies(ResourceDescriptor resource, ReadOnlyMemory<byte> value)
+    {
+        if (resource.IsCustom || resource.Group is not ("" or "apps" or "batch") || value.Span.IndexOf("\"image\":{\""u8) < 0)
+            return value;
+        var obj = new ApiObject(ObjectCodec.Parse(value.Span, ObjectCodec.Caches));
+        int changes = obj.Changes;
+        resource.Strategy.Default(obj);
+        if (obj.Changes == changes)
+            return value;
+        obj.Normalize(resource.Schema);
+        return obj.Json;
     }
 
     /// <summary>The version in which Kubernetes 1.34 stores kinds of the group. Only definitions have another shape in it.</summary>

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -19,7 +20,7 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
     /// <summary>The certificate of a Service has to contain the name in this URL.</summary>
     public Uri Url { get; } = config.Service is { } service
         ? new Uri(string.Create(CultureInfo.InvariantCulture,
-            $"https://{service.Name}.{service.Namespace}.svc:{service.Port ?? DefaultPort}/{service.Path?.TrimStart('/')}"))
+            $"https://{HostOf(service) ?? "service.invalid"}:{service.Port ?? DefaultPort}/{service.Path?.TrimStart('/')}"))
         : new Uri(config.Url ?? "");
 
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
@@ -27,8 +28,11 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
         if (config.Service is not { } reference)
             return await ProxyableAddress.ConnectAsync(context.DnsEndPoint, Url.IsLoopback ? IPAddress.IsLoopback : allows,
                 cancellationToken);
-        StoredObject found = await objects.FindAsync(objects.Resource("", "services"), reference.Namespace, reference.Name,
-            cancellationToken) ?? throw ApiErrors.NotFound(new GroupResource("", "services"), reference.Name);
+        StoredObject? found = HostOf(reference) is null
+            ? null
+            : await objects.FindAsync(objects.Resource("", "services"), reference.Namespace, reference.Name, cancellationToken);
+        if (found is null)
+            throw ApiErrors.NotFound(new GroupResource("", "services"), reference.Name);
         int wanted = reference.Port ?? DefaultPort;
         Service service = found.As<Service>();
         if (service.Spec is { Type: "ExternalName", ExternalName: { } name })
@@ -38,4 +42,10 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
         var ready = await ReadyEndpoints.FindAsync(objects, reference.Namespace, reference.Name, port.Name, cancellationToken);
         return await ProxyableAddress.ConnectToAnyAsync(ready, Url.Host, allows, cancellationToken);
     }
+
+    /// <summary>Null if no Service can have this name, as with a placeholder.</summary>
+    private static string? HostOf(IWebhookService service) =>
+        (NameRules.Dns1123Label(service.Name) ?? NameRules.Dns1123Label(service.Namespace)) is null
+            ? $"{service.Name}.{service.Namespace}.svc"
+            : null;
 }

@@ -16,7 +16,7 @@ internal static class PathSteps
 
     public static string Field(string name) => "f:" + name;
 
-    public static string Value(JsonNode? value) => "v:" + Text(value is JsonValue ? value : Sorted(value));
+    public static string Value(JsonNode? value) => "v:" + GoText.Json(value);
 
     public static bool IsField(string step) => step.StartsWith("f:", StringComparison.Ordinal);
 
@@ -34,6 +34,13 @@ internal static class PathSteps
             var value = obj[key];
             if (value is null && list.Element?.Find(key) is { Default: not null } field)
                 (value, defaults) = (field.Default, defaults + field.DefaultBytes);
+            // The name of a reference, as in imagePullSecrets, may be empty, and is then left out.
+            if (value is null && list.Element?.Find(key) is { Required: false, Node: { IsStructural: false, Type: SchemaType.String } }
+                && list.ListKeys.Count == 1)
+            {
+                value = "";
+            }
+
             if (defaults > LongestDefaults) return null;
             if (value is not null) members.Add(new(key, value));
         }
@@ -47,7 +54,7 @@ internal static class PathSteps
         if (step[0] is not ('k' or 'v')) return step;
         try
         {
-            var value = JsonTree.Parse(Encoding.UTF8.GetBytes(step, 2, step.Length - 2));
+            var value = Parse(step);
             if (step[0] == 'v') return Value(value);
             return value is JsonObject key ? Key([.. key]) : throw new FormatException($"\"{step}\" is not a key");
         }
@@ -62,37 +69,16 @@ internal static class PathSteps
     {
         if (step.Length > LongestPrinted) return $"[{step[2..LongestPrinted]}...]";
         if (IsField(step)) return "." + step[2..];
-        if (step[0] == 'v') return $"[={step[2..]}]";
+        if (step[0] == 'v') return $"[={Text(Parse(step))}]";
         if (step[0] == 'i') return $"[{step[2..]}]";
-        return JsonNode.Parse(step[2..]) is JsonObject key
+        return Parse(step) is JsonObject key
             ? $"[{string.Join(',', key.Select(p => $"{p.Key}={Text(p.Value)}"))}]"
             : $"[{step[2..]}]";
     }
 
-    private static string Key(List<KeyValuePair<string, JsonNode?>> members)
-    {
-        members.Sort((a, b) => string.CompareOrdinal(a.Key, b.Key));
-        using var text = JsonBuffer.Rent();
-        text.Writer.WriteStartObject();
-        foreach (var (name, value) in members)
-        {
-            text.Writer.WritePropertyName(name);
-            if (value is null) text.Writer.WriteNullValue();
-            else value.WriteTo(text.Writer);
-        }
+    private static string Key(List<KeyValuePair<string, JsonNode?>> members) => "k:" + GoText.Json(members);
 
-        text.Writer.WriteEndObject();
-        return "k:" + Encoding.UTF8.GetString(text.Written);
-    }
+    private static JsonNode? Parse(string step) => JsonTree.Parse(Encoding.UTF8.GetBytes(step, 2, step.Length - 2));
 
-    /// <summary>The order of members must not change the identity of an element.</summary>
-    private static JsonNode? Sorted(JsonNode? value) => value switch
-    {
-        JsonObject obj =>
-            new JsonObject(obj.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => KeyValuePair.Create(m.Key, Sorted(m.Value)))),
-        JsonArray list => new JsonArray([.. list.Select(Sorted)]),
-        _ => value?.DeepClone(),
-    };
-
-    private static string Text(JsonNode? value) => value?.ToJsonString(ApiJson.Options) ?? "null";
+    private static string Text(JsonNode? value) => JsonScalars.Text(value) is { } text ? GoText.Quote(text) : GoText.Plain(value);
 }

@@ -9,8 +9,8 @@ public static class CelLimits
     /// <summary>The maximum total length of the expressions in a policy or webhook configuration. Kubernetes has no limit.</summary>
     public const int PolicyLength = 200_000;
 
-    /// <summary>The characters of all rules of a CustomResourceDefinition. Large ones have 20,000. Kubernetes has no limit.</summary>
-    public const int DefinitionLength = 100_000;
+    /// <summary>The characters of all rules of a CustomResourceDefinition. Large ones have 30,000. Kubernetes has no limit.</summary>
+    public const int DefinitionLength = 200_000;
 
     /// <summary>How deep expressions nest, brackets and chains of operators counted.</summary>
     public const int ExpressionDepth = 250;

@@ -70,7 +70,7 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
     public StatusCause ToCause() => new() { Reason = Type.Reason(), Message = Body, Field = Path.ToString() };
 
     /// <summary>A double-quoted string with its quotes, backslashes and control characters escaped.</summary>
-    internal static string Quote(string text) => JsonSerializer.Serialize(text, ApiJson.Options);
+    internal static string Quote(string text) => GoText.Quote(text);
 
     /// <summary>Go escapes these characters whenever it writes JSON.</summary>
     public static string GoJson(string json) => json.Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026");
@@ -83,6 +83,7 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
         null => "null",
         string s => Quote(Shorten(s)),
         bool b => b ? "true" : "false",
+        JsonValue text when text.GetValueKind() == JsonValueKind.String => Format(text.ToString()),
         JsonValue scalar => Shorten(scalar.ToJsonString(ApiJson.Options)),
         JsonNode node => Shorten(GoJson(node.ToJsonString(ApiJson.Options))),
         IntOrString { Text: null } number => Format(number.Int),

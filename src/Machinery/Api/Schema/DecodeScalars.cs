@@ -64,7 +64,7 @@ internal static class DecodeScalars
             throw new DecodeException("json: cannot unmarshal " + reader.TokenType.ToString().ToLowerInvariant()
                 + " into Go value of type []uint8");
         var text = reader.GetString()!;
-        if (Base64.IsValid(text))
+        if (Base64.IsValid(text) && !text.AsSpan().ContainsAny(' ', '\t'))
             return JsonValue.Create(text.Any(char.IsWhiteSpace) ? string.Concat(text.Where(c => !char.IsWhiteSpace(c))) : text);
         var bad = text.AsSpan().IndexOfAnyExcept(
             SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/\r\n"));

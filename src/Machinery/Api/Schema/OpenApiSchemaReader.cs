@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
@@ -110,7 +111,7 @@ public sealed class OpenApiSchemaReader
     }
 
     private static JsonNode? DefaultOf(JsonElement schema) =>
-        Member(schema, "default") is { } value ? JsonTree.Parse(JsonSerializer.SerializeToUtf8Bytes(value)) : null;
+        Member(schema, "default") is { } value ? JsonTree.Parse(JsonMarshal.GetRawUtf8Value(value)) : null;
 
     private Func<SchemaNode>? ElementsOf(JsonElement schema, SchemaType type, bool preserves)
     {
@@ -148,7 +149,7 @@ public sealed class OpenApiSchemaReader
 
     private List<SchemaField> FieldsOf(JsonElement schema, Func<string, bool> includes)
     {
-        var required = Strings(schema, "required").Where(includes).ToHashSet(StringComparer.Ordinal);
+        var required = Strings(schema, "required").Where(includes).Distinct().Index().ToDictionary(r => r.Item, r => r.Index);
         var fields = new List<SchemaField>();
         var names = new HashSet<string>(StringComparer.Ordinal);
         if (Member(schema, "properties") is { ValueKind: JsonValueKind.Object } properties)
@@ -161,7 +162,8 @@ public sealed class OpenApiSchemaReader
                 {
                     Name = property.Name,
                     Node = node,
-                    Required = required.Remove(property.Name),
+                    Required = required.Remove(property.Name, out var position),
+                    Position = position,
                     Default = node.Default,
                     Doc = Text(property.Value, "description"),
                 });
@@ -169,8 +171,7 @@ public sealed class OpenApiSchemaReader
         }
 
         fields.AddRange(
-            required.Where(names.Add).Select(
-                name => new SchemaField { Name = name, Node = SchemaNode.Open, Required = true }));
+            required.Select(r => new SchemaField { Name = r.Key, Node = SchemaNode.Open, Required = true, Position = r.Value }));
         return fields;
     }
 
@@ -181,7 +182,7 @@ public sealed class OpenApiSchemaReader
         var rules = new ValueRules
         {
             TypedEnum = Member(schema, "enum") is { ValueKind: JsonValueKind.Array } typed
-                ? [.. typed.EnumerateArray().Select(v => ValueChecks.EnumKey(JsonTree.Parse(JsonSerializer.SerializeToUtf8Bytes(v))))]
+                ? [.. typed.EnumerateArray().Select(v => ValueChecks.EnumKey(JsonTree.Parse(JsonMarshal.GetRawUtf8Value(v))))]
                 : null,
             Enum = Member(schema, "enum") is { ValueKind: JsonValueKind.Array } values
                 ? [.. values.EnumerateArray().Select(v => v.ValueKind == JsonValueKind.String ? v.GetString()! : v.GetRawText())]

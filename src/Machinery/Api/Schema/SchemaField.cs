@@ -12,7 +12,7 @@ public sealed class SchemaField
 
     public required SchemaNode Node { get; init; }
 
-    /// <summary>The index among the fields of a record; 0 in structural schemas.</summary>
+    /// <summary>The index among the fields of a record; in a structural schema, among those that are required.</summary>
     internal int Position { get; init; }
 
     /// <summary>Protobuf field number; 0 where there is none.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -12,14 +11,13 @@ public static class SchemaValidator
     public static IReadOnlyList<FieldError> Validate(JsonObject document, SchemaNode schema, SchemaBudget? budget = null)
     {
         var errors = new SchemaErrors(budget);
+        if (schema.IsStructural) return new StructuralCheck(errors).Run(document, schema, FieldPath.Root);
         foreach (var field in schema.Fields)
         {
-            if (field.Name is "metadata" or "apiVersion" or "kind" || (field.Name == "status" && !schema.IsStructural)) continue;
+            if (field.Name is "metadata" or "apiVersion" or "kind" or "status") continue;
             CheckField(document, field, FieldPath.Root, errors);
         }
 
-        if (schema.Rules is { } rules) ValueChecks.Check(document, rules, FieldPath.Root, errors);
-        if (schema.Restrictions is { } more) CheckValue(document, more, FieldPath.Root, errors);
         return errors.Found;
     }
 
@@ -28,13 +26,11 @@ public static class SchemaValidator
     public static IReadOnlyList<FieldError> ValidateUpdate(JsonObject document, JsonObject old, SchemaNode schema,
         SchemaBudget? budget = null)
     {
-        var errors = Validate(document, schema, budget);
-        if (!schema.IsStructural || errors.Count == 0) return errors;
-        var unchanged = new UnchangedValues(document, old, schema);
+        if (!schema.IsStructural) return Validate(document, schema, budget);
+        var errors = new StructuralCheck(new(budget), new UnchangedValues(document, old, schema)).Run(document, schema, FieldPath.Root);
 
         // As in Kubernetes, the uniqueness of list elements is not checked if the old object already violates it.
-        var hadDuplicates = errors.Any(IsDuplicate) && Validate(old, schema, budget).Any(IsDuplicate);
-        return [.. errors.Where(e => IsDuplicate(e) ? !hadDuplicates : !unchanged.Contains(e.Path))];
+        return errors.Any(IsDuplicate) && Validate(old, schema, budget).Any(IsDuplicate) ? [.. errors.Where(e => !IsDuplicate(e))] : errors;
 
         static bool IsDuplicate(FieldError error) => error.Type == FieldErrorType.Duplicate;
     }
@@ -47,69 +43,53 @@ public static class SchemaValidator
     /// <param name="budget">Null gives the value a budget of its own.</param>
     public static IReadOnlyList<FieldError> Validate(JsonNode? value, SchemaNode schema, FieldPath path, SchemaBudget? budget = null)
     {
+        if (schema.IsStructural) return new StructuralCheck(new SchemaErrors(budget, path)).Run(value, schema, path);
         var errors = new SchemaErrors(budget);
         CheckValue(value, schema, path, errors);
         return errors.Found;
     }
 
-    internal static void CheckValue(JsonNode? value, SchemaNode schema, FieldPath path, SchemaErrors errors)
+    private static void CheckValue(JsonNode? value, SchemaNode schema, FieldPath path, SchemaErrors errors)
     {
-        if (!errors.Spend(1 + ValueTypes.StepsOfFormat(value, schema))) return;
-        if (schema.IsStructural && ValueTypes.Mismatch(value, schema) is var (expected, found))
-        {
-            errors.Add(FieldError.TypeInvalid(path, found, $"{path} in body must be of type {expected}: \"{found}\""));
-            return;
-        }
-
-        if (value is null && !schema.IsStructural) return;
-
+        if (!errors.Spend(1) || value is null) return;
         if (schema.Rules is { } rules) ValueChecks.Check(value, rules, path, errors);
-        if (schema.Restrictions is { } more && value is JsonObject) CheckValue(value, more, path, errors);
-        if (schema.IsEmbeddedResource && value is JsonObject embedded)
-        {
-            foreach (var error in ObjectMetaValidator.ValidateEmbedded(embedded, path).TakeWhile(_ => errors.Spend(1))) errors.Add(error);
-        }
-
         switch (value)
         {
             case JsonObject obj when schema.FieldSpan.Length > 0:
-                if (!errors.Spend(schema.FieldSpan.Length)) return;
-                CheckFields(obj, schema, path, errors);
+                if (errors.Spend(obj.Count)) CheckFields(obj, schema, path, errors);
                 break;
             case JsonObject map when schema is { Type: SchemaType.Map, Element: { } element } && HasChecks(element):
-                foreach (var (key, item) in map) CheckValue(item, element, schema.IsStructural ? path.Child(key) : path.Key(key), errors);
+                foreach (var (key, item) in map) CheckValue(item, element, path.Key(key), errors);
                 break;
             case JsonArray list when schema.Element is { } element && HasChecks(element):
-                if (schema.IsStructural) ValueChecks.CheckIdentities(list, schema, path, errors);
                 for (var i = 0; i < list.Count; i++) CheckValue(list[i], element, path.Index(i), errors);
                 break;
         }
     }
 
-    private static bool HasChecks(SchemaNode schema) => schema.IsContainer || schema.IsStructural || schema.Rules is not null;
+    private static bool HasChecks(SchemaNode schema) => schema.IsContainer || schema.Rules is not null;
 
     /// <summary>Errors are in the order of the schema. A record has few of its fields, so the absent ones are not looked up.</summary>
     private static void CheckFields(JsonObject obj, SchemaNode schema, FieldPath path, SchemaErrors errors)
     {
         var fields = schema.FieldSpan;
-        Span<bool> isPresent = stackalloc bool[schema.IsStructural ? 0 : fields.Length];
-        for (var i = 0; !schema.IsStructural && i < obj.Count; i++)
+        Span<bool> isPresent = stackalloc bool[fields.Length];
+        for (var i = 0; i < obj.Count; i++)
         {
             if (schema.Find(obj.GetAt(i).Key) is { } field) isPresent[field.Position] = true;
         }
 
         for (var i = 0; i < fields.Length; i++)
         {
-            if (schema.IsStructural || isPresent[i] || fields[i].Required) CheckField(obj, fields[i], path, errors);
+            if (isPresent[i] || fields[i].Required) CheckField(obj, fields[i], path, errors);
         }
     }
 
-    private static void CheckField(JsonObject obj, SchemaField field, FieldPath path, SchemaErrors errors)
+    /// <summary>Checks a member of a record.</summary>
+    internal static void CheckField(JsonObject obj, SchemaField field, FieldPath path, SchemaErrors errors)
     {
-        if (SchemaBudget.StepsToFind(field.Name) is > 0 and var steps && !errors.Spend(steps)) return;
         var value = obj[field.Name];
-        var mayBeNull = field.Node is { IsNullable: true } or { IsStructural: true, Type: SchemaType.Any }; // as in the parts of anyOf
-        if (value is null && !(mayBeNull && obj.ContainsKey(field.Name)))
+        if (value is null)
         {
             if (field.Required && (field.Zero != Zero.Null || field.Node.Type != SchemaType.List))
                 errors.Add(FieldError.Required(path.Child(field.Name)));
@@ -129,5 +109,5 @@ public static class SchemaValidator
 
     // In a record an empty string is the same as none, unless the member says otherwise.
     private static bool IsEmptyText(JsonNode? value, SchemaNode schema) =>
-        schema is { Type: SchemaType.String, IsStructural: false } && JsonScalars.IsEmptyText(value);
+        schema.Type == SchemaType.String && JsonScalars.IsEmptyText(value);
 }

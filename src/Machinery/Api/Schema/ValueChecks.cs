@@ -21,12 +21,10 @@ internal static class ValueChecks
         switch (value)
         {
             case JsonObject obj:
-                CheckCount(obj.Count, rules.MinProperties, rules.MaxProperties, "properties", path, errors);
+                CheckMembers(obj, rules, path, errors);
                 break;
             case JsonArray list:
-                CheckCount(list.Count, rules.MinItems, rules.MaxItems, "items", path, errors);
-                if (rules.UniqueItems && list.Select(e => e?.ToJsonString()).Distinct(StringComparer.Ordinal).Count() < list.Count)
-                    Add(errors, path, value, "shouldn't contain duplicates");
+                CheckItems(list, rules, path, errors);
                 break;
             case JsonValue text when text.GetValueKind() == JsonValueKind.String:
                 CheckText(text.GetValue<string>(), rules, path, errors);
@@ -36,24 +34,38 @@ internal static class ValueChecks
                 break;
         }
 
-        if (rules.Enum is { } allowed) CheckEnum(value, allowed, rules.TypedEnum, path, errors);
-        if (value is not null && (rules.AllOf.Count + rules.AnyOf.Count + rules.OneOf.Count > 0 || rules.Not is not null))
-            CheckCombinations(value, rules, path, errors);
+        CheckEnum(value, rules, path, errors);
     }
 
-    /// <summary>No two elements of a set or a keyed list are the same.</summary>
-    public static void CheckIdentities(JsonArray list, SchemaNode schema, FieldPath path, SchemaErrors errors)
+    public static void CheckMembers(JsonObject obj, ValueRules rules, FieldPath path, SchemaErrors errors) =>
+        CheckCount(obj.Count, rules.MinProperties, rules.MaxProperties, "properties", path, errors);
+
+    public static void CheckItems(JsonArray list, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
-        if (schema.ListType is not (ListType.Set or ListType.Map)) return;
-        var seen = new HashSet<string>(StringComparer.Ordinal);
+        CheckCount(list.Count, rules.MinItems, rules.MaxItems, "items", path, errors);
+        if (rules.UniqueItems && list.Select(e => e?.ToJsonString()).Distinct(StringComparer.Ordinal).Count() < list.Count)
+            Add(errors, path, list, "shouldn't contain duplicates");
+    }
+
+    /// <summary>No two elements of a set or a keyed list are the same. Only the first repetition of each is reported.</summary>
+    /// <param name="errors">Only its budget is used.</param>
+    public static IReadOnlyList<FieldError> CheckIdentities(JsonArray list, SchemaNode schema, FieldPath path, SchemaErrors errors)
+    {
+        if (schema.ListType is not (ListType.Set or ListType.Map)) return [];
+        List<FieldError> found = [];
+        var counts = new Dictionary<string, int>(StringComparer.Ordinal);
         var steps = StepsToWrite + schema.ListKeys.Sum(key => 1 + SchemaBudget.StepsToFind(key));
         for (var i = 0; i < list.Count && errors.Spend(steps); i++)
         {
-            if (schema.ListType == ListType.Set && list[i] is { } item && !seen.Add(TextOf(item)))
-                errors.Add(FieldError.Duplicate(path.Index(i), item));
-            if (schema.ListType == ListType.Map && list[i] is JsonObject element && !seen.Add(IdentityOf(element, schema)))
-                errors.Add(FieldError.Duplicate(path.Index(i), KeysOf(element, schema)));
+            if (list[i] is not { } item) continue;
+            var element = schema.ListType == ListType.Map ? item as JsonObject : null;
+            if (schema.ListType == ListType.Map && element is null) continue;
+            var identity = element is null ? TextOf(item) : IdentityOf(element, schema);
+            if ((counts[identity] = counts.GetValueOrDefault(identity) + 1) == 2)
+                found.Add(FieldError.Duplicate(path.Index(i), element is null ? item : KeysOf(element, schema)));
         }
+
+        return found;
     }
 
     /// <summary>Returns the same string for elements of a keyed list that have equal keys. It omits their names, which can be long.
@@ -76,49 +88,53 @@ internal static class ValueChecks
     private static JsonObject KeysOf(JsonObject element, SchemaNode schema) =>
         new(schema.ListKeys.Select(key => KeyValuePair.Create(key, element[key]?.DeepClone())));
 
-    private static void CheckEnum(JsonNode? value, IReadOnlyList<string> allowed, IReadOnlyList<(bool, string)>? typed, FieldPath path,
-        SchemaErrors errors)
+    public static void CheckEnum(JsonNode? value, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
+        if (rules is not { Enum: { Count: > 0 } allowed, TypedEnum: var typed }) return;
         var (isText, text) = EnumKey(value);
         var steps = isText ? text.Length / CharactersPerStep : StepsToWrite + (text.Length / 2);
         if (!errors.Spend(steps + (allowed.Count / 4)) || (typed?.Contains((isText, text)) ?? allowed.Contains(text))) return;
         // The message quotes every value.
-        if (errors.Spend(allowed.Sum(a => 2L + (a.Length / CharactersPerStep)))) errors.Add(FieldError.NotSupported(path, value, allowed));
+        if (errors.Reports() && errors.Spend(allowed.Sum(a => 2L + (a.Length / CharactersPerStep))))
+            errors.Add(FieldError.NotSupported(path, value, allowed));
     }
 
-    private static void CheckText(string text, ValueRules rules, FieldPath path, SchemaErrors errors)
+    public static void CheckText(string text, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
         if (!errors.Spend(text.Length / CharactersPerStep)) return;
-        if (rules.MinLength is { } least && TextLength.Of(text) < least) Add(errors, path, text, $"should be at least {least} chars long");
         if (rules.MaxLength is { } most && TextLength.Of(text) > most)
             errors.Add(FieldError.TooLong(path, (int)Math.Min(most, int.MaxValue)));
-        if (rules.Pattern is { } pattern) CheckPattern(text, pattern, path, errors);
+        else if (rules.MinLength is { } least && TextLength.Of(text) < least)
+            Add(errors, path, text, $"should be at least {least} chars long");
+        else if (rules.Pattern is { } pattern)
+            CheckPattern(text, pattern, path, errors);
     }
 
     private static void CheckPattern(string text, ValuePattern pattern, FieldPath path, SchemaErrors errors)
     {
         if (pattern.Complaint is { } complaint)
         {
-            Add(errors, path, text, $"should match '{pattern}, but pattern is invalid: {complaint}'");
+            if (errors.Reports()) Add(errors, path, text, $"should match '{pattern}, but pattern is invalid: {complaint}'");
             return;
         }
 
         var allowed = (errors.StepsLeft + 1) * SearchStepsPerStep;
         var left = allowed;
         var isMatch = pattern.Matches(text, ref left);
-        if (errors.Spend((allowed - left) / SearchStepsPerStep) && !isMatch) Add(errors, path, text, $"should match '{pattern}'");
+        if (errors.Spend((allowed - left) / SearchStepsPerStep) && !isMatch && errors.Reports())
+            Add(errors, path, text, $"should match '{pattern}'");
     }
 
-    private static void CheckNumber(JsonValue value, ValueRules rules, FieldPath path, SchemaErrors errors)
+    public static void CheckNumber(JsonValue value, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
         if (!errors.Spend(StepsToWrite)) return;
         var text = value.ToJsonString();
+        if (rules.MultipleOf is { } factor && factor != 0 && !IsMultiple(value, factor))
+            Add(errors, path, value, $"should be a multiple of {Text((double)factor)}");
         if (rules.Minimum is { } least && Compare(text, least) < (rules.ExclusiveMinimum ? 1 : 0))
             Add(errors, path, value, $"should be greater than {(rules.ExclusiveMinimum ? "" : "or equal to ")}{Text(least)}");
         if (rules.Maximum is { } most && Compare(text, most) > (rules.ExclusiveMaximum ? -1 : 0))
             Add(errors, path, value, $"should be less than {(rules.ExclusiveMaximum ? "" : "or equal to ")}{Text(most)}");
-        if (rules.MultipleOf is { } factor && factor != 0 && !IsMultiple(value, factor))
-            Add(errors, path, value, $"should be a multiple of {Text((double)factor)}");
     }
 
     /// <summary>Large integers that differ can be the same as doubles.</summary>
@@ -141,27 +157,8 @@ internal static class ValueChecks
         if (count > most) errors.Add(FieldError.TooMany(path, count, (int)most));
     }
 
-    private static void CheckCombinations(JsonNode? value, ValueRules rules, FieldPath path, SchemaErrors errors)
+    private static void Add(SchemaErrors errors, FieldPath path, object? value, string complaint)
     {
-        if (!errors.Spend(rules.AllOf.Count + rules.AnyOf.Count + rules.OneOf.Count)) return;
-        foreach (var schema in rules.AllOf) SchemaValidator.CheckValue(value, schema, path, errors);
-        if (rules.AnyOf.Count > 0 && !rules.AnyOf.Any(s => Fits(value, s, path, errors)))
-            Add(errors, path, "must validate at least one schema (anyOf)");
-        if (rules.OneOf.Count > 0 && rules.OneOf.Count(s => Fits(value, s, path, errors)) != 1)
-            Add(errors, path, "must validate one and only one schema (oneOf)");
-        if (rules.Not is { } not && Fits(value, not, path, errors)) Add(errors, path, "must not validate the schema (not)");
+        if (errors.Reports()) errors.Add(FieldError.Invalid(path, value, $"{errors.NameOf(path)} in body {complaint}"));
     }
-
-    private static bool Fits(JsonNode? value, SchemaNode schema, FieldPath path, SchemaErrors around)
-    {
-        var errors = around.Aside();
-        SchemaValidator.CheckValue(value, schema, path, errors);
-        return errors.Found.Count == 0;
-    }
-
-    private static void Add(SchemaErrors errors, FieldPath path, object? value, string complaint) =>
-        errors.Add(FieldError.Invalid(path, value, $"{path} in body {complaint}"));
-
-    private static void Add(SchemaErrors errors, FieldPath path, string complaint) =>
-        errors.Add(FieldError.Invalid(path, "", $"\"{path}\" {complaint}"));
 }

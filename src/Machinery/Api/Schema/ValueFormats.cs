@@ -20,7 +20,8 @@ public static partial class ValueFormats
     private static readonly Regex Mac = new(@"^(X((:X){5}|(:X){7}|(:X){19}|(-X){5}|(-X){7}|(-X){19})|XX((\.XX){2,3}|(\.XX){9}))\z"
         .Replace("X", "[0-9A-Fa-f]{2}", StringComparison.Ordinal), RegexOptions.NonBacktracking);
     private static readonly Regex Email =
-        new(@"^A(\.A)*@A(\.A)*\z".Replace("A", Atom, StringComparison.Ordinal), RegexOptions.NonBacktracking);
+        new(@"^(M|(A|[ .]|""[^""\r\n]*"")*<M>)\z".Replace("M", @"A(\.A)*@A(\.A)*", StringComparison.Ordinal)
+            .Replace("A", Atom, StringComparison.Ordinal), RegexOptions.NonBacktracking);
     private static readonly Regex Color = new(@"^#?([0-9A-Fa-f]{3}|[0-9A-Fa-f]{6})\z", RegexOptions.NonBacktracking);
 
     public static bool IsKnown(string format) => Check("", format) is not null;
@@ -34,12 +35,13 @@ public static partial class ValueFormats
         "date-time" or "datetime" => Rfc3339().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _),
         "date" => DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _),
         "duration" => Duration.IsMatch(text) || WordDuration.TryParse(text, out _),
-        "byte" => Base64.IsValid(text) && !text.AsSpan().ContainsAny(" \t\r\n"),
+        "byte" => text.Length > 0 && Base64.IsValid(text) && !text.AsSpan().ContainsAny(" \t\r\n"),
         "ipv4" => IPAddress.TryParse(text, out var v4) && v4.ToString() == text && !text.Contains(':', StringComparison.Ordinal),
         "ipv6" => text.Contains(':', StringComparison.Ordinal) && !text.AsSpan().ContainsAny('%', '[') && IPAddress.TryParse(text, out _),
         "cidr" => IsNetwork(text),
-        "uuid" or "uuid3" or "uuid4" or "uuid5" => Uuid().IsMatch(text) && (format.Length == 4 || text[14] == format[4])
-            && (format is "uuid" or "uuid3" || "89abAB".Contains(text[19], StringComparison.Ordinal)),
+        "uuid" or "uuid3" or "uuid4" or "uuid5" => Uuid().IsMatch(text) && text.Replace("-", "", StringComparison.Ordinal) is var hex
+            && (format.Length == 4 || hex[12] == format[4])
+            && (format is "uuid" or "uuid3" || "89abAB".Contains(hex[16], StringComparison.Ordinal)),
         "mac" => Mac.IsMatch(text),
         "email" => Email.IsMatch(text),
         "hostname" => Encoding.UTF8.GetByteCount(text) <= 255 && IsHostName(text.Split('.')),
@@ -59,7 +61,7 @@ public static partial class ValueFormats
     [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})\z")]
     private static partial Regex Rfc3339();
 
-    [GeneratedRegex(@"^[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}\z")]
+    [GeneratedRegex(@"^[0-9A-Fa-f]{8}(-?[0-9A-Fa-f]{4}){3}-?[0-9A-Fa-f]{12}\z")]
     private static partial Regex Uuid();
 
     [GeneratedRegex(@"^rgb\(( *(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9]) *(,|\)\z)){3}(?<=\))")]

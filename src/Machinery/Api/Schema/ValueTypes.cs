@@ -7,9 +7,7 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <summary>Whether JSON values are of the type that a structural schema demands.</summary>
 internal static class ValueTypes
 {
-    /// <summary>
-    /// Null where the value fits; else the type or format it should have, and the type that it has or the text that is not of the format.
-    /// </summary>
+    /// <summary>Null where the value fits; else the type or format that it should have, and the one that it has.</summary>
     public static (string Expected, string Found)? Mismatch(JsonNode? value, SchemaNode schema)
     {
         if (value is null) return schema.IsNullable || schema.Type == SchemaType.Any ? null : (schema.GoName, "null");
@@ -25,15 +23,25 @@ internal static class ValueTypes
             SchemaType.IntOrString => kind == JsonValueKind.String || IsInteger(value, kind),
             _ => kind == JsonValueKind.String,
         };
-        if (!fits) return (schema.GoName, NameOf(value, kind));
-        if (schema.Format is not { } format) return null;
-        if (kind == JsonValueKind.Number) return IsInRange(value, format) ? null : (format, value.ToJsonString());
-        if (kind != JsonValueKind.String) return null; // the parts of anyOf have no type
-        var text = value.GetValue<string>();
-        return ValueFormats.Fits(text, format) ? null : (format, text);
+        // Kubernetes compares a format with the Go type of the value, unless that is a string or a list.
+        if (kind is not (JsonValueKind.String or JsonValueKind.Array) && (!fits || schema.Type == SchemaType.Any)
+            && FormatOf(schema) is { } format)
+        {
+            return (format, kind != JsonValueKind.Number ? "" : IsInteger(value, kind) ? "int64" : "float64");
+        }
+
+        return fits ? null : (schema.GoName, NameOf(value, kind));
     }
 
-    /// <summary>The number of steps that <see cref="Mismatch"/> needs to check the format of a string.</summary>
+    /// <summary>Null unless the schema has a format that is known for its type.</summary>
+    public static string? FormatOf(SchemaNode schema) => (schema.Type, schema.Format) switch
+    {
+        (SchemaType.Integer, "int32" or "int64") or (SchemaType.Number, "float" or "double") => schema.Format,
+        (SchemaType.String or SchemaType.IntOrString or SchemaType.Any, { } format) when ValueFormats.IsKnown(format) => format,
+        _ => null,
+    };
+
+    /// <summary>The number of steps that it takes to check the format of a string.</summary>
     public static int StepsOfFormat(JsonNode? value, SchemaNode schema) =>
         schema is { IsStructural: true, Format: not null } && value?.GetValueKind() == JsonValueKind.String
             ? value.GetValue<string>().Length / 8
@@ -44,12 +52,16 @@ internal static class ValueTypes
         decimal.TryParse(value.ToJsonString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <summary>A client that decodes a list into such a type fails on the whole list if one value does not fit.</summary>
-    private static bool IsInRange(JsonNode number, string format) => format switch
+    /// <returns>Null if the number fits the type and format of the schema.</returns>
+    public static string? RangeComplaint(JsonNode number, SchemaNode schema)
     {
-        "int32" => Number(number) is >= int.MinValue and <= int.MaxValue,
-        "float" => float.IsFinite(float.Parse(number.ToJsonString(), CultureInfo.InvariantCulture)),
-        _ => true,
-    };
+        var format = FormatOf(schema);
+        var fits = format == "float" ? float.IsFinite(float.Parse(number.ToJsonString(), CultureInfo.InvariantCulture))
+            : schema.Type != SchemaType.Integer
+            || (IsInteger(number, JsonValueKind.Number) && (format != "int32" || Number(number) is >= int.MinValue and <= int.MaxValue));
+        return fits ? null
+            : $"Checked value must be of type {schema.GoName} {(format is null ? "(default format)" : $"with format {format}")}";
+    }
 
     /// <summary>Checks the range as a decimal, and the fraction as a double, because a decimal rounds <c>1e-30</c> to zero.</summary>
     private static bool IsInteger(JsonNode value, JsonValueKind kind) => kind == JsonValueKind.Number

@@ -119,6 +119,7 @@ public sealed class JsonPathExpression
     private static Func<JsonNode?, IEnumerable<JsonNode?>> Bracket(string inside)
     {
         if (inside == "*") return Children;
+        if (inside.Length == 0) return Bracket("0");
         if (inside.StartsWith("?(", StringComparison.Ordinal))
             return inside.EndsWith(')') ? JsonPathFilter.Parse(inside[2..^1].Trim()).Apply : throw new FormatException("unterminated filter");
         if (inside.Length > 1 && inside[0] is '\'' or '"') return Member(inside[1..^1]);

@@ -46,8 +46,9 @@ public class PatchLimitsTests
     [Fact]
     public void Moving_does_not_make_an_object_deeper_than_the_limit()
     {
-        var chain = string.Concat(Enumerable.Repeat("{\"a\":", 40)) + "{}" + new string('}', 40);
-        var into = string.Concat(Enumerable.Repeat("/a", 40));
+        const int Levels = ApiLimits.ObjectDepth * 2 / 3;
+        var chain = string.Concat(Enumerable.Repeat("{\"a\":", Levels)) + "{}" + new string('}', Levels);
+        var into = string.Concat(Enumerable.Repeat("/a", Levels));
         Refused(422, "exceeds the max depth", $$"""{"x":{{chain}},"y":{{chain}}}""",
             $$"""[{"op":"move","from":"/x","path":"/y{{into}}/x"}]""");
     }
@@ -135,7 +136,8 @@ public class PatchLimitsTests
     private static void Refused(int code, string words, string document, string patch)
     {
         var error = Assert.Throws<StatusException>(
-            () => PatchBody.Parse(PatchMediaTypes.Json, Encoding.UTF8.GetBytes(patch)).Apply(JsonNode.Parse(document)!.AsObject(), Pods));
+            () => PatchBody.Parse(PatchMediaTypes.Json, Encoding.UTF8.GetBytes(patch))
+                .Apply(JsonNode.Parse(document, documentOptions: ApiJson.ReadingDocuments)!.AsObject(), Pods));
         Assert.Equal(code, error.Code);
         Assert.Contains(words, error.Message, StringComparison.Ordinal);
     }

@@ -23,7 +23,7 @@ public class HostileBodyTests
         { new string('[', 40_000), "exceeded max depth" },
         { string.Concat(Enumerable.Repeat("{a: ", 40_000)), "exceeded max depth" },
         { string.Concat(Enumerable.Repeat("- ", 40_000)), "exceeded max depth" },
-        { "a0: &a0 []\n" + string.Concat(Enumerable.Range(1, 99).Select(i => $"a{i}: &a{i} [*a{i - 1}]\n")), "exceeded max depth" },
+        { "a0: &a0 []\n" + string.Concat(Enumerable.Range(1, 1100).Select(i => $"a{i}: &a{i} [*a{i - 1}]\n")), "exceeded max depth" },
         { $"a: &a {new string('x', 100_000)}\nb: [{string.Join(',', Enumerable.Repeat("*a", 5_000))}]", "excessive aliasing" },
         { "a0: &a0 x\n"
             + string.Concat(Enumerable.Range(1, 30).Select(i => $"a{i}: &a{i} [*a{i - 1}, *a{i - 1}, *a{i - 1}, *a{i - 1}]\n")),
@@ -75,12 +75,13 @@ public class HostileBodyTests
     }
 
     [Fact]
-    public void What_is_accepted_can_be_read_in_every_envelope_by_a_reader_that_knows_of_no_limit()
+    public void What_is_accepted_can_be_read_in_every_envelope()
     {
         var fields = Nested(ApiLimits.ObjectDepth - 4);
         var body = $$"""{"metadata":{"managedFields":[{"fieldsV1":{{fields}} }] } }""";
         var pod = BodyDecoder.Decode(Encoding.UTF8.GetBytes(body), isYaml: false, Pods, FieldValidation.Strict).ToJsonString();
-        using var row = JsonDocument.Parse($$"""{"type":"ADDED","object":{"kind":"Table","rows":[{"object":{{pod}} }] } }""");
+        using var row = JsonDocument.Parse($$"""{"type":"ADDED","object":{"kind":"Table","rows":[{"object":{{pod}} }] } }""",
+            ApiJson.ReadingDocuments);
         Assert.Contains(fields, row.RootElement.GetRawText(), StringComparison.Ordinal);
     }
 

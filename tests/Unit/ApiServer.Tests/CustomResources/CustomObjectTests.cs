@@ -43,7 +43,7 @@ public sealed partial class CustomObjectTests
     {
         var obj = Thing("\"spec\":{}");
         var context = Requests.Context(new InMemoryObjects(), "", "configmaps");
-        DocumentRules.SetManagedFields(context, obj, new JsonArray(JsonNode.Parse(Nested(depth))));
+        DocumentRules.SetManagedFields(context, obj, new JsonArray(JsonNode.Parse(Nested(depth), default, ApiJson.ReadingDocuments)));
         Assert.Equal(areKept, obj.Metadata.Has("managedFields"));
     }
 

@@ -29,6 +29,13 @@ public sealed class CustomResourceTableTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20_000_000);
     }
 
+    [Fact]
+    public void A_path_that_multiplies_its_results_leaves_its_cell_empty()
+    {
+        string json = $"{string.Concat(Enumerable.Repeat("{\"a\":", 200))}1{new string('}', 200)}";
+        Assert.Null(Row(json, string.Concat(Enumerable.Repeat("..a", 20)))[^1]);
+    }
+
     private static JsonArray Row(string json, params string[] paths)
     {
         using var row = new MemoryStream();

@@ -34,9 +34,9 @@ public sealed class HostileDefinitionTests
 
     [Theory]
     [InlineData(2, "")]
-    [InlineData(3, "together must have at most 100000 characters")]
+    [InlineData(3, "together must have at most 200000 characters")]
     public async Task The_rules_of_all_versions_share_a_length(int versions, string expected) => AssertError(expected, await ErrorsAsync(
-        versions, _ => $$""" "a":{"type":"boolean","x-kubernetes-validations":[{"rule":"self{{new string(' ', 45_000)}}"}]} """));
+        versions, _ => $$""" "a":{"type":"boolean","x-kubernetes-validations":[{"rule":"self{{new string(' ', 90_000)}}"}]} """));
 
     [Fact]
     public async Task Patterns_for_names_are_checked_at_any_depth() => AssertError("must be a valid regular expression",

@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.ApiServer.Tests.Fakes;
 
@@ -54,7 +55,7 @@ internal static class Requests
             OldObject = old is null ? null : new ApiObject(Json(old)),
         };
 
-    public static JsonObject Json(string text) => JsonNode.Parse(text)!.AsObject();
+    public static JsonObject Json(string text) => JsonNode.Parse(text, documentOptions: ApiJson.ReadingDocuments)!.AsObject();
 }
 
 internal sealed class FixedTime(DateTimeOffset now) : TimeProvider

@@ -40,7 +40,7 @@ public sealed class ProtobufBodyTests
     public void DepthIsLimited()
     {
         const int Not = 28;
-        byte[] nested = Enumerable.Range(0, 100).Aggregate(Array.Empty<byte>(), (inner, _) => Message(o => Bytes(o, Not, inner)));
+        byte[] nested = Enumerable.Range(0, 600).Aggregate(Array.Empty<byte>(), (inner, _) => Message(o => Bytes(o, Not, inner)));
         Assert.Throws<DecodeException>(() => ProtobufReader.Read(nested, SchemaRegistry.For<JSONSchemaProps>()));
     }
 

@@ -16,6 +16,7 @@ internal static class VersionRules
 {
     private const int MostSelectableFields = 8;
     private const int LongestWarning = 256;
+    private const string NoDot = "must be a simple json path starting with .";
 
     /// <summary>Each is sought in every object of a list. Kubernetes has no limit.</summary>
     private const int MostColumns = 100;
@@ -113,7 +114,7 @@ internal static class VersionRules
         if (column.Format is { Length: > 0 } format && !ColumnFormats.Contains(format))
             errors.Invalid(path.Child("format"), format, $"must be one of {string.Join(',', ColumnFormats)}");
         errors.RequireText(path.Child("JSONPath"), column.JsonPath);
-        errors.IfSet(path.Child("JSONPath"), column.JsonPath, PathComplaint);
+        errors.IfSet(path.Child("JSONPath"), column.JsonPath, text => text[0] == '.' ? null : NoDot);
     }
 
     private static void CheckSelectable(CustomResourceDefinitionVersion version, FieldPath path, FieldErrors errors)
@@ -153,8 +154,8 @@ internal static class VersionRules
     private static string? PathComplaint(string path)
     {
         if (path[0] != '.')
-            return "must be a simple json path starting with .";
-        if (path.Contains("..", StringComparison.Ordinal)) // would search the whole object for each row
+            return NoDot;
+        if (path.Contains("..", StringComparison.Ordinal))
             return "must be a json path in the dot notation";
         try
         {

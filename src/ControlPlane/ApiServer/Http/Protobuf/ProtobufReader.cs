@@ -24,7 +24,7 @@ public sealed class ProtobufReader
 
     private JsonObject ReadObject(byte[] message, SchemaNode schema)
     {
-        if (++_depth > ApiLimits.ObjectDepth) // schemas of definitions are recursive
+        if (++_depth > 2 * ApiLimits.ObjectDepth) // schemas of definitions are recursive, and their items are wrapped in another message
             throw new DecodeException("exceeded max depth");
         JsonObject obj = [];
         ReadInto(obj, message, schema, inside: 0);

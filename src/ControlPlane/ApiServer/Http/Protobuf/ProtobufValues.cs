@@ -37,7 +37,7 @@ internal static class ProtobufValues
                 break;
             values += 1 + node switch
             {
-                { Type: SchemaType.Object, AllowsOtherValues: false } when depth < ApiLimits.ObjectDepth =>
+                { Type: SchemaType.Object, AllowsOtherValues: false } when depth < 2 * ApiLimits.ObjectDepth =>
                     InMessage(content, node, limit - values, depth + 1),
                 { Type: SchemaType.String or SchemaType.Bytes or SchemaType.Any } => 0,
                 { Type: SchemaType.Map, Element.IsContainer: false } => 0,

@@ -64,7 +64,7 @@ public static class BodyWriter
     /// For HTTP/1.1, Kestrel passes an empty name when it writes this header.</summary>
     public static Encoding? EncodingOf(string header) => header is "" or "Warning" ? Encoding.Latin1 : null;
 
-    /// <summary>Indentation can make a deep object sixty times as large, and the result is kept until the client has read it. Such an
+    /// <summary>Indentation can make a deep object 250 times as large, and the result is kept until the client has read it. Such an
     /// object is sent as compact JSON, which is also valid YAML.</summary>
     private static bool MayBeIndented(ReadOnlySpan<byte> json)
     {

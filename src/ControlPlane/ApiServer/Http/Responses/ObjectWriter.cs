@@ -168,6 +168,10 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
             writer.WritePropertyName("object"u8);
             writer.WriteRawValue(RowObject(json), skipInputValidation: true);
         }
+        else
+        {
+            writer.WriteNull("object"u8);
+        }
         writer.WriteEndObject();
     }
 

@@ -25,10 +25,16 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     }
 
     /// <summary>Custom resources have no merge keys, so they take no strategic merge patch, not even for their scale.</summary>
-    internal static PatchBody Parse(ApiRequest request, WriteQuery query) =>
-        request.Resource.Schema.IsStructural && ObjectBody.MediaType(request) == PatchMediaTypes.StrategicMerge
-            ? throw ApiErrors.UnsupportedMediaType(PatchMediaTypes.Json, PatchMediaTypes.Merge, PatchMediaTypes.ApplyYaml)
-            : PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
+    internal static PatchBody Parse(ApiRequest request, WriteQuery query)
+    {
+        string type = ObjectBody.MediaType(request);
+        if (type is PatchMediaTypes.Json or PatchMediaTypes.Merge || (type == PatchMediaTypes.StrategicMerge && !request.Resource.IsCustom))
+            return PatchBody.Parse(type, request.Body, query.Validation, request.Context.AddWarning);
+        throw request.Resource.IsCustom
+            ? ApiErrors.UnsupportedMediaType(PatchMediaTypes.Json, PatchMediaTypes.Merge, PatchMediaTypes.ApplyYaml)
+            : new StatusException(
+                ApiErrors.UnsupportedMediaType().Status with { Message = "415: Unsupported Media Type", Details = new() });
+    }
 
     private static UpdateRequest Patch(ApiRequest request, WriteQuery query)
     {

@@ -101,9 +101,11 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
                 return;
             if (schema.Format is { Length: > 0 } format && !IsKnown(format, schema.Type))
                 formats.Add(format);
+            Visit(schema.Items?.Schema);
+            foreach (var part in (JSONSchemaProps?[])[.. schema.AllOf ?? [], .. schema.AnyOf ?? [], .. schema.OneOf ?? [], schema.Not])
+                Visit(part);
             foreach (JSONSchemaProps property in schema.Properties?.Values ?? [])
                 Visit(property);
-            Visit(schema.Items?.Schema);
             Visit(schema.AdditionalProperties?.Schema);
         }
     }

@@ -27,8 +27,10 @@ public sealed class DeploymentStrategyRules : DefaultingStrategy<Deployment>
 
     public override bool TracksGeneration => true;
 
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.Metadata.Name, obj.As<Deployment>().Spec?.Template, Spec);
+        PodWarnings.Of(obj.As<Deployment>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
     [

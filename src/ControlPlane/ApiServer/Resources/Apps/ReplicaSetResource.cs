@@ -25,8 +25,10 @@ public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
 {
     public override bool TracksGeneration => true;
 
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.Metadata.Name, obj.As<ReplicaSet>().Spec?.Template, Spec);
+        PodWarnings.Of(obj.As<ReplicaSet>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
         WorkloadRules.ReplicaCounts(obj, "fullyLabeledReplicas", "readyReplicas", "availableReplicas");

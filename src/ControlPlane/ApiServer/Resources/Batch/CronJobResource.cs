@@ -27,8 +27,10 @@ public sealed class CronJobStrategy : DefaultingStrategy<CronJob>
 
     public override bool TracksGeneration => true;
 
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.Metadata.Name, obj.As<CronJob>().Spec?.JobTemplate?.Spec?.Template, Spec.Child("jobTemplate").Child("spec"));
+        PodWarnings.Of(obj.As<CronJob>().Spec?.JobTemplate?.Spec?.Template, Spec.Child("jobTemplate").Child("spec"));
 
     protected override CronJob Default(CronJob obj)
     {

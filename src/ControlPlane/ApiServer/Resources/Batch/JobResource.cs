@@ -35,12 +35,14 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
             StringComparer.Ordinal)
         { ["status.successful"] = Selectable.Of("status.succeeded=0")["status.succeeded"] };
 
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
     {
         JobSpec? spec = obj.As<Job>().Spec;
-        IEnumerable<string> ofPods = PodWarnings.Of(obj.Metadata.Name, spec?.Template, Spec);
+        IEnumerable<string> ofPods = PodWarnings.Of(spec?.Template, Spec);
         return spec is { CompletionMode: "Indexed", Completions: > 100_000, Parallelism: > 10_000 }
-            ? ofPods.Append("spec: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, "
+            ? ofPods.Prepend("spec: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, "
                 + "Kubernetes might not be able to track completedIndexes when a big number of indexes fail")
             : ofPods;
     }

@@ -28,6 +28,9 @@ public sealed class EventStrategy : TypedStrategy<Event>
 
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Fields();
 
+    /// <summary>Clients name an event after its object, which can be a role such as <c>system:node</c>.</summary>
+    public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);
+
     protected override void Validate(RequestContext c, Event obj, FieldErrors errors)
     {
         string about = obj.InvolvedObject?.Namespace ?? "";

@@ -35,11 +35,15 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
         PersistentVolume volume = obj.As<PersistentVolume>();
         PersistentVolumeSpec spec = volume.Spec ?? new PersistentVolumeSpec();
         List<string> warnings = [.. ClaimRules.Warnings(volume.Annotations)];
+        if (volume.Annotations.ContainsKey("volume.beta.kubernetes.io/mount-options"))
+            warnings.Add("metadata.annotations[volume.beta.kubernetes.io/mount-options]: deprecated since v1.31; "
+                + "use \"mountOptions\" attribute instead");
         if (spec.PersistentVolumeReclaimPolicy == "Recycle")
             warnings.Add("spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. "
                 + "Instead, the recommended approach is to use dynamic provisioning.");
         warnings.AddRange(DeprecatedLabels.Warnings(spec.NodeAffinity?.Required, "spec.nodeAffinity.required"));
-        VolumeWarnings.AddSource(VolumeSourceNames.Of(spec), Spec, warnings);
+        if (spec is { Flocker: null, Quobyte: null }) // Kubernetes warns of these only in pods
+            VolumeWarnings.AddSource(VolumeSourceNames.Of(spec), Spec, warnings);
         return warnings;
     }
 

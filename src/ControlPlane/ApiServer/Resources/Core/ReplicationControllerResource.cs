@@ -28,8 +28,10 @@ public sealed class ReplicationControllerStrategy : DefaultingStrategy<Replicati
 {
     public override bool TracksGeneration => true;
 
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.Metadata.Name, obj.As<ReplicationController>().Spec?.Template, Spec);
+        PodWarnings.Of(obj.As<ReplicationController>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
         WorkloadRules.ReplicaCounts(obj, "fullyLabeledReplicas", "readyReplicas", "availableReplicas");

@@ -22,6 +22,21 @@ public static class ResourceQuotaResource
 
 public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
 {
+    private static readonly string[] Limited = ["cpu", "memory", "storage", "ephemeral-storage"];
+
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old)
+    {
+        if (old is not null || obj.As<ResourceQuota>().Spec?.Hard is not { } hard)
+            yield break;
+        foreach (string resource in Limited)
+        {
+            string name = resource is "cpu" or "memory" && !hard.ContainsKey($"requests.{resource}") ? resource : $"requests.{resource}";
+            if (hard.TryGetValue(name, out Quantity request) && hard.TryGetValue($"limits.{resource}", out Quantity limit)
+                && request > limit)
+                yield return $"ResourceQuota {name} ({request}) should be less than limits.{resource} ({limit})";
+        }
+    }
+
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
         var errors = new FieldErrors();

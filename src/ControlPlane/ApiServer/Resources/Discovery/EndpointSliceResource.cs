@@ -28,8 +28,8 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
 
     public override bool TracksGeneration => true;
 
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        obj.As<EndpointSlice>().AddressType == "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [];
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) =>
+        old is null && obj.As<EndpointSlice>().AddressType == "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [];
 
     /// <summary>Labels say which Service the slice belongs to, so a change of them is a new generation too.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)

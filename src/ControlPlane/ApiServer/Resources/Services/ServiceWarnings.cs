@@ -23,13 +23,18 @@ internal static class ServiceWarnings
             yield return "spec.externalIPs is ignored for headless services";
         if (service.Spec is { ClusterIP: ServiceTypes.Headless, SessionAffinity: "ClientIP" })
             yield return "spec.SessionAffinity is ignored for headless services";
-        foreach (string warning in AddressWarnings.OfIps(service.Spec?.ExternalIPs, i => $"spec.externalIPs[{i}]")
-            .Concat(AddressWarnings.OfIp("spec.loadBalancerIP", service.Spec?.LoadBalancerIP))
+        foreach (string warning in AddressWarnings.OfIps(service.Spec?.ExternalIPs, i => $"spec.externalIPs[{i}]"))
+            yield return warning;
+        if (service.Spec is { ExternalIPs.Count: > 0, ClusterIP: not ServiceTypes.Headless, Type: not "ExternalName" })
+            yield return "spec.externalIPs is deprecated and may no longer be implemented in some clusters";
+        foreach (string warning in AddressWarnings.OfIp("spec.loadBalancerIP", service.Spec?.LoadBalancerIP)
             .Concat(AddressWarnings.OfCidrs(service.Spec?.LoadBalancerSourceRanges, "spec.loadBalancerSourceRanges")))
             yield return warning;
         if (service.Spec is { Type: "ExternalName", ExternalIPs.Count: > 0 })
             yield return "spec.externalIPs is ignored when spec.type is \"ExternalName\"";
         if (service.Spec is { Type: not "ExternalName", ExternalName.Length: > 0 })
             yield return "spec.externalName is ignored when spec.type is not \"ExternalName\"";
+        if (service.Spec?.TrafficDistribution == "PreferClose")
+            yield return "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"";
     }
 }

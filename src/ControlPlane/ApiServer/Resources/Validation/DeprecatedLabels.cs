@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -38,19 +39,25 @@ internal static class DeprecatedLabels
     public static IEnumerable<string> Warnings(NodeSelector? selector, string path) =>
         (selector?.NodeSelectorTerms ?? []).SelectMany((term, i) => Warnings(term, $"{path}.nodeSelectorTerms[{i}]"));
 
-    public static IEnumerable<string> Warnings(NodeSelectorTerm? term, string path) =>
-        OfExpressions(term?.MatchExpressions?.Select(e => e.Key), path);
+    /// <param name="checkValues">For preferred terms, whose values are not validated.</param>
+    public static IEnumerable<string> Warnings(NodeSelectorTerm? term, string path, bool checkValues = false)
+    {
+        foreach ((int i, NodeSelectorRequirement expression) in (term?.MatchExpressions ?? []).Index())
+        {
+            if (OfKey(expression.Key, path, i) is { } warning)
+                yield return warning;
+            foreach ((int j, string value) in ((checkValues ? expression.Values : null) ?? []).Index())
+                foreach (string complaint in NameRules.LabelValue(value)?.Split(NameRules.Separator) ?? [])
+                    yield return $"{path}.matchExpressions[{i}].values[{j}]: {value} is invalid, {complaint}";
+        }
+    }
 
     public static IEnumerable<string> Warnings(LabelSelector? selector, string path) =>
-        OfExpressions(selector?.MatchExpressions?.Select(e => e.Key), path)
+        (selector?.MatchExpressions ?? []).Select((e, i) => OfKey(e.Key, path, i)).OfType<string>()
             .Concat(In(selector?.MatchLabels).Select(label => $"{path}.matchLabels.{label.Key}: {label.Advice}"));
 
-    private static IEnumerable<string> OfExpressions(IEnumerable<string>? keys, string path)
-    {
-        foreach ((int i, string key) in (keys ?? []).Index())
-            if (Advice(key) is { } advice)
-                yield return $"{path}.matchExpressions[{i}].key: {key} is {advice}";
-    }
+    private static string? OfKey(string key, string path, int index) =>
+        Advice(key) is { } advice ? $"{path}.matchExpressions[{index}].key: {key} is {advice}" : null;
 
     private static (string? Advice, string? Stable) Find(string key)
     {

@@ -97,11 +97,6 @@ internal static class WebhookClientRules
     {
         errors.RequireText(path.Child("name"), service.Name);
         errors.RequireText(path.Child("namespace"), service.Namespace);
-        // Both become part of the name that the certificate has to contain.
-        if (service.Name.Length > 0)
-            errors.Rule(path.Child("name"), service.Name, NameRules.Dns1123Label(service.Name));
-        if (service.Namespace.Length > 0)
-            errors.Rule(path.Child("namespace"), service.Namespace, NameRules.Dns1123Label(service.Namespace));
         if (service.Port is { } port && NameRules.PortNumber(port) is { } complaint)
             errors.Invalid(path.Child("port"), port, $"port is not valid: {complaint}");
         if (service.Path is not { Length: > 1 } text)

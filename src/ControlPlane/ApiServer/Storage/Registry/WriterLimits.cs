@@ -17,10 +17,10 @@ internal sealed class WriterLimits(string subject, int bytes, int values, int it
     [
         // A pod that cannot grow could not be evicted, and would keep showing an address that another pod has.
         (c => c is { Resource: { Group: "", Resource: "pods" }, Subresource: not ("status" or "binding") },
-            new("a pod", ApiLimits.PodBytes, ApiLimits.ObjectValues / 2)),
+            new("a pod", ApiLimits.PodBytes, ApiLimits.PodValues)),
         // Others cordon a node, and add taints and conditions. Without that room, their writes would drop the managedFields.
         (c => !FieldTracking.MayResetOwners(c),
-            new("an object that a node writes", ApiLimits.NodeWriteBytes, ApiLimits.ObjectValues * 3 / 4, ApiLimits.NodeWriteItems)),
+            new("an object that a node writes", ApiLimits.NodeWriteBytes, ApiLimits.NodeWriteValues, ApiLimits.NodeWriteItems)),
     ];
 
     /// <exception cref="StatusException">413.</exception>

@@ -58,6 +58,11 @@ public static class TemplateFingerprint
         }
         ZeroValues.Normalize(node, SchemaRegistry.For<PodTemplateSpec>());
         foreach (var container in ContainersOf(node).Where(c => c["resources"] is JsonObject { Count: 0 })) container.Remove("resources");
+        // A stored revision may lack this default.
+        foreach (var image in (node["spec"]?["volumes"] as JsonArray ?? []).Select(volume => volume?["image"]).OfType<JsonObject>())
+        {
+            if ((string?)image["pullPolicy"] == ImagePull.DefaultPolicy((string?)image["reference"])) image.Remove("pullPolicy");
+        }
         return Sorted(node)?.ToJsonString() ?? "";
     }
 
