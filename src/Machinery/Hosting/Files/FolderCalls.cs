@@ -80,6 +80,9 @@ public static partial class FolderCalls
     public static void ChangeGroup(SafeFileHandle handle, long group) =>
         Check(FChownAt(handle, [0], uint.MaxValue, (uint)group, EmptyPath), "chown", "");
 
+    internal static void ChangeOwner(SafeFileHandle handle, uint owner) =>
+        Check(FChownAt(handle, [0], owner, uint.MaxValue, EmptyPath), "chown", "");
+
     /// <summary>The kind, permissions and owner of what is open.</summary>
     public static (uint Mode, uint Owner, uint Group) Describe(SafeFileHandle handle)
     {

@@ -17,12 +17,15 @@ public static partial class Programs
     {
         if (!start.FileName.Contains('/'))
         {
-            start.FileName = Find(start.FileName, Environment.GetEnvironmentVariable("PATH") ?? "")
+            start.FileName = Find(start.FileName)
                 ?? throw new Win32Exception(NoSuchFile, $"\"{start.FileName}\": executable file not found in $PATH");
         }
 
         return Process.Start(start)!;
     }
+
+    /// <summary>The location of a program on the <c>PATH</c> of this process; null if it is not there.</summary>
+    public static string? Find(string name) => Find(name, Environment.GetEnvironmentVariable("PATH") ?? "");
 
     /// <param name="path">Folders separated by colons. Relative ones are ignored.</param>
     internal static string? Find(string name, string path) => path.Split(':')

@@ -59,6 +59,14 @@ public static class PemFiles
         WritePublic(publicPath, key.ExportSubjectPublicKeyInfoPem() + "\n");
     }
 
+    /// <summary>A file that root replaces keeps its owner, who could not read it otherwise.</summary>
+    private static void KeepOwner(string path, FileStream replacement)
+    {
+        using var old = Environment.IsPrivilegedProcess ? RegularFiles.OpenRead(path) : null;
+        if (old is not null && FolderCalls.Describe(old.SafeFileHandle).Owner is not 0 and var owner)
+            FolderCalls.ChangeOwner(replacement.SafeFileHandle, owner);
+    }
+
     private static void Write(string path, string text, UnixFileMode mode)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
@@ -68,6 +76,7 @@ public static class PemFiles
         using (var file = new FileStream(temporary,
             new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode }))
         {
+            KeepOwner(path, file);
             file.Write(Encoding.UTF8.GetBytes(text));
             DurableFiles.Flush(file);
         }
