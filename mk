@@ -52,7 +52,7 @@ run() { # command: the last one of this script, which may build as root
 is_stale() {
   [ -f "$stamp" ] || return 0
   [ -n "$(find "$here/src" "$here/protos" "$here/deploy/bundle" "$here/deploy/manifests" "$here"/Directory.* "$here/global.json" \
-      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.targets' -o -name '*.yaml' -o -name '*.awk' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
+      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.targets' -o -name '*.yaml' -o -name '*.awk' -o -name '*sh' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
 }
 
 compile() {

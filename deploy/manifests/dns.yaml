@@ -25,7 +25,7 @@ metadata:
   labels: {k8s-app: kube-dns, kubernetes.io/cluster-service: "true", kubernetes.io/name: CoreDNS}
   annotations: {prometheus.io/port: "9153", prometheus.io/scrape: "true"}
 spec:
-  clusterIP: 10.96.0.10
+  clusterIP: $(CLUSTER_DNS)
   selector: {k8s-app: kube-dns}
   ports:
   - {name: dns, port: 53, protocol: UDP, targetPort: 53}

@@ -1,6 +1,7 @@
 namespace MiniKube.Machinery.Cluster;
 
-/// <summary>The addresses and ports that are the same in every cluster. The others are those of its <see cref="NodeNetwork"/>.</summary>
+/// <summary>The addresses and ports that are the same in every cluster, and the default IPv4 networks of pods and Services. Those of a
+/// cluster are in its <see cref="ClusterSpec"/>.</summary>
 public static class ClusterNetwork
 {
     public const string PodCidr = "10.244.0.0/16";

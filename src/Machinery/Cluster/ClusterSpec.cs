@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster;
@@ -47,6 +49,21 @@ public sealed record ClusterSpec
     /// <summary><c>iptables</c> or <c>nftables</c>.</summary>
     public string ProxyMode { get; init => field = value ?? field; } = "iptables";
 
+    /// <summary>The network of the machine, the nodes and the load balancers: a /24. Cannot be changed later.</summary>
+    public string NodeCidr { get; init => field = value ?? field; } = $"{NodeNetwork.Local.Prefix}.0/24";
+
+    /// <summary>The IPv4 network of pods. Cannot be changed later.</summary>
+    public string PodCidr { get; init => field = value ?? field; } = ClusterNetwork.PodCidr;
+
+    /// <summary>The IPv4 network of Services. Cannot be changed later.</summary>
+    public string ServiceCidr { get; init => field = value ?? field; } = ClusterNetwork.ServiceCidr;
+
+    /// <summary>Whether nodes and pods ask the machine's name servers through a process of the cluster.</summary>
+    public bool HasResolver { get; init; }
+
+    /// <summary>Each is <c>URL</c> for Docker Hub, or <c>REGISTRY=URL</c>. Null for none.</summary>
+    public IReadOnlyList<string>? RegistryMirrors { get; init; }
+
     /// <summary>If the processes run in the containers of <c>docker compose</c>: the first three numbers of their addresses.</summary>
     public string? ContainerNetwork { get; init; }
 
@@ -54,7 +71,14 @@ public sealed record ClusterSpec
     public bool HasContainers => ContainerNetwork is not null;
 
     [JsonIgnore]
-    public NodeNetwork Network => ContainerNetwork is null ? NodeNetwork.Local : new NodeNetwork(ContainerNetwork);
+    public NodeNetwork Network => new(ContainerNetwork ?? NodeCidr[..NodeCidr.LastIndexOf('.')]);
+
+    /// <summary>The address of the Service <c>kubernetes</c>.</summary>
+    [JsonIgnore]
+    public string KubernetesService => ClusterRanges.Address(ServiceCidr, 1);
+
+    [JsonIgnore]
+    public string ClusterDns => ClusterRanges.Address(ServiceCidr, 10);
 
     [JsonIgnore]
     public bool HasStaticPods => Layout == "kubeadm";
@@ -72,10 +96,10 @@ public sealed record ClusterSpec
     ];
 
     [JsonIgnore]
-    public string PodCidrs => DualStack ? $"{ClusterNetwork.PodCidr},{ClusterNetwork.PodCidrV6}" : ClusterNetwork.PodCidr;
+    public string PodCidrs => DualStack ? $"{PodCidr},{ClusterNetwork.PodCidrV6}" : PodCidr;
 
     [JsonIgnore]
-    public string ServiceCidrs => DualStack ? $"{ClusterNetwork.ServiceCidr},{ClusterNetwork.ServiceCidrV6}" : ClusterNetwork.ServiceCidr;
+    public string ServiceCidrs => DualStack ? $"{ServiceCidr},{ClusterNetwork.ServiceCidrV6}" : ServiceCidr;
 
     public IReadOnlyList<string> NodeIps(int node) =>
         DualStack ? [Network.NodeIp(node), NodeNetwork.V6(Network.NodeIp(node))] : [Network.NodeIp(node)];
@@ -89,7 +113,7 @@ public sealed record ClusterSpec
             throw new ClusterException($"the proxy mode must be iptables or nftables, not \"{ProxyMode}\"");
         if (HasContainers && (HasStaticPods || DualStack || ProxyMode != "iptables"))
             throw new ClusterException("the layout kubeadm, dual stack and nftables are not available in containers");
-        if (Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Network.ControlPlane, out _))
+        if (HasContainers && (Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Network.ControlPlane, out _)))
             throw new ClusterException($"the network must be given as three numbers, such as 172.30.0, not \"{Network.Prefix}\"");
         if (Stores is not (1 or 3 or 5))
             throw new ClusterException(
@@ -101,11 +125,24 @@ public sealed record ClusterSpec
         Require("schedulers", Schedulers, MaxReplicas);
         Require("controller managers", ControllerManagers, MaxReplicas);
         Require("cloud controller managers", CloudControllerManagers, MaxReplicas, least: 0);
+        ClusterRanges.Validate(this);
+        foreach (var mirror in RegistryMirrors ?? []) _ = RegistryMirror.Parse(mirror);
     }
 
     /// <summary>Null if no cluster was started from the state folder.</summary>
-    public static ClusterSpec? Load(ClusterPaths paths) =>
-        File.Exists(paths.SpecFile) ? JsonSerializer.Deserialize(File.ReadAllText(paths.SpecFile), ClusterJson.Default.ClusterSpec) : null;
+    /// <exception cref="ClusterException">This user may not read it.</exception>
+    public static ClusterSpec? Load(ClusterPaths paths)
+    {
+        try
+        {
+            return !File.Exists(paths.SpecFile) ? null
+                : JsonSerializer.Deserialize(File.ReadAllText(paths.SpecFile), ClusterJson.Default.ClusterSpec);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            throw new ClusterException($"the cluster in {paths.Root} belongs to another user; use sudo, or take it over with `mk up`");
+        }
+    }
 
     /// <summary>Other programs may read it at any time.</summary>
     internal void Save(ClusterPaths paths) =>

@@ -17,6 +17,11 @@ public static class Installation
     /// <summary>Replaces <c>mk</c> in the commands of a message by <see cref="Command"/> or <see cref="RootCommand"/>. A command starts
     /// the text, or follows a backtick, a colon, a semicolon or <c>&amp;&amp;</c>. Text in quotes is left alone.</summary>
     public static string Hint(string text) => text.Contains("mk ", StringComparison.Ordinal) ? Invocation.Current().Hint(text) : text;
+
+    /// <param name="command">The words after <c>mk</c>, such as <c>drill run</c>.</param>
+    public static bool NeedsRoot(string command) => Invocation.NeedsRoot(command);
+
+    public static string Quote(string word) => Invocation.Quote(word);
 }
 
 /// <summary>How this program was started.</summary>
@@ -84,7 +89,9 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     private string Relative(string path) =>
         Folder is not null && (path + "/").StartsWith(Folder + "/", StringComparison.Ordinal) ? Path.GetRelativePath(Folder, path) : path;
 
-    private static string Quote(string word) =>
+    public static bool NeedsRoot(string command) => CommandInText().Match($"mk {command}").Groups["root"].Success;
+
+    public static string Quote(string word) =>
         PlainWord().IsMatch(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static string? CurrentFolder()

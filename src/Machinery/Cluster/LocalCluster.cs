@@ -2,6 +2,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -31,6 +32,14 @@ public sealed class LocalCluster
     public ClusterSpec Spec { get; }
 
     public ClusterPaths Paths { get; }
+
+    /// <summary>How long <see cref="StartAsync"/> waits for each of the API, the nodes and the add-ons.</summary>
+    public TimeSpan Timeout { get; init; } = DefaultTimeout;
+
+    /// <summary>Who may use the cluster besides root. <see cref="StartAsync"/> gives them its files.</summary>
+    public SudoUser? User { get; init; }
+
+    public static TimeSpan DefaultTimeout { get; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Every process, running or not, in the order in which they are started.</summary>
     public IReadOnlyList<ClusterProcess> Processes { get; }

@@ -4,8 +4,8 @@ namespace MiniKube.Machinery.Cluster;
 /// <param name="Prefix">The first three numbers of its addresses.</param>
 public sealed record NodeNetwork(string Prefix)
 {
-    /// <summary>The network of a cluster without containers. The control plane listens on the machine's end of a virtual Ethernet pair; the
-    /// other end is connected to a bridge, and so is each node, which is a network namespace.</summary>
+    /// <summary>The default network of a cluster without containers. The control plane listens on the machine's end of a virtual Ethernet
+    /// pair; the other end is connected to a bridge, and so is each node, which is a network namespace.</summary>
     public static NodeNetwork Local { get; } = new("10.89.0");
 
     /// <summary>The address of the API servers and their load balancer.</summary>

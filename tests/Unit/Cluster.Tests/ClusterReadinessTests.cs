@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -28,10 +29,10 @@ public sealed class ClusterReadinessTests
     [Fact]
     public void The_error_names_all_nodes_and_how_to_lock_one_out_and_undo_that()
     {
-        var text = ClusterReadiness.TimeoutText(["node-2", "node-3"], "/logs");
+        var text = ClusterReadiness.TimeoutText(["node-2", "node-3"], "/logs", LocalCluster.DefaultTimeout);
         Assert.Contains("waiting for node-2, node-3", text, StringComparison.Ordinal);
         Assert.Contains("create configmap locked-out-NODE", text, StringComparison.Ordinal);
         Assert.Contains("until you delete that ConfigMap", text, StringComparison.Ordinal);
-        Assert.EndsWith("/logs", ClusterReadiness.TimeoutText([], "/logs"), StringComparison.Ordinal);
+        Assert.EndsWith("/logs", ClusterReadiness.TimeoutText([], "/logs", LocalCluster.DefaultTimeout), StringComparison.Ordinal);
     }
 }

@@ -16,20 +16,26 @@ namespace MiniKube.Machinery.Cluster.Addons;
 public sealed class AddonInstaller(KubeClient client, ProgramImage image, string volumes, TimeProvider time)
 {
     private const string FieldManager = "mk";
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly List<JsonObject> _manifests = [.. AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes))];
+    /// <summary>The address of the DNS server's Service.</summary>
+    public string ClusterDns { get; init; } = ClusterNetwork.ClusterDns;
+
+    /// <summary>How long each method keeps trying.</summary>
+    public TimeSpan TimeLimit { get; init; } = LocalCluster.DefaultTimeout;
+
+    private List<JsonObject> Manifests =>
+        field ??= [.. AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes, ClusterDns))];
 
     /// <summary>Applies server-side, so that an unchanged manifest changes nothing. Fields that other managers have changed are reset.
     /// </summary>
     /// <returns>What has prevented that until the time limit; empty if all objects are applied.</returns>
     /// <exception cref="ClusterException">The server refused an object.</exception>
-    public Task<IReadOnlyList<string>> ApplyAsync(CancellationToken cancellationToken) => ApplyAsync(_manifests, cancellationToken);
+    public Task<IReadOnlyList<string>> ApplyAsync(CancellationToken cancellationToken) => ApplyAsync(Manifests, cancellationToken);
 
     /// <summary>Applies only the admission policies and their bindings, which need no image.</summary>
     public Task<IReadOnlyList<string>> ApplyPoliciesAsync(CancellationToken cancellationToken) =>
-        ApplyAsync(_manifests.FindAll(m => (string?)m["apiVersion"] == "admissionregistration.k8s.io/v1"), cancellationToken);
+        ApplyAsync(Manifests.FindAll(m => (string?)m["apiVersion"] == "admissionregistration.k8s.io/v1"), cancellationToken);
 
     /// <summary>Waits until all pods have the image and are available.</summary>
     /// <returns>What is missing after the time limit, in kubectl's words; empty if nothing is.</returns>
@@ -89,7 +95,7 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     private async Task<IReadOnlyList<string>> MissingAsync(CancellationToken cancellationToken)
     {
         List<string> missing = [];
-        foreach (var manifest in _manifests)
+        foreach (var manifest in Manifests)
         {
             var status = (string?)manifest["kind"] switch
             {

@@ -94,7 +94,7 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
         return new(path, TarEntryType.RegularFile, File.ReadAllBytes(file), Mode: mode);
     }
 
-    private static string Digest(IEnumerable<LayerEntry> files)
+    internal static string Digest(IEnumerable<LayerEntry> files)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var file in files)

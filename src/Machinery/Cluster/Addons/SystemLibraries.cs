@@ -23,13 +23,14 @@ internal static partial class SystemLibraries
         ];
     }
 
-    private static async Task<IReadOnlyList<string>> NeededByAsync(IEnumerable<string> files, CancellationToken cancellationToken) =>
+    /// <summary>The libraries and the loader of programs; none for a static one.</summary>
+    internal static async Task<IReadOnlyList<string>> NeededByAsync(IEnumerable<string> files, CancellationToken cancellationToken) =>
         Parse((await Tool.RunAsync("ldd", files, cancellationToken: cancellationToken).ConfigureAwait(false)).Output);
 
     /// <param name="output">Of ldd: a line <c>NAME => PATH (ADDRESS)</c> for each library, and <c>PATH (ADDRESS)</c> for the
-    /// loader.</param>
+    /// loader. Where that is a link, its line is <c>PATH => TARGET (ADDRESS)</c>.</param>
     internal static IReadOnlyList<string> Parse(string output) => [.. Library().Matches(output).Select(m => m.Groups[1].Value)];
 
-    [GeneratedRegex(@"^\s+(?:\S+ => )?(/\S+) \(0x", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\s+(?:[^/\s]\S* => )?(/\S+)(?: => \S+)? \(0x", RegexOptions.Multiline)]
     private static partial Regex Library();
 }

@@ -1,18 +1,22 @@
 using System.Formats.Tar;
 using System.Runtime.InteropServices;
 using System.Text;
+using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Images;
 
 /// <summary>
-/// Builds images that need no registry from the machine's own busybox-static: pause, busybox, and two versions of the example's web server.
+/// Builds images that need no registry from the machine's own busybox: pause, busybox, and two versions of the example's web server.
 /// </summary>
 public static class LocalImages
 {
     private const UnixFileMode Executable = (UnixFileMode)0x1ED;
     private const UnixFileMode Readable = (UnixFileMode)0x1A4;
     private const UnixFileMode Anyone = (UnixFileMode)0x3FF;
+
+    private const string Marker = "docker.io/library/mk-local-images:";
 
     private const string Page = """
         #!/bin/sh
@@ -27,29 +31,44 @@ public static class LocalImages
     /// <summary>The archive in a folder.</summary>
     public static string Archive(string folder) => Path.Combine(folder, "local-images.tar");
 
-    /// <summary>Builds the archive unless it exists, and returns its path.</summary>
-    public static async Task<string> EnsureAsync(string folder, CancellationToken cancellationToken)
+    /// <summary>Builds the archive unless it has the same content already, and returns its path. Besides the images, it has an empty one
+    /// whose tag is a hash of their files. A node that lacks that one imports the archive again.</summary>
+    public static async Task<string> EnsureAsync(string folder, CancellationToken cancellationToken) =>
+        Ensure(folder, await BusyboxAsync(cancellationToken).ConfigureAwait(false));
+
+    internal static string Ensure(string folder, IReadOnlyList<LayerEntry> system)
     {
         var file = Archive(folder);
-        if (File.Exists(file)) return file;
-        var system = await BusyboxAsync(cancellationToken).ConfigureAwait(false);
-        ImageArchive.Write(file,
+        ImageSpec[] images =
         [
             new ImageSpec([PauseImage.Name], ["/pause"],
                 [new LayerEntry("pause", TarEntryType.RegularFile, PauseImage.Executable(RuntimeInformation.ProcessArchitecture))]),
             new ImageSpec(["docker.io/library/busybox:1.35", "docker.io/library/busybox:latest"], ["sh"], system),
             Web("1", system),
             Web("2", system),
-        ]);
+        ];
+        var digest = ProgramImage.Digest(images.SelectMany(image => image.Layer));
+        if (File.Exists(file) && MarkerOf(file) == Marker + digest) return file;
+        ImageArchive.Write(file, [.. images, new ImageSpec([Marker + digest], [], [new LayerEntry(digest, TarEntryType.RegularFile, [])])]);
         return file;
     }
 
-    /// <summary>The files of a small system with a shell.</summary>
+    /// <summary>The name of the image that stands for the content of an archive; null if it has none.</summary>
+    internal static string? MarkerOf(string archive) =>
+        ImageArchive.NamesIn(archive).FirstOrDefault(name => name.StartsWith(Marker, StringComparison.Ordinal));
+
+    /// <summary>The files of a small system with a shell, and with the libraries that the machine's busybox is linked to.</summary>
     internal static async Task<IReadOnlyList<LayerEntry>> BusyboxAsync(CancellationToken cancellationToken)
     {
-        var applets = await Tool.RunAsync("busybox", ["--list"], cancellationToken: cancellationToken).ConfigureAwait(false);
-        return Busybox(await File.ReadAllBytesAsync(BusyboxFile(), cancellationToken).ConfigureAwait(false),
-            applets.Require().Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        var file = Programs.Find("busybox") ?? throw new ClusterException("busybox not found; install it: apt-get install busybox");
+        var applets = await Tool.RunAsync(file, ["--list"], cancellationToken: cancellationToken).ConfigureAwait(false);
+        var libraries = await SystemLibraries.NeededByAsync([file], cancellationToken).ConfigureAwait(false);
+        return
+        [
+            .. Busybox(await File.ReadAllBytesAsync(file, cancellationToken).ConfigureAwait(false),
+                applets.Require().Split('\n', StringSplitOptions.RemoveEmptyEntries)),
+            .. libraries.Select(l => new LayerEntry(l.TrimStart('/'), TarEntryType.RegularFile, File.ReadAllBytes(l), Mode: Executable)),
+        ];
     }
 
     private static ImageSpec Web(string version, IReadOnlyList<LayerEntry> system) =>
@@ -71,8 +90,4 @@ public static class LocalImages
             applets.Where(a => a != "busybox").Select(a => new LayerEntry("bin/" + a, TarEntryType.SymbolicLink, Link: "busybox")));
         return layer;
     }
-
-    private static string BusyboxFile() =>
-        new[] { "/bin/busybox", "/usr/bin/busybox" }.FirstOrDefault(File.Exists)
-            ?? throw new ClusterException("busybox not found; install it: apt-get install busybox-static");
 }

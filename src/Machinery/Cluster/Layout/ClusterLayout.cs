@@ -17,6 +17,7 @@ public static class ClusterLayout
         .. spec.NodeNumbers.Select(n => ContainerdProcess.Of(n, paths)),
         .. Range(spec.ApiServers).Select(n => OnNode(n, ApiServerProcess.Of(n, spec, paths), spec)),
         LoadBalancerProcess.Of(spec, paths),
+        .. spec.HasResolver ? new[] { ResolverProcess.Of(spec, paths) } : [],
         .. Range(spec.ControllerManagers).Select(n => OnNode(n, ControllerManagerProcess.Of(n, spec, paths), spec)),
         .. Range(spec.CloudControllerManagers).Select(n => CloudControllerManagerProcess.Of(n, paths)),
         .. Range(spec.Schedulers).Select(n => OnNode(n, SchedulerProcess.Of(n, spec, paths), spec)),

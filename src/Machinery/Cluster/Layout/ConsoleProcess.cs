@@ -30,7 +30,9 @@ public static class ConsoleProcess
 
     /// <summary>The address that lets a browser in; null if the cluster has no console, or it has not started yet.</summary>
     public static string? Url(ClusterSpec spec, ClusterPaths paths) =>
-        spec.ConsolePort == 0 || !File.Exists(paths.ConsoleToken) ? null : $"{Address(spec)}/#token={File.ReadAllText(paths.ConsoleToken)}";
+        spec.ConsolePort != 0 && File.Exists(paths.ConsoleToken) && File.ReadAllText(paths.ConsoleToken) is { Length: > 0 } token
+            ? $"{Address(spec)}/#token={token}"
+            : null;
 
     private static string Address(ClusterSpec spec) => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{spec.ConsolePort}");
 }

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -34,13 +35,16 @@ public static class ContainerdProcess
     /// <param name="runtime">The program that runs containers, unless a RuntimeClass asks for runc. Null for crun, which takes half
     /// the CPU time.</param>
     /// <param name="shims">Further handlers.</param>
-    public static string Config(int n, ClusterPaths paths, string? runtime = null, IReadOnlyList<RuntimeShim>? shims = null)
+    public static string Config(int n, ClusterPaths paths, string? runtime = null, IReadOnlyList<RuntimeShim>? shims = null) =>
+        Config(n, paths, RuntimeMachine.Read() with { Shims = shims ?? [] }, runtime);
+
+    internal static string Config(int n, ClusterPaths paths, RuntimeMachine machine, string? runtime = null)
     {
         runtime ??= GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Crun);
         var node = paths.Node(n);
         var handlers = new[] { runtime, GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Runc) }
             .DistinctBy(Path.GetFileName).Select(program => Handler(node, program))
-            .Concat((shims ?? []).Select(shim => Handler(shim, GuardedRuntimes.RunscOptionsOf(n, paths))));
+            .Concat(machine.Shims.Select(shim => Handler(shim, GuardedRuntimes.RunscOptionsOf(n, paths))));
         return $"""
             version = 2
             root = "{node}/containerd"
@@ -63,7 +67,10 @@ public static class ContainerdProcess
             [plugins."io.containerd.grpc.v1.cri"]
               sandbox_image = "{Images.PauseImage.Name}"
               netns_mounts_under_state_dir = true
-              restrict_oom_score_adj = true
+              restrict_oom_score_adj = {(machine.MayLowerOomScores ? "false" : "true")}
+              # The defaults of containerd 2: containers without root can bind ports below 1024, and ping.
+              enable_unprivileged_ports = true
+              enable_unprivileged_icmp = true
               # Any image can claim to be a checkpoint. Versions without this option ignore it.
               enable_criu = false
               # Nothing would measure what is copied or written to a VOLUME of an image.
@@ -71,7 +78,7 @@ public static class ContainerdProcess
               stream_server_address = "127.0.0.1"
               stream_server_port = "0"
               [plugins."io.containerd.grpc.v1.cri".cni]
-                bin_dir = "/usr/lib/cni"
+                bin_dir = "{machine.CniFolder}"
                 conf_dir = "{node}/cni"
                 conf_template = "{node}/cni.template"
               [plugins."io.containerd.grpc.v1.cri".containerd]

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -22,6 +23,10 @@ public static class GuardedRuntimes
     /// <summary>A shell function that fails, and writes the reason to the log from which containerd reads it.</summary>
     private const string Refuse = """refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }""";
 
+    /// <summary>crun up to 1.14.2 refuses the versions 1.2 and 1.3 of the OCI specification, which containerd 2 writes. These only add
+    /// optional fields, and newer versions of crun ignore the number.</summary>
+    private const string OlderVersion = """-e 's/^{"ociVersion":"1\.[2-9][^"]*"/{"ociVersion":"1.0.2"/'""";
+
     /// <summary>The maximum number of terminals per container. By default, all containers of a machine share 3,072.</summary>
     private const int MaxTerminals = 1024;
 
@@ -35,6 +40,7 @@ public static class GuardedRuntimes
     /// </summary>
     private static string Script(string runtime, ClusterPaths paths) => $$"""
         #!/bin/sh
+        PATH="{{RuntimeCopies.Folder(paths)}}:$PATH"
         {{Refuse}}
         discard() { {{runtime}} --root "$root" delete --force "$last"; refuse "$1"; }
         lock() { exec 9>>runtime.lock && flock "$1" --wait 60 9 || refuse "another process of the pod has not finished starting"; }
@@ -49,8 +55,8 @@ public static class GuardedRuntimes
         done
         [ -n "$bundle" ] || exec {{runtime}} "$@"
         [ ! -L "$bundle/rootfs/dev" ] || refuse "/dev must not be a symbolic link in the image"
-        sed -i 's/"type":"devpts","source":"devpts","options":\[/&"max={{MaxTerminals}}",/' "$bundle/config.json" ||
-          refuse "could not limit the terminals of the container"
+        sed -i -e 's/"type":"devpts","source":"devpts","options":\[/&"max={{MaxTerminals}}",/' \
+          {{(runtime == Crun ? OlderVersion : "")}} "$bundle/config.json" || refuse "could not limit the terminals of the container"
         {{Arrangement(runtime)}}
         lock --exclusive
         {{runtime}} "$@" && flock --unlock 9 || exit

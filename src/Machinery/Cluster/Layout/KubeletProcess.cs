@@ -5,10 +5,8 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>The kubelet of a node, with the flags of the original.</summary>
 public static class KubeletProcess
 {
-    /// <summary>The name servers of systemd-resolved. It listens on a loopback address itself, which pods cannot reach.</summary>
-    private const string SystemdNameServers = "/run/systemd/resolve/resolv.conf";
-
-    /// <summary>The same is true of Docker's name server, so <c>deploy/compose/node</c> writes this file.</summary>
+    /// <summary>Docker's name server listens on a loopback address, which pods cannot reach, so <c>deploy/compose/node</c> writes this
+    /// file.</summary>
     private const string ContainerNameServers = "/run/mk/resolv.conf";
 
     /// <summary>All nodes share the disk of this machine. That it is nearly full of other things must not end pods, as a share of it would.
@@ -57,9 +55,9 @@ public static class KubeletProcess
                 "--rotate-certificates=true",
                 $"--eviction-hard={EvictionThresholds}",
                 $"--healthz-bind-address={spec.Network.NodeIp(n)}",
-                $"--cluster-dns={ClusterNetwork.ClusterDns}",
+                $"--cluster-dns={spec.ClusterDns}",
                 $"--cluster-domain={ClusterNetwork.ClusterDomain}",
-                $"--resolv-conf={NameServers(spec)}",
+                $"--resolv-conf={NameServers(spec, paths)}",
                 $"--shutdown-grace-period={ShutdownGrace.TotalSeconds}s",
                 "--shutdown-grace-period-critical-pods=10s",
                 .. spec.HasStaticPods ? [$"--pod-manifest-path={paths.Manifests(n)}"] : Array.Empty<string>(),
@@ -68,6 +66,6 @@ public static class KubeletProcess
         };
     }
 
-    private static string NameServers(ClusterSpec spec) =>
-        spec.HasContainers ? ContainerNameServers : File.Exists(SystemdNameServers) ? SystemdNameServers : "/etc/resolv.conf";
+    private static string NameServers(ClusterSpec spec, ClusterPaths paths) =>
+        spec.HasContainers ? ContainerNameServers : spec.HasResolver ? ResolverProcess.PodConfigFile(paths) : "/etc/resolv.conf";
 }

@@ -10,9 +10,15 @@ internal static class ClusterOwner
     /// <exception cref="ClusterException">A cluster with another state folder is running on this machine.</exception>
     public static void Claim(ClusterPaths paths)
     {
+        RequireFree(paths);
+        File.WriteAllText(OwnerFile, paths.Root + "\n");
+    }
+
+    /// <exception cref="ClusterException">A cluster with another state folder is running on this machine.</exception>
+    public static void RequireFree(ClusterPaths paths)
+    {
         if (FindOther(paths) is { } owner)
             throw new ClusterException($"another cluster is running on this machine; stop it first: mk down --state {owner}");
-        File.WriteAllText(OwnerFile, paths.Root + "\n");
     }
 
     /// <summary>

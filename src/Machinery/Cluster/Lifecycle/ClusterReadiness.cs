@@ -14,7 +14,7 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 /// <param name="started">The processes that must keep running meanwhile, unless their node is locked out.</param>
 internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<ClusterProcess> started, Progress progress, TimeProvider time)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Times in the API have no fractions of a second.</summary>
@@ -58,8 +58,18 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             return processes.Where(p => p.Container is null || p.Spec.Node == 0 || nodes.Contains(p.Spec.Node)).ToList();
         }, cancellationToken);
 
-    /// <exception cref="ClusterException">The nodes are not ready in time, or a process has ended.</exception>
-    public Task<ReadyNodes> WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
+    /// <exception cref="ClusterException">The nodes or their proxies are not ready in time, or a process has ended.</exception>
+    public async Task<ReadyNodes> WaitForNodesAsync(CancellationToken cancellationToken)
+    {
+        var nodes = await WaitForKubeletsAsync(cancellationToken).ConfigureAwait(false);
+        var proxies = started.Where(p => p.Spec.Kind == ProcessKind.Proxy && nodes.Numbers.Contains(p.Spec.Node) && p.PausedAt is null);
+        using var http = HealthProbe.CreateClient(ProbeTimeout);
+        await new ProxyReadiness((proxy, token) => HealthProbe.CheckAsync(proxy, http, token), cluster.Timeout, time)
+            .WaitAsync(proxies.Select(p => p.Spec), cancellationToken).ConfigureAwait(false);
+        return nodes;
+    }
+
+    private Task<ReadyNodes> WaitForKubeletsAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
     {
         var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit), limit),
             n => $"{n.Numbers.Count} Ready").ConfigureAwait(false);
@@ -73,20 +83,21 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     {
         await using var client = cluster.Connect();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Timeout);
+        limit.CancelAfter(cluster.Timeout);
         try
         {
             return await wait(client, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new ClusterException(TimeoutText(_awaitedNodes.ConvertAll(ClusterNetwork.NodeName), cluster.Paths.Logs));
+            throw new ClusterException(TimeoutText(_awaitedNodes.ConvertAll(ClusterNetwork.NodeName), cluster.Paths.Logs, cluster.Timeout));
         }
     }
 
     /// <param name="nodes">Those that were still being waited for.</param>
-    internal static string TimeoutText(IReadOnlyList<string> nodes, string logs) =>
-        $"the cluster is not ready after {Timeout.TotalMinutes:0} minutes; see `mk status` and the logs in {logs}" + (nodes.Count == 0 ? ""
+    internal static string TimeoutText(IReadOnlyList<string> nodes, string logs, TimeSpan timeout) =>
+        $"the cluster is not ready after {timeout.TotalSeconds:0.###}s; on a slow machine, wait longer with `mk up --timeout`. "
+        + $"See `mk status` and the logs in {logs}" + (nodes.Count == 0 ? ""
             : $"\nStill waiting for {string.Join(", ", nodes)}; see `mk describe node NODE`.\n"
             + "To go on without a node, lock it out: `mk create configmap locked-out-NODE -n kube-system`. "
             + "This denies it all access to the API until you delete that ConfigMap.\n"

@@ -1,10 +1,12 @@
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
-using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
@@ -22,7 +24,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (!Environment.IsPrivilegedProcess)
-            throw new ClusterException("root privileges are required to create network namespaces and run containerd");
+            throw new ClusterException("root privileges are required to create network namespaces and run containerd; use sudo");
         var saved = ClusterSpec.Load(_paths);
         if (saved is not null) RequireChangeable(saved);
         await _containers.WaitAsync(saved is null, cancellationToken).ConfigureAwait(false);
@@ -30,7 +32,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             await progress.StepAsync("faults", () => new LocalCluster(saved, _paths, time).Faults.HealAsync(null, cancellationToken),
                 healed => healed.Count == 0 ? null : $"{healed.Count} healed").ConfigureAwait(false);
         if (_spec.HasContainers) _containers.LinkNodes();
-        else await ClaimMachineAsync(cancellationToken).ConfigureAwait(false);
+        else await LocalMachine.PrepareAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
         _paths.CreateFolders();
         _spec.Save(_paths);
         var images = progress.StepAsync("images", () => BuildImagesAsync(cancellationToken),
@@ -41,6 +43,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (!_spec.HasContainers) await CreateNodesAsync(cancellationToken).ConfigureAwait(false);
         await new ConfigurationFiles(cluster, progress, StopGrace).WriteAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
+        if (cluster.User is { } user) await user.ShareAsync(_paths, cancellationToken).ConfigureAwait(false);
         if (saved is not null) await StopOutdatedAsync(saved, cancellationToken).ConfigureAwait(false);
         await StartAsync(await images.ConfigureAwait(false), saved is null, cancellationToken).ConfigureAwait(false);
     }
@@ -49,13 +52,13 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     {
         if (cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning && !NodeMounts.Exists(p.Spec.Node)))
             throw new ClusterException("the nodes were started by an older version; run `mk down` first, which keeps the data");
-        await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec, progress, cancellationToken), Created("namespace"))
+        await progress.StepAsync("network", () => new NetworkSetup(_spec, progress).RunAsync(cancellationToken), Created("namespace"))
             .ConfigureAwait(false);
         await NodeMounts.EnsureAsync(_spec, _paths, cancellationToken).ConfigureAwait(false);
     }
 
     /// <param name="ControlPlane">Null unless it consists of static pods.</param>
-    internal sealed record NodeImageSet(string Local, ProgramImage Addons, ProgramImage? ControlPlane);
+    internal sealed record NodeImageSet(string Local, ProgramImage Addons, ProgramImage? ControlPlane, string? LocalMarker = null);
 
     private async Task StartAsync(NodeImageSet images, bool isNew, CancellationToken cancellationToken)
     {
@@ -104,7 +107,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
 
     /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>
     private static bool StartsBeforeApi(ProcessSpec process) =>
-        process.Kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.LoadBalancer
+        process.Kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.LoadBalancer or ProcessKind.Resolver
         || process is { Kind: ProcessKind.Containerd, Container: null }
         || (process.Kind == ProcessKind.Kubelet && ClusterNetwork.IsControlPlaneNode(process.Node));
 
@@ -112,13 +115,15 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     internal void RequireChangeable(ClusterSpec saved)
     {
         // The profile decides which containers there are, and the certificates contain their addresses.
-        if ((saved.HasContainers || _spec.HasContainers) && saved with { ConsolePort = _spec.ConsolePort } != _spec)
+        if ((saved.HasContainers || _spec.HasContainers)
+            && saved with { ConsolePort = _spec.ConsolePort, RegistryMirrors = _spec.RegistryMirrors } != _spec)
             throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
                 + "to start over without the data, run `docker compose down -v` with the old profile first");
         var changed = saved.Stores != _spec.Stores ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
             : saved.Layout != _spec.Layout ? $"the layout cannot be changed from {saved.Layout} to {_spec.Layout}"
             : saved.DualStack != _spec.DualStack ? $"dual stack cannot be switched {(_spec.DualStack ? "on" : "off")}"
-            : null;
+            : ClusterRanges.All.Where(r => r.Get(saved) != r.Get(_spec))
+                .Select(r => $"the network of {r.Of} cannot be changed from {r.Get(saved)} to {r.Get(_spec)}").FirstOrDefault();
         if (changed is not null) throw new ClusterException($"{changed}; to start over without the data, run `mk down --wipe` first");
 
         // No command would find them any more, neither `mk status` nor `mk down`.
@@ -130,27 +135,12 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             throw new ClusterException($"to remove {string.Join(", ", surplus)} from the cluster, run `mk down` first");
     }
 
+    private AddonInstaller Installer(KubeClient client, ProgramImage image) =>
+        new(client, image, _paths.Volumes, time) { ClusterDns = _spec.ClusterDns, TimeLimit = cluster.Timeout };
+
     private static Func<int, string?> Created(string what) => n => n == 0 ? "nothing to do" : $"{Count(n, what)} created";
 
     private static string Count(int n, string what) => n == 1 ? $"1 {what}" : $"{n} {what}s";
-
-    private async Task ClaimMachineAsync(CancellationToken cancellationToken)
-    {
-        await InstallPackagesAsync(cancellationToken).ConfigureAwait(false);
-        ClusterOwner.Claim(_paths);
-    }
-
-    private async Task InstallPackagesAsync(CancellationToken cancellationToken)
-    {
-        var missing = DebianPackages.Missing();
-        if (missing.Count == 0) return;
-        progress.Line("…", "packages", "installing " + string.Join(' ', missing));
-        await progress.StepAsync("packages", async () =>
-        {
-            await DebianPackages.InstallAsync(missing, cancellationToken).ConfigureAwait(false);
-            return missing.Count;
-        }, n => $"{n} installed").ConfigureAwait(false);
-    }
 
     /// <summary>A cluster without an encryption key gets one. An API server that went on running without it could not read the Secrets
     /// that the others write, and the console would restart API servers without it.</summary>
@@ -167,15 +157,17 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (cluster.Processes.FirstOrDefault(p => p.Spec.Kind == ProcessKind.Console) is not { } console) return;
         if (saved is not null && saved.ConsolePort != _spec.ConsolePort)
             await console.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
-        // The console writes a new one when it starts.
-        if (!console.IsRunning) File.Delete(_paths.ConsoleToken);
+        // The console writes a new one when it starts. The file stays, and with it its owner.
+        if (!console.IsRunning) PemFiles.WritePrivate(_paths.ConsoleToken, "");
     }
 
     /// <summary>Proxies are started again in the new mode. They remove the rules of the old one when they have written their own.
-    /// Kubelets are started again with their new share of the process IDs. That does not restart their pods.</summary>
+    /// Kubelets are started again with their new share of the process IDs, or with the resolver. That does not restart their pods.
+    /// </summary>
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
-            || (p.Spec.Kind == ProcessKind.Kubelet && saved.NodeNumbers.Count != _spec.NodeNumbers.Count))
+            || (p.Spec.Kind == ProcessKind.Kubelet
+                && (saved.NodeNumbers.Count, saved.HasResolver) != (_spec.NodeNumbers.Count, _spec.HasResolver)))
         .Select(p => p.StopAsync(StopGrace, cancellationToken)));
 
     /// <summary>Containers start their processes at the same time.</summary>
@@ -201,7 +193,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             : await ProgramImage.OfControlPlaneAsync(programs, cancellationToken).ConfigureAwait(false);
         addons.EnsureArchive(_paths.Images);
         controlPlane?.EnsureArchive(_paths.Images);
-        return new NodeImageSet(await local.ConfigureAwait(false), addons, controlPlane);
+        var archive = await local.ConfigureAwait(false);
+        return new NodeImageSet(archive, addons, controlPlane, LocalImages.MarkerOf(archive));
     }
 
     private async Task<bool> ImportAsync(int node, NodeImageSet images, CancellationToken cancellationToken)
@@ -219,7 +212,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (!isNew)
         {
             await using var client = cluster.Connect();
-            var installer = new AddonInstaller(client, image, _paths.Volumes, time);
+            var installer = Installer(client, image);
             foreach (var text in await installer.ApplyPoliciesAsync(cancellationToken).ConfigureAwait(false))
                 progress.Line("!", "policies", text);
         }
@@ -235,8 +228,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            foreach (var image in new[] { images.Addons, images.ControlPlane }.OfType<ProgramImage>())
-                await NodeImages.RemoveOtherTagsAsync(_paths.ContainerdSocket(node), image.Name, either.Token).ConfigureAwait(false);
+            foreach (var name in new[] { images.Addons.Name, images.ControlPlane?.Name, images.LocalMarker }.OfType<string>())
+                await NodeImages.RemoveOtherTagsAsync(_paths.ContainerdSocket(node), name, either.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
@@ -252,7 +245,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         // In a new cluster, all replicas would go to the first node that is Ready.
         if (isNew) await nodes.ConfigureAwait(false);
         await using var client = cluster.Connect();
-        var installer = new AddonInstaller(client, image, _paths.Volumes, time);
+        var installer = Installer(client, image);
         var applied = installer.ApplyAsync(cancellationToken);
         await Task.WhenAll(applied, nodes).ConfigureAwait(false);
         var lockedOut = (await nodes.ConfigureAwait(false)).LockedOut;

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -29,11 +30,13 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     /// <summary>Removes what exists once per machine. If this cluster was already stopped, it may belong to another one by now.</summary>
     private async Task RemoveSharedAsync(CancellationToken cancellationToken)
     {
+        await Leftovers.WaitForContainersAsync(cancellationToken).ConfigureAwait(false);
         await Leftovers.RemoveCgroupsAsync("/sys/fs/cgroup", cancellationToken).ConfigureAwait(false);
         await NodeMounts.RemoveAsync(cancellationToken).ConfigureAwait(false);
+        await WayOut.CloseAsync(cluster.Spec, cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("network", () => BridgeNetwork.RemoveAsync(cancellationToken),
             n => $"{n} namespaces removed").ConfigureAwait(false);
-        ClusterOwner.Release();
+        LocalMachine.Release();
     }
 
     private Task<int> StepAsync(string name, Func<ProcessKind, bool> includes, CancellationToken cancellationToken) =>

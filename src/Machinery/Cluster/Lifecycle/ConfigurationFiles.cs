@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -19,13 +20,17 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
             cancellationToken).ConfigureAwait(false);
         await File.WriteAllTextAsync(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec),
             cancellationToken).ConfigureAwait(false);
-        var shims = _spec.HasContainers ? [] : RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? "");
+        if (_spec.HasResolver)
+            RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(_spec.Network.ControlPlane));
+        if (!_spec.HasContainers) RuntimeCopies.Ensure(_paths, Programs.Find);
+        var machine = _spec.HasContainers ? RuntimeMachine.Container : RuntimeMachine.Read();
+        var shims = machine.Shims;
         if (shims.Count > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", shims.Select(s => s.Name))}");
         foreach (var n in _spec.NodeNumbers)
         {
             try
             {
-                await WriteNodeAsync(n, shims, cancellationToken).ConfigureAwait(false);
+                await WriteNodeAsync(n, machine, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (_spec.HasContainers && ClusterContainer.IsVolumeError(e))
             {
@@ -34,14 +39,15 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         }
     }
 
-    private async Task WriteNodeAsync(int n, IReadOnlyList<RuntimeShim> shims, CancellationToken cancellationToken)
+    private async Task WriteNodeAsync(int n, RuntimeMachine machine, CancellationToken cancellationToken)
     {
         if (_spec.HasStaticPods) Directory.CreateDirectory(_paths.Manifests(n));
         Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
         GuardedRuntimes.Write(n, _paths);
+        RegistryMirror.Write(ContainerdProcess.RegistryFolder(n, _paths), (_spec.RegistryMirrors ?? []).Select(RegistryMirror.Parse));
         RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths));
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
-        await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, shims: shims),
+        await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, machine),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);
     }
 

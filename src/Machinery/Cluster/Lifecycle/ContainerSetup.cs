@@ -6,7 +6,6 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, TimeProvider time)
 {
     private static readonly TimeSpan HintDelay = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Waits for the containers of the control plane. In a new cluster, also waits for the nodes. In an existing
@@ -32,7 +31,7 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
         while (string.Join(", ", containers.Where(c => c.Pid is null).Select(c => c.Name)) is { Length: > 0 } missing)
         {
             var waited = time.GetElapsedTime(begin);
-            if (waited > Timeout)
+            if (waited > cluster.Timeout)
                 throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
             if (waited > HintDelay && !isReported)
                 progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");

@@ -24,6 +24,11 @@ internal static partial class Leftovers
         return Tool.RunAsync("find", [.. roots, "-depth", "-type", "d", "-delete"], cancellationToken: cancellationToken);
     }
 
+    /// <summary>Waits a few seconds at most until the cgroups of all nodes are empty. Killed containers take a moment to end.</summary>
+    public static Task WaitForContainersAsync(CancellationToken cancellationToken) => Tool.RunAsync("sh",
+        ["-c", "for try in $(seq 100); do grep -qsE ':/mk/[^/]+/kubepods' /proc/[0-9]*/cgroup || break; sleep 0.1; done"],
+        cancellationToken: cancellationToken);
+
     /// <param name="Shims">Shims that were still running after their containerd had ended.</param>
     public sealed record Cleared(int Shims, int Mounts)
     {

@@ -76,7 +76,7 @@ internal static class BridgeScripts
             flush ruleset
             table bridge mk {
               chain replies {
-                tcp flags & ack == ack ip saddr {{ClusterNetwork.PodCidr}} return
+                tcp flags & ack == ack ip saddr {{spec.PodCidr}} return
                 drop
               }
               chain sources {
@@ -99,7 +99,7 @@ internal static class BridgeScripts
     private static string ApiRules(ClusterSpec spec) => $$"""
         ip daddr { {{spec.Network.ControlPlane}}, {{NodeIps(spec)}} } ip saddr != { {{NodeIps(spec)}} } \
           tcp dport {{ClusterNetwork.LoadBalancerPort}}-{{ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas)}} jump replies
-        ip daddr { {{ClusterNetwork.ServiceCidr}}, {{spec.Network.LoadBalancerCidr}} } drop
+        ip daddr { {{spec.ServiceCidr}}, {{spec.Network.LoadBalancerCidr}} } drop
         ip6 daddr {{ClusterNetwork.ServiceCidrV6}} drop
         """;
 
@@ -107,10 +107,10 @@ internal static class BridgeScripts
     /// tracked connection, and a pod's next request to that Service would count as its reply. Unassigned pod addresses are accepted,
     /// because the pod networks of new nodes are not known yet.</summary>
     private static string UnownedSourceRules(ClusterSpec spec) => $$"""
-        ip saddr {{ClusterNetwork.PodCidr}} accept
+        ip saddr {{spec.PodCidr}} accept
         ip6 saddr { {{ClusterNetwork.PodCidrV6}}, fe80::/10, :: } accept
         ether daddr != {{Mac(spec.Network.ControlPlane)}} drop
-        ip daddr { {{ClusterNetwork.PodCidr}}, {{NodeIps(spec)}} } drop
+        ip daddr { {{spec.PodCidr}}, {{NodeIps(spec)}} } drop
         ip6 daddr { {{ClusterNetwork.PodCidrV6}}, {{NodeIps(spec, NodeNetwork.V6)}} } drop
         """;
 

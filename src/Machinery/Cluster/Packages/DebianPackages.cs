@@ -1,30 +1,64 @@
-using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Machinery.Cluster.Packages;
 
-/// <summary>Installs the Debian packages that a cluster needs.</summary>
+/// <param name="File">Where Debian installs it.</param>
+/// <param name="Package">Its package in Debian. Other distributions mostly use the same name.</param>
+/// <param name="IsRequired">False for a tool that only the user needs.</param>
+internal sealed record NeededProgram(string File, string Package, bool IsRequired = true);
+
+/// <summary>The programs that a cluster needs, and their Debian packages.</summary>
 internal static class DebianPackages
 {
-    /// <summary>A file that exists if a package is installed, and the package.</summary>
-    private static readonly (string File, string Package)[] Needed =
-    [
-        ("/usr/bin/containerd", "containerd"),
-        ("/usr/bin/crun", "crun"),
-        ("/usr/sbin/runc", "runc"),
-        ("/usr/lib/cni/bridge", "containernetworking-plugins"),
-        ("/usr/sbin/iptables", "iptables"),
-        ("/usr/sbin/nft", "nftables"),
-        ("/usr/sbin/conntrack", "conntrack"),
-        ("/usr/sbin/haproxy", "haproxy"),
-        ("/usr/bin/nsenter", "util-linux"),
-        ("/bin/ip", "iproute2"),
-        ("/bin/busybox", "busybox-static"),
-        ("/usr/bin/etcdctl", "etcd-client"),
-        ("/usr/bin/kubectl", "kubernetes-client"),
-    ];
+    /// <summary>Debian, Fedora, and the plugins' own release, which Arch follows.</summary>
+    private static readonly string[] CniFolders = ["/usr/lib/cni", "/usr/libexec/cni", "/opt/cni/bin"];
 
-    public static IReadOnlyList<string> Missing() =>
-        [.. Needed.Where(n => !IsInstalled(n.File, Environment.GetEnvironmentVariable("PATH") ?? "", File.Exists)).Select(n => n.Package)];
+    private static readonly string[] CniPlugins = ["ptp", "host-local", "portmap", "loopback"];
+
+    /// <summary>The first folder with all CNI plugins that nodes use; null if there is none.</summary>
+    public static string? CniFolder(Func<string, bool> exists) => Array.Find(CniFolders, f => CniPlugins.All(p => exists($"{f}/{p}")));
+
+    public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec) =>
+        Missing(spec, Environment.GetEnvironmentVariable("PATH") ?? "", File.Exists);
+
+    /// <remarks>Installing busybox-static would remove the machine's own busybox, and rebuild its initramfs.</remarks>
+    public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec, string path, Func<string, bool> exists)
+    {
+        NeededProgram[] needed =
+        [
+            new("/usr/bin/containerd", "containerd"),
+            new("/usr/bin/ctr", "containerd"),
+            new("/usr/bin/crun", "crun"),
+            new("/usr/sbin/runc", "runc"),
+            new($"{CniFolder(exists) ?? CniFolders[0]}/ptp", "containernetworking-plugins"),
+            new("/usr/sbin/iptables", "iptables"),
+            new("/usr/sbin/nft", "nftables"),
+            new("/usr/sbin/conntrack", "conntrack"),
+            new("/usr/sbin/haproxy", "haproxy"),
+            new("/usr/bin/nsenter", "util-linux"),
+            new("/usr/bin/setpriv", "util-linux"),
+            new("/usr/bin/awk", "mawk"),
+            new("/usr/bin/find", "findutils"),
+            new("/bin/ip", "iproute2"),
+            new("/bin/busybox", "busybox"),
+            .. spec.HasResolver ? [new("/usr/sbin/dnsmasq", "dnsmasq-base")] : Array.Empty<NeededProgram>(),
+            new("/sbin/mkfs.ext4", "e2fsprogs", IsRequired: false),
+            new("/usr/bin/etcdctl", "etcd-client", IsRequired: spec.HasStaticPods),
+            new("/usr/bin/kubectl", "kubernetes-client", IsRequired: false),
+        ];
+        return [.. needed.Where(n => !IsInstalled(n.File, path, exists))];
+    }
+
+    /// <summary>What to say on a machine without apt.</summary>
+    public static IEnumerable<MachineProblem> Problems(IEnumerable<NeededProgram> missing) =>
+        from program in missing
+        group program by program.IsRequired into programs
+        let names = string.Join(", ", programs.Select(p => p.File.EndsWith("/ptp", StringComparison.Ordinal)
+            ? $"the CNI plugins (in {string.Join(" or ", CniFolders)})"
+            : Path.GetFileName(p.File)))
+        select new MachineProblem(programs.Key, $"programs are missing: {names}",
+            programs.Key ? "They cannot be installed without apt." : "The cluster runs without them, but some examples need them.",
+            $"install them; in Debian their packages are {string.Join(' ', programs.Select(p => p.Package).Distinct())}");
 
     /// <summary>
     /// A program may be anywhere on the path. A CNI plugin must be in its folder: iproute2 installs another program called <c>bridge</c>.
@@ -34,17 +68,4 @@ internal static class DebianPackages
     public static bool IsInstalled(string file, string path, Func<string, bool> exists) =>
         exists(file) || (!file.StartsWith("/usr/lib/", StringComparison.Ordinal)
             && path.Split(':').Any(folder => folder.Length > 0 && exists(Path.Combine(folder, Path.GetFileName(file)))));
-
-    /// <exception cref="ClusterException">Not root, or apt-get failed.</exception>
-    public static async Task InstallAsync(IReadOnlyList<string> packages, CancellationToken cancellationToken)
-    {
-        if (!Environment.IsPrivilegedProcess)
-            throw new ClusterException(
-                $"required packages are missing; run as root, or install them first: apt-get install {string.Join(' ', packages)}");
-        (string, string)[] environment = [("DEBIAN_FRONTEND", "noninteractive")];
-        (await Tool.RunAsync("apt-get", ["update", "-qq"], environment: environment,
-            cancellationToken: cancellationToken).ConfigureAwait(false)).Require();
-        (await Tool.RunAsync("apt-get", ["install", "-y", "-qq", "--no-install-recommends", .. packages], environment: environment,
-            cancellationToken: cancellationToken).ConfigureAwait(false)).Require();
-    }
 }

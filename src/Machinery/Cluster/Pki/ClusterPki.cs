@@ -115,7 +115,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
             new CertificateSpec { CommonName = "kube-apiserver-kubelet-client", Organizations = ["kubeadm:cluster-admins"] });
         string[] service = ["kubernetes", "kubernetes.default", "kubernetes.default.svc",
             $"kubernetes.default.svc.{ClusterNetwork.ClusterDomain}"];
-        var (dns, ips) = PkiPlan.Split(["localhost", "127.0.0.1", ClusterNetwork.KubernetesService, .. service, .. plan.ApiServerNames]);
+        var (dns, ips) = PkiPlan.Split(["localhost", "127.0.0.1", plan.KubernetesService, .. service, .. plan.ApiServerNames]);
         Ensure(cluster, "apiserver",
             new CertificateSpec { CommonName = "kube-apiserver", Usage = CertificateUsage.Server, DnsNames = dns, IpAddresses = ips });
     }

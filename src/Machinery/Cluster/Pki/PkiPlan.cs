@@ -19,6 +19,9 @@ public sealed record PkiPlan
 
     public required IReadOnlyList<PkiNode> Nodes { get; init; }
 
+    /// <summary>The address at which pods reach the API.</summary>
+    public string KubernetesService { get; init; } = ClusterNetwork.KubernetesService;
+
     /// <summary>The plan of a <see cref="LocalCluster"/>.</summary>
     public static PkiPlan Local(ClusterSpec spec)
     {
@@ -27,6 +30,7 @@ public sealed record PkiPlan
         return new PkiPlan
         {
             ServerUrl = spec.Network.ServerUrl,
+            KubernetesService = spec.KubernetesService,
             ApiServerNames = hosts,
             StoreNames = hosts,
             Nodes = [.. spec.NodeNumbers.Select(n => new PkiNode(ClusterNetwork.NodeName(n), spec.NodeIps(n)))],

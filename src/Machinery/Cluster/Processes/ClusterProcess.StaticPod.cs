@@ -8,7 +8,8 @@ public sealed partial class ClusterProcess
     private static readonly TimeSpan PodStartLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan PodPollInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly StaticPodFinder? _staticPod = spec.StaticPod is null ? null : new StaticPodFinder(spec.StaticPod, paths, spec.LogFile);
+    private readonly StaticPodFinder? _staticPod = spec.StaticPod is null ? null
+        : new StaticPodFinder(spec.StaticPod, paths, spec.LogFile) { Program = Path.GetFileName(spec.FileName) };
 
     /// <summary>Takes the manifest away from the kubelet. One that the user has edited is kept for the next start.</summary>
     private void Withdraw(StaticPod pod)

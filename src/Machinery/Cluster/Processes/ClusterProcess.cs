@@ -198,8 +198,8 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         cancellationToken.ThrowIfCancellationRequested();
         RequireData();
         Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
-        List<string> command = ["--fork", "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile, paths.Binary("mk"), paths.Root,
-            Name, RecordFile];
+        List<string> command = ["--fork", .. LoginScope.Leave(Path.Exists), "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile,
+            paths.Binary("mk"), paths.Root, Name, RecordFile];
         if (Spec is { NetworkNamespace: { } ns, Container: null })
             command.AddRange(["nsenter", .. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(Spec.RunsOn)]);
         if (Environment.IsPrivilegedProcess) command.AddRange(["setpriv", "--groups", TrafficGroup.Of(Spec)]);

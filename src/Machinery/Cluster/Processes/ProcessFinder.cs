@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
 
 namespace MiniKube.Machinery.Cluster.Processes;
@@ -16,6 +18,30 @@ internal sealed class ProcessFinder
             && stat.StartTicks == record.StartTicks
             ? stat
             : null;
+
+    /// <summary>A process of a program in a cgroup or below it; null if there is none.</summary>
+    public static ProcessRecord? InCgroup(string cgroup, string? program)
+    {
+        foreach (var folder in Directory.EnumerateDirectories("/proc").Where(f => char.IsAsciiDigit(f[^1])))
+        {
+            try
+            {
+                if (Path.GetFileName(File.ReadAllText(folder + "/cmdline").Split('\0')[0]) == program
+                    && File.ReadAllText(folder + "/cgroup").Contains($":{cgroup}/", StringComparison.Ordinal)
+                    && ProcessStat.Read(int.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture)) is { IsAlive: true } stat)
+                {
+                    using var process = Process.GetProcessById(stat.Pid);
+                    return new ProcessRecord { Pid = stat.Pid, StartTicks = stat.StartTicks, StartedAt = process.StartTime };
+                }
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or Win32Exception)
+            {
+                // It has ended.
+            }
+        }
+
+        return null;
+    }
 
     private int? PidOf(ProcessRecord record)
     {

@@ -12,6 +12,7 @@ public enum ProcessKind
     Kubelet,
     Proxy,
     Console,
+    Resolver,
 }
 
 /// <summary>A process of the cluster: how it is started, and where it listens.</summary>

@@ -28,10 +28,14 @@ internal sealed class StaticPodFinder(StaticPod pod, ClusterPaths paths, string 
     private readonly ProcessFinder _finder = new();
     private volatile ProcessRecord? _last;
 
+    /// <summary>The name of the executable. Only root can read containerd's files, so other users find the process by this.</summary>
+    public string? Program { get; init; }
+
     /// <summary>Null if it is not running.</summary>
     public ProcessRecord? Find()
     {
         if (_last is { } last && _finder.Find(last) is not null) return last;
+        if (!Environment.IsPrivilegedProcess) return _last = ProcessFinder.InCgroup(NodeCgroup.Root(pod.Node), Program);
         try
         {
             var restarts = LinkLog();

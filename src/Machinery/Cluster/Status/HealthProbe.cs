@@ -68,6 +68,11 @@ internal static class HealthProbe
             await client.ConnectAsync(new UnixDomainSocketEndPoint(socket), cancellationToken).ConfigureAwait(false);
             return null;
         }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AccessDenied && !Environment.IsPrivilegedProcess)
+        {
+            // Only root may connect. Others know that the process runs.
+            return null;
+        }
         catch (SocketException e)
         {
             return $"cannot connect to {socket}: {e.Message}";

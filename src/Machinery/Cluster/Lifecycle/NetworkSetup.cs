@@ -1,0 +1,36 @@
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Lifecycle;
+
+/// <summary>Creates or repairs the network of a cluster without containers: the bridge, the way out and the name servers.</summary>
+internal sealed class NetworkSetup(ClusterSpec spec, Progress progress)
+{
+    /// <returns>How many namespaces were created.</returns>
+    /// <exception cref="ClusterException">A step failed, or the machine's firewall still blocks the nodes.</exception>
+    public async Task<int> RunAsync(CancellationToken cancellationToken)
+    {
+        var before = BridgeNetwork.Namespaces();
+        var created = await BridgeNetwork.EnsureAsync(spec, progress, cancellationToken).ConfigureAwait(false);
+        await WayOut.OpenAsync(spec, cancellationToken).ConfigureAwait(false);
+        if (spec.HasResolver) await RedirectQueriesAsync(cancellationToken).ConfigureAwait(false);
+        if (await NetworkChecks.FirewallAsync(spec, cancellationToken).ConfigureAwait(false) is not { } problem) return created;
+        // Nodes that exist already may have been disconnected on purpose.
+        MachineProblem.Report([problem with { IsFatal = before.Count == 0 }], progress);
+        return created;
+    }
+
+    private async Task RedirectQueriesAsync(CancellationToken cancellationToken)
+    {
+        var script = NodeNameServers.Script(spec, NameServers.Read());
+        foreach (var n in spec.NodeNumbers)
+        {
+            var result =
+                await Tool.RunInAsync([$"--net=/run/netns/{ClusterNetwork.NodeNamespace(n)}"], ["sh", "-e"], script, cancellationToken)
+                .ConfigureAwait(false);
+            if (result.ExitCode != 0)
+                progress.Line("!", "network", $"{ClusterNetwork.NodeName(n)} cannot resolve names: {result.Error.Split('\n')[0]}");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Network;
+
+/// <summary>The machine's side of the nodes' way to the API and to other networks. <c>way-out.sh</c> has the rules.</summary>
+internal static class WayOut
+{
+    public static string Script { get; } = ReadScript();
+
+    /// <summary>Creates or repairs it. Call it when the <see cref="BridgeNetwork"/> exists.</summary>
+    public static Task OpenAsync(ClusterSpec spec, CancellationToken cancellationToken) => RunAsync("open", spec, cancellationToken);
+
+    /// <summary>Restores the machine's rules and forwarding settings.</summary>
+    public static Task CloseAsync(ClusterSpec spec, CancellationToken cancellationToken) => RunAsync("close", spec, cancellationToken);
+
+    /// <summary>Why it does not work; empty if it does.</summary>
+    public static async Task<string> FindDamageAsync(ClusterSpec spec, CancellationToken cancellationToken) =>
+        (await RunAsync("check", spec, cancellationToken).ConfigureAwait(false)).Trim();
+
+    /// <summary>The variables that the script needs.</summary>
+    public static (string Name, string Value)[] Variables(ClusterSpec spec) =>
+    [
+        ("device", BridgeNetwork.MachineDevice), ("network", spec.NodeCidr), ("address", spec.Network.ControlPlane),
+        ("api_ports", $"{ClusterNetwork.LoadBalancerPort}:{ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas)}"),
+        ("resolver_port", spec.HasResolver ? $"{ResolverProcess.Port}" : ""),
+    ];
+
+    private static async Task<string> RunAsync(string action, ClusterSpec spec, CancellationToken cancellationToken)
+    {
+        var result = await Tool.RunAsync("sh", ["-c", Script, "way-out", action], null, Variables(spec), cancellationToken)
+            .ConfigureAwait(false);
+        return (result with { Command = $"way-out.sh {action}" }).Require();
+    }
+
+    private static string ReadScript()
+    {
+        using var reader = new StreamReader(typeof(WayOut).Assembly.GetManifestResourceStream("way-out.sh")!);
+        return reader.ReadToEnd();
+    }
+}

@@ -1,0 +1,47 @@
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
+
+namespace MiniKube.Cluster.Tests;
+
+public sealed class RegistryMirrorTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("mk-mirrors-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("https://mirror.example/", "docker.io", "https://mirror.example", "false")]
+    [InlineData("index.docker.io=http://10.89.0.1:5000", "docker.io", "http://10.89.0.1:5000", "false")]
+    [InlineData("ghcr.io=https://harbor.example/v2/ghcr", "ghcr.io", "https://harbor.example/v2/ghcr", "true")]
+    [InlineData("a.example:5000=https://b.example/\"x", "a.example:5000", "https://b.example/%22x", "false")]
+    public void A_mirror_becomes_a_file_of_containerd(string flag, string registry, string host, string isWholePath)
+    {
+        Write(flag);
+        Assert.EndsWith($"[host.\"{host}\"]\n  capabilities = [\"pull\", \"resolve\"]\n  override_path = {isWholePath}\n",
+            File.ReadAllText($"{_folder}/{registry}/hosts.toml"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("mirror.example", "must be URL or REGISTRY=URL")]
+    [InlineData("ftp://mirror.example", "must be URL or REGISTRY=URL")]
+    [InlineData("..=https://mirror.example", "must be URL or REGISTRY=URL")]
+    [InlineData("https://me:secret@mirror.example", "must not contain a user or password")]
+    [InlineData("http://localhost:5000", "localhost is the node itself")]
+    public void A_bad_mirror_is_refused(string flag, string message) =>
+        Assert.Contains(message, Assert.Throws<ClusterException>(new ClusterSpec { RegistryMirrors = [flag] }.Validate).Message,
+            StringComparison.Ordinal);
+
+    [Fact]
+    public void Only_our_own_files_are_replaced_and_removed()
+    {
+        var own = Path.Combine(Directory.CreateDirectory($"{_folder}/quay.io").FullName, "hosts.toml");
+        File.WriteAllText(own, "server = \"https://quay.io\"");
+        Write("https://mirror.example");
+        Assert.Contains(own, Assert.Throws<ClusterException>(() => Write("quay.io=https://mirror.example")).Message,
+            StringComparison.Ordinal);
+        Write();
+        Assert.Equal([own], Directory.GetFiles(_folder, "*", SearchOption.AllDirectories));
+    }
+
+    private void Write(params string[] flags) => RegistryMirror.Write(_folder, flags.Select(RegistryMirror.Parse));
+}
