@@ -79,6 +79,7 @@ tests:
       - { series: 'mk_doctor_findings{check="DefaultAccountIsAdmin"}', values: 0 1 }
       - { series: 'mk_doctor_findings{check="PasswordInConfigMap"}', values: 0 1 }
       - { series: 'mk_doctor_findings{check="SecretsNotEncrypted"}', values: 0 1 }
+      - { series: 'mk_doctor_findings{check="MachineNotFit"}', values: 0 1 }
       - { series: 'mk_doctor_findings{check="KernelFeatureMissing"}', values: 0 1 }
       - { series: 'mk_doctor_findings{check="MachineLimitTooLow"}', values: 0 1 }
     promql_expr_test:
@@ -96,5 +97,6 @@ tests:
           - { labels: '{alertname="DefaultAccountIsAdmin"}', value: 1 }
           - { labels: '{alertname="PasswordInConfigMap"}', value: 1 }
           - { labels: '{alertname="SecretsNotEncrypted"}', value: 1 }
+          - { labels: '{alertname="MachineNotFit"}', value: 1 }
           - { labels: '{alertname="KernelFeatureMissing"}', value: 1 }
           - { labels: '{alertname="MachineLimitTooLow"}', value: 1 }

@@ -207,6 +207,10 @@ groups:
         expr: mk_doctor_findings{check="SecretsNotEncrypted"} > 0
         labels: { severity: warning }
         annotations: { summary: Secrets are not encrypted in the store., fix: mk doctor }
+      - alert: MachineNotFit
+        expr: mk_doctor_findings{check="MachineNotFit"} > 0
+        labels: { severity: warning }
+        annotations: { summary: "The machine's networks, firewall, disk or programs get in the way of the cluster.", fix: mk doctor }
       - alert: KernelFeatureMissing
         expr: mk_doctor_findings{check="KernelFeatureMissing"} > 0
         labels: { severity: critical }

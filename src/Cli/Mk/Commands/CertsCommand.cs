@@ -3,6 +3,7 @@ using System.Globalization;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -43,13 +44,16 @@ public static class CertsCommand
         {
             validity, state,
         };
-        command.SetAction(async (result, _) =>
+        command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             var period = ShortDuration.Parse(result.GetValue(validity)!);
             if (period <= TimeSpan.Zero) throw new CommandException("--validity must be more than 0");
-            var pki = new ClusterPki(cluster.Paths, time, new Progress(Console.Error, time)) { Validity = period };
+            var progress = new Progress(Console.Error, time);
+            var pki = new ClusterPki(cluster.Paths, time, progress) { Validity = period };
             var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
+            if (await SudoUser.FindAsync(cancellationToken) is { } user)
+                await new UserKubeconfig(user, cluster.Paths, progress).AddAsync(cancellationToken);
             await Console.Out.WriteLineAsync($"{renewed} certificates renewed");
             if (pki.HasSkippedNode) throw new CommandException("some nodes still have their old certificates");
         });

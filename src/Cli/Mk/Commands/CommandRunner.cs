@@ -62,6 +62,7 @@ public static class CommandRunner
         };
         if (parsed.Errors is [var first, ..] && !args.Contains("--help") && !args.Contains("-h"))
             throw new CommandLineException(Mistake(parsed, first));
+        RootCommands.Prepare(parsed, args);
         return await parsed.InvokeAsync(configuration);
     }
 

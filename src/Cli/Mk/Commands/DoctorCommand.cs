@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -15,14 +16,31 @@ public static class DoctorCommand
             HelpName = "FORMAT",
         }.AcceptOnlyFromAmong("prometheus");
         var state = StateOption.Create();
-        var command = new Command("doctor", "Find what is wrong or risky in the cluster, and how to fix it") { output, state };
+        var command = new Command("doctor", "Find what is wrong or risky in the cluster or on this machine, and how to fix it")
+        {
+            output, state,
+        };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            var findings = Examination.Of(await FactsReader.ReadAsync(cluster, time, cancellationToken));
+            var paths = ClusterPaths.From(result.GetValue(state));
+            var hasCluster = File.Exists(paths.SpecFile);
+            var findings = hasCluster
+                ? Examination.Of(await FactsReader.ReadAsync(LocalCluster.Open(paths, time), time, cancellationToken))
+                : await ExamineMachineAsync(paths, time, cancellationToken);
             await Console.Out.WriteAsync(result.GetValue(output) is null ? Diagnosis.Text(findings) : Diagnosis.Metrics(findings));
+            if (!hasCluster)
+                throw new CommandException($"no cluster found in {paths.Root}, so only this machine was checked; start one with `mk up`");
             return findings.SelectMany(f => f.Findings).Any(f => f.Severity == Severity.Error) ? 1 : 0;
         });
         return command;
+    }
+
+    /// <summary>Without a cluster, the machine is checked for the one that <c>mk up</c> would start.</summary>
+    private static async Task<IReadOnlyList<CheckResult>> ExamineMachineAsync(ClusterPaths paths, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        var cluster = new LocalCluster(await LocalMachine.AdaptAsync(new ClusterSpec(), [], cancellationToken), paths, time);
+        var machine = new MachineFacts { Problems = await LocalMachine.InspectAsync(cluster, cancellationToken) };
+        return [.. Examination.Of(new Facts { Now = time.GetUtcNow(), Machine = machine }).Where(r => r.Check == Examination.MachineIsFit)];
     }
 }

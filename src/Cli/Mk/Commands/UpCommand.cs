@@ -1,6 +1,8 @@
 using System.CommandLine;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -29,27 +31,39 @@ public sealed class UpCommand
     /// <summary>For deploy/compose/console, not for users.</summary>
     private readonly Option<string?> _containers = new("--container-network") { Hidden = true };
 
+    private readonly NetworkOptions _networks = new();
+    private readonly TimeoutOption _timeout = new("each of the API, the nodes and the add-ons", LocalCluster.DefaultTimeout);
+    private readonly Option<string?> _state = StateOption.Create();
+
     public static Command Build(TimeProvider time)
     {
-        var (up, state) = (new UpCommand(), StateOption.Create());
+        var up = new UpCommand();
         var command = new Command("up", "Start a local cluster, or whatever part of it is not running")
         {
             up._nodes, up._stores, up._apiServers, up._schedulers, up._managers, up._cloudManagers, up._layout, up._dualStack,
-            up._proxyMode, up._console, up._containers, state,
+            up._proxyMode, up._console, up._containers,
         };
-        command.SetAction(async (result, cancellationToken) =>
-        {
-            var paths = ClusterPaths.From(result.GetValue(state));
-            var cluster = new LocalCluster(up.Apply(result, ClusterSpec.Load(paths) ?? up.Defaults(result)), paths, time);
-            var progress = new Progress(Console.Error, time);
-            await cluster.StartAsync(progress, cancellationToken);
-            await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
-            await Console.Out.WriteLineAsync($"\nThe cluster is ready after {progress.Elapsed.TotalSeconds:0.0}s. {Usage(cluster)}");
-            if (ConsoleProcess.Url(cluster.Spec, paths) is { } url)
-                await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");
-            return 0;
-        });
+        foreach (var option in up._networks.All.Append(up._timeout).Append(up._state)) command.Options.Add(option);
+        command.SetAction((result, cancellationToken) => up.RunAsync(result, time, cancellationToken));
         return command;
+    }
+
+    private async Task RunAsync(ParseResult result, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var progress = new Progress(Console.Error, time);
+        var paths = ClusterPaths.From(result.GetValue(_state));
+        var saved = ClusterSpec.Load(paths);
+        var spec = await LocalMachine.AdaptAsync(Apply(result, saved ?? Defaults(result)), saved is null ? _networks.Given(result) : null,
+            cancellationToken);
+        var user = await SudoUser.FindAsync(cancellationToken);
+        var cluster = new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = user };
+        await cluster.StartAsync(progress, cancellationToken);
+        var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
+        await Console.Out.WriteLineAsync($"\nThe cluster is ready after {progress.Elapsed.TotalSeconds:0.0}s. "
+            + UpHints.Text(cluster, context, program => Programs.Find(program) is not null));
+        if (ConsoleProcess.Url(cluster.Spec, paths) is { } url)
+            await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");
     }
 
     private ClusterSpec Defaults(ParseResult result)
@@ -60,7 +74,7 @@ public sealed class UpCommand
             : spec;
     }
 
-    private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => spec with
+    private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => _networks.Apply(result, spec) with
     {
         Nodes = result.GetValue(_nodes) ?? spec.Nodes,
         Stores = result.GetValue(_stores) ?? spec.Stores,
@@ -74,24 +88,6 @@ public sealed class UpCommand
         ConsolePort = result.GetValue(_console) ?? spec.ConsolePort,
         ContainerNetwork = result.GetValue(_containers) ?? spec.ContainerNetwork,
     };
-
-    private static string Usage(LocalCluster cluster) => cluster.Spec.HasContainers
-        ? """
-            To use it, in the folder of docker-compose.yml:
-              export KUBECONFIG=$PWD/.mk/admin.conf
-              kubectl get nodes -o wide
-              kubectl apply -f deploy/examples/web.yaml
-              docker compose exec console mk status      # all commands of mk work like this, also `mk get` and `mk apply`
-            """
-        : $"""
-            To use it:
-              export KUBECONFIG={cluster.Paths.AdminKubeconfig}
-              kubectl get nodes -o wide
-              kubectl apply -f deploy/examples/web.yaml
-              {$". {cluster.Paths.EtcdctlEnvironment}",-42} # then: etcdctl endpoint status --cluster -w table
-              ./mk status                                # shows every process and which ones lead; try `./mk kill NAME`
-              {$"./mk ssh {ClusterNetwork.NodeName(cluster.Spec.NodeNumbers[0])}",-42} # then: crictl ps, systemctl status kubelet
-            """;
 
     private static Option<int?> Count(string name, string description, int value) =>
         new(name) { Description = $"{description} (default {value})", HelpName = "N" };

@@ -5,6 +5,9 @@ namespace MiniKube.Cli.Mk.Doctor;
 /// <summary>Every check, one line each, and what they find.</summary>
 public static class Examination
 {
+    /// <summary>The checks of <c>mk up</c>, which need no cluster.</summary>
+    public static Check MachineIsFit { get; } = new("this machine can run the cluster", "MachineNotFit", MachineChecks.IsFit);
+
     public static IReadOnlyList<Check> Checks { get; } =
     [
         new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges),
@@ -30,6 +33,7 @@ public static class Examination
         new("pods request CPU and memory", "PodWithoutRequests", WorkloadChecks.PodsRequestResources, HasApi),
         new("workloads are not all in one namespace", "EverythingInOneNamespace", WorkloadChecks.UseNamespaces, HasApi),
         new("Deployments have autoscalers", "DeploymentWithFixedReplicas", WorkloadChecks.DeploymentsAreAutoscaled, HasApi),
+        MachineIsFit,
         new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
         new("the limits on files and processes are high enough", "MachineLimitTooLow", MachineChecks.LimitsAreHighEnough),
     ];

@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -34,6 +35,8 @@ public sealed record Facts
 /// <summary>The machine that the cluster runs on.</summary>
 public sealed record MachineFacts
 {
+    public IReadOnlyList<MachineProblem> Problems { get; init; } = [];
+
     /// <summary>Files of /proc and /sys that show missing features of the kernel.</summary>
     public IReadOnlyList<string> MissingKernelFeatures { get; init; } = [];
 

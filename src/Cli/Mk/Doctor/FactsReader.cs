@@ -11,6 +11,7 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Pki;
 
@@ -30,6 +31,7 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = ReadApiAsync(cluster, deadline.Token);
+        var machine = LocalMachine.InspectAsync(cluster, cancellationToken);
         var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
         var isFrozen = Problems.OfApi(processes).Any(p => p.IsOutage);
         if (isFrozen) deadline.CancelAfter(LimitIfFrozen);
@@ -43,7 +45,7 @@ internal static class FactsReader
             CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
             ProvenBackup = ReadProvenBackup(cluster.Paths.Backups),
-            Machine = MachineReader.Read(),
+            Machine = MachineReader.Read() with { Problems = await machine },
         };
     }
 

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -74,8 +75,9 @@ public sealed class LogsCommand(TimeProvider time)
     private IEnumerable<ClusterProcess> Processes(ParseResult arguments)
     {
         var paths = ClusterPaths.From(arguments.GetValue(_state));
-        // Only root can read the state of the local cluster. For other users, the argument always names a pod.
-        return Environment.IsPrivilegedProcess && File.Exists(paths.SpecFile) ? LocalCluster.Open(paths, _time).Processes : [];
+        // For users who cannot read the state of the local cluster, the argument always names a pod.
+        using var spec = RegularFiles.OpenRead(paths.SpecFile);
+        return spec is not null ? LocalCluster.Open(paths, _time).Processes : [];
     }
 
     private async Task<int> PodAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)

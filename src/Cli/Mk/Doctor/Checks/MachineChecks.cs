@@ -12,6 +12,9 @@ internal static class MachineChecks
         ("kernel.pid_max", 32768, "Each container needs several processes and threads."),
     ];
 
+    public static IEnumerable<Finding> IsFit(Facts facts) =>
+        facts.Machine.Problems.Select(p => new Finding(p.IsFatal ? Severity.Error : Severity.Warning, p.Title, p.Why, p.Fix));
+
     public static IEnumerable<Finding> KernelIsComplete(Facts facts) => facts.Machine.MissingKernelFeatures.Select(f =>
         new Finding(Severity.Error, $"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"modprobe {f}"));
 
