@@ -12,13 +12,15 @@ public abstract class ApiCommandTests : IAsyncLifetime
 
     private const string Resources = """
         {"items": [{"metadata": {}, "versions": [{"version": "v1", "resources": [
-          {"resource": "configmaps", "scope": "Namespaced", "responseKind": {"kind": "ConfigMap"}}
+          {"resource": "configmaps", "scope": "Namespaced", "responseKind": {"kind": "ConfigMap"}, "verbs": ["list"]}
         ]}]}]}
         """;
 
     private readonly string _kubeconfig = Path.GetTempFileName();
 
     private protected FakeApi Api { get; private set; } = null!;
+
+    protected string KubeconfigFlag => $"--kubeconfig={_kubeconfig}";
 
     public async Task InitializeAsync()
     {
@@ -67,7 +69,10 @@ public abstract class ApiCommandTests : IAsyncLifetime
     /// <summary>The requests that would change something.</summary>
     private protected IReadOnlyList<SeenRequest> Changes() => [.. Api.Requests.Where(r => r.Method != "GET")];
 
-    protected async Task<(int ExitCode, string Output, string Error)> RunAsync(params string[] arguments)
+    protected Task<(int ExitCode, string Output, string Error)> RunAsync(params string[] arguments) =>
+        RunExactlyAsync([.. arguments, KubeconfigFlag]);
+
+    protected static async Task<(int ExitCode, string Output, string Error)> RunExactlyAsync(string[] arguments)
     {
         var (output, error) = (Console.Out, Console.Error);
         using var printed = new StringWriter();
@@ -76,8 +81,7 @@ public abstract class ApiCommandTests : IAsyncLifetime
         Console.SetError(complained);
         try
         {
-            var exitCode = await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System),
-                [.. arguments, $"--kubeconfig={_kubeconfig}"]);
+            var exitCode = await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), arguments);
             return (exitCode, printed.ToString(), complained.ToString());
         }
         finally

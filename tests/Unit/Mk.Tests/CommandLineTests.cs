@@ -19,6 +19,7 @@ public sealed class CommandLineTests
     [InlineData("create ns x --dry-run -o yaml", "create namespace x --dry-run -o=yaml")]
     [InlineData("rollout undo deploy/web --to-revision 2", "rollout undo deploy/web --to-revision=2")]
     [InlineData("label pod web x-", "label pod web x-")]
+    [InlineData("run --labels= web", "run --labels  web")]
     [InlineData("help", "--help")]
     [InlineData("help rollout undo", "rollout undo --help")]
     public void Words_become_what_the_parser_wants(string words, string expected) =>
@@ -27,12 +28,10 @@ public sealed class CommandLineTests
     [Theory]
     [InlineData("get pods --bogus", "Error: unknown flag: --bogus\nSee 'mk get --help' for usage.")]
     [InlineData("get pods -Z", "Error: unknown shorthand flag: 'Z' in -Z\nSee 'mk get --help' for usage.")]
-    [InlineData("diff -f crd.yaml", "Error: unknown shorthand flag: 'f' in -f\n"
-        + "Use 'kubectl diff' to compare a file with the cluster. 'mk diff' compares two moments.")]
     [InlineData("get pods -o", "Error: flag needs an argument: -o")]
     [InlineData("auth can-i get pods --nope=x", "Error: unknown flag: --nope\nSee 'mk auth can-i --help' for usage.")]
     [InlineData("nonsense", "Error: unknown command \"nonsense\" for \"mk\"\nRun 'mk --help' for usage.")]
-    [InlineData("-n x patch pod web -p {}", "Error: unknown command \"patch\" for \"mk\"\nUse kubectl for this command.")]
+    [InlineData("-n x gte pods", "Error: unknown command \"gte\" for \"mk\"\n\nDid you mean this?\n\tget\n\nRun 'mk --help' for usage.")]
     [InlineData("--bogus x get pods", "Error: unknown flag: --bogus\nSee 'mk --help' for usage.")]
     [InlineData("-v 6 get pods", "Error: unknown shorthand flag: 'v' in -v\nSee 'mk --help' for usage.")]
     [InlineData("rollout bogus", "error: unknown command \"bogus\"\nSee 'mk rollout -h' for help and examples")]

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Handover;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -8,9 +9,6 @@ namespace MiniKube.Cli.Mk.Commands;
 /// </summary>
 public static class CommandLine
 {
-    private static readonly string[] OnlyInKubectl =
-        ["attach", "cp", "debug", "edit", "events", "explain", "expose", "patch", "port-forward", "replace", "run", "set", "top"];
-
     /// <summary>The words as the parser needs them: the command first, and each option with its value after <c>=</c>.</summary>
     /// <exception cref="CommandLineException">No such command or option.</exception>
     public static IReadOnlyList<string> Normalize(RootCommand root, IReadOnlyList<string> words)
@@ -84,17 +82,19 @@ public static class CommandLine
     {
         var (command, name) = (path[^1], NameOf(path));
         if (command.Arguments.Count > 0 || (command.Action is not null && command is not RootCommand)) return;
-        var advice = OnlyInKubectl.Contains(word) ? "Use kubectl for this command." : $"Run '{name} --help' for usage.";
+        var ofKubectl = path.Skip(1).Aggregate((KubectlCommand?)KubectlCommand.ReadRoot(), (at, c) => at?.Subcommand(c.Name));
+        var close = Suggestions.For(word,
+            command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name).Concat(ofKubectl?.SubcommandNames ?? []));
         throw new CommandLineException(command is RootCommand
-            ? $"Error: unknown command \"{word}\" for \"{name}\"\n{advice}"
-            : $"error: unknown command \"{word}\"\nSee '{name} -h' for help and examples");
+            ? $"Error: unknown command \"{word}\" for \"{name}\"\n{close}Run '{name} --help' for usage."
+            : $"error: unknown command \"{word}\"\n{close}See '{name} -h' for help and examples");
     }
 
     private static void Long(string word, List<Option> options, string name, List<string> rest, ref int i, List<string> result)
     {
         var equals = word.IndexOf('=');
         var flag = equals < 0 ? word : word[..equals];
-        var option = Find(options, flag) ?? throw new CommandLineException($"Error: unknown flag: {flag}\n{Advice(name, flag)}");
+        var option = Find(options, flag) ?? throw UnknownFlag(name, flag, word);
         Add(option, flag, equals < 0 ? null : word[(equals + 1)..], rest, ref i, result);
     }
 
@@ -103,8 +103,7 @@ public static class CommandLine
         for (var at = 1; at < word.Length; at++)
         {
             var flag = "-" + word[at];
-            var option = Find(options, flag)
-                ?? throw new CommandLineException($"Error: unknown shorthand flag: '{word[at]}' in {word}\n{Advice(name, flag)}");
+            var option = Find(options, flag) ?? throw UnknownFlag(name, flag, word);
             var tail = word[(at + 1)..];
             if (!TakesValue(option) && !tail.StartsWith('='))
             {
@@ -117,9 +116,10 @@ public static class CommandLine
         }
     }
 
-    private static string Advice(string name, string unknownFlag) => (name, unknownFlag) is ("mk diff", "-f" or "--filename")
-        ? "Use 'kubectl diff' to compare a file with the cluster. 'mk diff' compares two moments."
-        : $"See '{name} --help' for usage.";
+    /// <param name="word">The word that contains the flag.</param>
+    internal static CommandLineException UnknownFlag(string command, string flag, string word) =>
+        new($"Error: unknown {(flag is ['-', var letter] ? $"shorthand flag: '{letter}' in {word}" : $"flag: {flag}")}\n"
+            + $"See '{command} --help' for usage.");
 
     private static void Add(Option option, string flag, string? value, List<string> rest, ref int i, List<string> result)
     {
@@ -129,7 +129,9 @@ public static class CommandLine
             value = rest[++i];
         }
 
-        result.Add(value is null ? flag : $"{flag}={value}");
+        // The parser ignores an empty value after =, and would take the next word instead.
+        if (value is "" && NeedsValue(option)) result.AddRange(flag, value);
+        else result.Add(value is null ? flag : $"{flag}={value}");
     }
 
     /// <summary>Whether the word after the option is its value.</summary>

@@ -4,6 +4,7 @@ using System.ComponentModel;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
 using MiniKube.Cli.Mk.Commands.Completion;
+using MiniKube.Cli.Mk.Commands.Handover;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
@@ -20,8 +21,8 @@ public static class CommandRunner
         try
         {
             if (args is [CompletionCommand.Request, .. var typed]) return await CompletionCommand.AnswerAsync(root, typed);
-            if (CommandLine.CommandOf(root, args) is CommandWithFailureCode command) failure = command.FailureCode;
-            return await InvokeAsync(root, args);
+            failure = FailureCode(root, args);
+            return await Kubectl.TryRunAsync(root, args) ?? await InvokeAsync(root, args);
         }
         catch (CommandLineException e)
         {
@@ -51,9 +52,22 @@ public static class CommandRunner
         }
     }
 
+    private static int FailureCode(RootCommand root, string[] args)
+    {
+        try
+        {
+            return CommandLine.CommandOf(root, args) is CommandWithFailureCode command ? command.FailureCode : 1;
+        }
+        catch (CommandLineException)
+        {
+            return 1; // kubectl may have the command
+        }
+    }
+
     private static async Task<int> InvokeAsync(RootCommand root, string[] args)
     {
-        var parsed = root.Parse(CommandLine.Normalize(root, args));
+        // A word that begins with @ is text, not the name of a file with more words.
+        var parsed = root.Parse(CommandLine.Normalize(root, args), new ParserConfiguration { ResponseFileTokenReplacer = null });
         var configuration = new InvocationConfiguration
         {
             EnableDefaultExceptionHandler = false,

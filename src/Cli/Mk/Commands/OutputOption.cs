@@ -53,8 +53,8 @@ public static class OutputOption
                 "json" => PrettyJson.Format(document) + "\n",
                 "yaml" => PrettyJson.Yaml(document),
                 "name" => string.Concat(Items(document).Select(o => typeOf(o).Named((string)o["metadata"]!["name"]!) + "\n")),
-                "jsonpath" => JsonPathTemplate.Parse(argument).Render(document),
-                "jsonpath-file" => JsonPathTemplate.Parse(File.ReadAllText(argument)).Render(document),
+                "jsonpath" => JsonPathTemplate.Parse(argument).Render(PrettyJson.Sorted(document)!.AsObject()),
+                "jsonpath-file" => JsonPathTemplate.Parse(File.ReadAllText(argument)).Render(PrettyJson.Sorted(document)!.AsObject()),
                 "jsonpath-as-json" =>
                     PrettyJson.Format(
                         new JsonArray(

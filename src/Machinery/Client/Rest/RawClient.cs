@@ -140,6 +140,41 @@ public sealed class RawClient
         }
     }
 
+    /// <summary>Upgrades a connection to SPDY/3.1 for a streaming subresource. The body of the result can be read and written.</summary>
+    /// <param name="protocol">What the streams carry, such as <c>portforward.k8s.io</c>.</param>
+    /// <exception cref="StatusException">The server refused the upgrade.</exception>
+    /// <exception cref="HttpRequestException">The server could not be reached, or did not answer in time.</exception>
+    public async Task<RawStream> ConnectSpdyAsync(string pathAndQuery, string protocol, CancellationToken cancellationToken)
+    {
+        using var limit = Limit(cancellationToken, out var timeout);
+        try
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, _transport.Address(pathAndQuery));
+            (string Name, string Value)[] own =
+            [
+                ("Connection", "Upgrade"), ("Upgrade", "SPDY/3.1"), ("X-Stream-Protocol-Version", protocol),
+                ("User-Agent", _options.UserAgent),
+            ];
+            foreach (var (name, value) in own.Concat(_transport.IdentityHeaders())) request.Headers.TryAddWithoutValidation(name, value);
+            var response = await _transport.Invoker.SendAsync(request, limit.Token);
+            if (response.StatusCode == HttpStatusCode.SwitchingProtocols)
+                return new RawStream(response, await response.Content.ReadAsStreamAsync(limit.Token));
+            using (response)
+            {
+                await response.Content.LoadIntoBufferAsync(MaxErrorBytes, limit.Token);
+                throw ResponseErrors.From(response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token), null);
+            }
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw TimedOut(HttpMethod.Post, pathAndQuery);
+        }
+        finally
+        {
+            timeout.Dispose();
+        }
+    }
+
     /// <summary>
     /// Reads more of a response. The timeout applies to each read, so that a long response may take its time but a stalled one fails.
     /// </summary>

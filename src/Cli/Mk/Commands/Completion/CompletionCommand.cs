@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace MiniKube.Cli.Mk.Commands.Completion;
 
-/// <summary><c>mk completion SHELL</c> prints a script that asks <c>mk __complete</c> for the candidates each time Tab is pressed.</summary>
+/// <summary><c>mk completion SHELL</c> prints a script that asks <c>mk __complete</c> for the candidates at each Tab.</summary>
 internal static class CompletionCommand
 {
     public const string Name = "completion";

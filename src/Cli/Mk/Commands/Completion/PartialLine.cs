@@ -59,7 +59,8 @@ internal sealed class PartialLine
 
         if (_arguments.Count > 0) return [];
         return command.Subcommands.Where(c => !c.Hidden).Select(c => (c.Name, c.Description))
-            .Concat(command.Arguments.Take(1).SelectMany(a => a.GetCompletions(CompletionContext.Empty)).Select(c => (c.Label, (string?)null)));
+            .Concat(command.Arguments.Take(1)
+                .SelectMany(a => a.GetCompletions(CompletionContext.Empty)).Select(c => (c.Label, (string?)null)));
     }
 
     private void Read(string word)
@@ -78,6 +79,7 @@ internal sealed class PartialLine
         else if (CommandLine.NeedsValue(option)) Option = option;
     }
 
-    /// <summary>An option may come before its command.</summary>
-    private Option? Find(string flag) => CommandLine.Find(CommandLine.AllOptions(_path[^1]), flag);
+    /// <summary>An option may come before its command. It then has the meaning that it has for most commands.</summary>
+    private Option? Find(string flag) => CommandLine.Find(_path[^1].Options, flag) ?? CommandLine.AllOptions(_path[^1])
+        .Where(o => o.Name == flag || o.Aliases.Contains(flag)).GroupBy(o => o.Name).MaxBy(g => g.Count())?.First();
 }

@@ -30,7 +30,8 @@ public sealed class CreateCommand
 
     private static IEnumerable<Command> Generators() =>
     [
-        Workloads.Namespace(), Workloads.Deployment(), Workloads.Job(), Workloads.ServiceAccount(), Workloads.DisruptionBudget(),
+        Workloads.Namespace(), Workloads.Deployment(), Workloads.ServiceAccount(), Workloads.DisruptionBudget(),
+        Jobs.Job(), Jobs.CronJob(),
         Configuration.ConfigMap(), Configuration.Secret(), Services.All(),
         Access.Role("Role"), Access.Role("ClusterRole"), Access.Binding("RoleBinding"), Access.Binding("ClusterRoleBinding"),
         Access.Token(),

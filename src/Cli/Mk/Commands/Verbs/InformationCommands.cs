@@ -30,6 +30,7 @@ public static class InformationCommands
             HelpName = "NAMES",
         };
         var output = new Option<string?>("--output", "-o") { Description = "output format: wide|name", HelpName = "FORMAT" };
+        output.CompletionSources.Add("wide", "name");
         var noHeaders = new Option<bool>("--no-headers") { Description = "do not print headers" };
         var command = new Command("api-resources", "Print the supported API resources on the server")
         {

@@ -11,7 +11,13 @@ public static class Generator
 {
     /// <param name="refusal">What kubectl says before the server's refusal; null where it says nothing.</param>
     public static Command Of(Command command, Argument<string[]> words, Func<ParseResult, Words, JsonObject> build, string? refusal,
-        params ReadOnlySpan<string> aliases)
+        params ReadOnlySpan<string> aliases) =>
+        Of(command, words, (_, arguments, given, _) => Task.FromResult(build(arguments, given)), refusal, aliases);
+
+    /// <summary>For an object that is built from others in the cluster.</summary>
+    public static Command Of(Command command, Argument<string[]> words,
+        Func<ApiSession, ParseResult, Words, CancellationToken, Task<JsonObject>> build, string? refusal,
+            params ReadOnlySpan<string> aliases)
     {
         foreach (var alias in aliases) command.Aliases.Add(alias);
         command.Arguments.Add(words);
@@ -21,7 +27,8 @@ public static class Generator
         dryRun.AddTo(command);
         return new Connection().Verb(command, async (session, arguments, cancellation) =>
         {
-            var item = build(arguments, Words.Of(arguments, words));
+            OutputOption.RequireKnown(arguments.GetValue(output));
+            var item = await build(session, arguments, Words.Of(arguments, words), cancellation);
             if (session.NamespaceIsNamed && (string?)item["kind"] is not ("Namespace" or "ClusterRole" or "ClusterRoleBinding"))
                 item["metadata"]!["namespace"] = session.Namespace;
             var catalog = await ResourceCatalog.ReadAsync(session, cancellation);

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 
-/// <summary><c>mk create namespace|serviceaccount|deployment|job|poddisruptionbudget</c>.</summary>
+/// <summary><c>mk create namespace|serviceaccount|deployment|poddisruptionbudget</c>.</summary>
 internal static class Workloads
 {
     public static Command Namespace()
@@ -54,32 +54,6 @@ internal static class Workloads
             }, "deployment:", "deploy", "dep");
     }
 
-    public static Command Job()
-    {
-        var image = new Option<string>("--image") { Description = "image name to run", HelpName = "IMAGE" };
-        return Generator.Of(new Command("job", "Create a job with the specified name") { image },
-            Words.Argument("NAME", "name of the object, and optionally -- COMMAND [args...]"), (arguments, words) =>
-            {
-                var name = words.Name(arguments);
-                var item = Generator.Object("batch/v1", "Job", name);
-                item["spec"] = new JsonObject
-                {
-                    ["template"] = new JsonObject
-                    {
-                        ["metadata"] = new JsonObject(),
-                        ["spec"] = new JsonObject
-                        {
-                            ["containers"] =
-                            new JsonArray(Generator.Container(name, Words.Required(arguments, image), words.After)),
-                            ["restartPolicy"] = "Never"
-                        },
-                    },
-                };
-                item["status"] = new JsonObject();
-                return item;
-            }, "job:");
-    }
-
     public static Command DisruptionBudget()
     {
         var selector = new Option<string>("--selector")
@@ -107,7 +81,7 @@ internal static class Workloads
             }, "poddisruptionbudgets:", "pdb");
     }
 
-    private static JsonNode Amount(string text) =>
+    public static JsonNode Amount(string text) =>
         int.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var number) ? number : text;
 
     private static string NameOf(string image) => image.Split('/')[^1].Split(':', '@')[0];
