@@ -23,10 +23,13 @@ public static class BodyDecoder
         Action<string>? warn = null, JsonExtent? stored = null)
     {
         var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
-        if (isYaml) body = FromYaml(body, kind);
+        List<string> repeated = [];
+        if (isYaml) body = FromYaml(body, kind, repeated);
         var decoded = Read(body, schema, kind, out var dataVersion, out var dataKind, stored);
         if (schema.IsStructural && dataKind.Length == 0) throw ApiErrors.BadRequest(Unrecognized(kind, "Object 'Kind' is missing", body));
         if (schema.IsStructural && dataVersion.Length == 0) throw OtherVersion(dataVersion, kind);
+        if (repeated.Count > 0 && validation == FieldValidation.Strict) repeated = [RepeatedKeys(repeated)];
+        if (repeated.Count > 0) decoded = decoded with { Problems = [.. repeated, .. decoded.Problems] };
         return Finish(decoded, kind, validation, warn);
     }
 
@@ -57,21 +60,18 @@ public static class BodyDecoder
         const string Unknown = "unknown field \"";
         var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
         List<string> repeated = [];
-        var json = FromYaml(yaml, kind, repeated);
+        var json = FromAppliedYaml(yaml, repeated);
         if (repeated.Count > 0 && validation == FieldValidation.Strict)
-            throw ApiErrors.BadRequest(
-                $"error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  {string.Join("\n  ", repeated)}");
+            throw ApiErrors.BadRequest($"error strict decoding YAML: {YamlDocuments.ErrorPrefix}{RepeatedKeys(repeated)}");
         List<string> problems = [];
         var config = Finish(Read(json, schema, kind, out var dataVersion, out var dataKind), kind, FieldValidation.Warn, problems.Add);
         if (problems.Find(p => p.StartsWith(Unknown, StringComparison.Ordinal)) is { } unknown)
             throw ApiErrors.BadRequest(
                 $"failed to create typed patch object ({config["metadata"]?["namespace"]}/{config["metadata"]?["name"]}; "
                 + $"{kind.ApiVersion}, Kind={kind.Kind}): .{unknown[Unknown.Length..^1]}: field not declared in schema");
-        // Later problems, such as unknown fields, have not been recorded.
-        if (problems.Count >= StrictDecoder.MaxProblems) throw ApiErrors.BadRequest($"too many duplicate fields, such as: {problems[0]}");
         if (dataVersion.Length == 0 || dataKind.Length == 0)
             throw ApiErrors.BadRequest("invalid object type: apiVersion and kind must be set");
-        if (validation == FieldValidation.Warn && warn is not null) problems.ForEach(warn);
+        if (validation == FieldValidation.Warn && warn is not null) repeated.ForEach(warn);
         if (keepNulls && json.IndexOf("null"u8) >= 0) RestoreNulls(json, config);
         return config;
     }
@@ -180,17 +180,31 @@ public static class BodyDecoder
         return (version, kind);
     }
 
-    private static byte[] FromYaml(ReadOnlySpan<byte> body, ApiKindAttribute kind, List<string>? repeated = null)
+    private static byte[] FromYaml(ReadOnlySpan<byte> body, ApiKindAttribute kind, List<string> repeated)
     {
         try
         {
-            return YamlDocuments.ToJson(body, repeated);
+            return YamlDocuments.BodyToJson(body, repeated);
         }
         catch (DecodeException e)
         {
-            throw ApiErrors.BadRequest(Unrecognized(kind, $"couldn't get version/kind; json parse error: {e.Message}", body), e);
+            throw ApiErrors.BadRequest(Unrecognized(kind, e.Message[YamlDocuments.ErrorPrefix.Length..], body), e);
         }
     }
+
+    private static byte[] FromAppliedYaml(ReadOnlySpan<byte> body, List<string> repeated)
+    {
+        try
+        {
+            return YamlDocuments.BodyToJson(body, repeated);
+        }
+        catch (DecodeException e)
+        {
+            throw ApiErrors.BadRequest($"error decoding YAML: {e.Message}", e);
+        }
+    }
+
+    private static string RepeatedKeys(List<string> repeated) => $"yaml: unmarshal errors:\n  {string.Join("\n  ", repeated)}";
 
     private static StatusException OtherVersion(string dataVersion, ApiKindAttribute kind) =>
         ApiErrors.BadRequest($"the API version in the data ({dataVersion}) does not match the expected API version ({kind.ApiVersion})");

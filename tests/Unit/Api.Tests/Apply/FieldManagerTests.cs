@@ -223,7 +223,7 @@ public class FieldManagerTests
     [Fact]
     public void Repeated_fields_do_not_hide_an_unknown_one() => A_configuration_with_unknown_repeated_or_missing_fields_is_refused(
         $"apiVersion: apps/v1\n{string.Concat(Enumerable.Repeat("kind: Deployment\n", 101))}size: null", FieldValidation.Ignore,
-        "duplicate field \"kind\"");
+        ".size: field not declared in schema");
 
     [Theory]
     [InlineData("mine", "kubectl/v1.32 (linux)", "mine")]

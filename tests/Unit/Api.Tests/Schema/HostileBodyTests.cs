@@ -23,7 +23,8 @@ public class HostileBodyTests
         { new string('[', 40_000), "exceeded max depth" },
         { string.Concat(Enumerable.Repeat("{a: ", 40_000)), "exceeded max depth" },
         { string.Concat(Enumerable.Repeat("- ", 40_000)), "exceeded max depth" },
-        { "a0: &a0 []\n" + string.Concat(Enumerable.Range(1, 1100).Select(i => $"a{i}: &a{i} [*a{i - 1}]\n")), "exceeded max depth" },
+        { "a0: &a0 []\n" + string.Concat(Enumerable.Range(1, 99).Select(
+            i => $"a{i}: &a{i} {new string('[', 50)}*a{i - 1}{new string(']', 50)}\n")), "exceeded max depth" },
         { $"a: &a {new string('x', 100_000)}\nb: [{string.Join(',', Enumerable.Repeat("*a", 5_000))}]", "excessive aliasing" },
         { "a0: &a0 x\n"
             + string.Concat(Enumerable.Range(1, 30).Select(i => $"a{i}: &a{i} [*a{i - 1}, *a{i - 1}, *a{i - 1}, *a{i - 1}]\n")),
@@ -43,7 +44,7 @@ public class HostileBodyTests
     }
 
     [Theory]
-    [InlineData("a: &x {b: 1, c: 2}\nd: {<<: *x, c: 3}", """{"a":{"b":1,"c":2},"d":{"c":3,"b":1}}""")]
+    [InlineData("a: &x {b: 1, c: 2}\nd: {<<: *x, c: 3}", """{"a":{"b":1,"c":2},"d":{"b":1,"c":3}}""")]
     [InlineData("d: {<<: [{a: 1}, {a: 2, b: 3}]}", """{"d":{"a":1,"b":3}}""")]
     [InlineData("a: &x [1, &y two]\nb: *x\nc: *y\nd: &x 4\ne: *x", """{"a":[1,"two"],"b":[1,"two"],"c":"two","d":4,"e":4}""")]
     [InlineData("", "null")]

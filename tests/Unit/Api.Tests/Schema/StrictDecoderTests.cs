@@ -124,7 +124,7 @@ public class StrictDecoderTests
             """{"apiVersion":"v1","kind":"Pod","spec":{"containers":[{"name":"a","args":["1","yes","x"],"stdin":true,"resources":{"limits":{"cpu":"1"}}}]}}""",
             pod.ToJsonString());
         var error = Assert.Throws<StatusException>(() => BodyDecoder.Decode("a: [1\nb: }"u8, isYaml: true, Pods, FieldValidation.Strict));
-        Assert.Contains("error converting YAML to JSON: yaml:", error.Message, StringComparison.Ordinal);
+        Assert.Contains("(must be of type Pod): yaml: line 1: did not find expected ',' or ']'", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

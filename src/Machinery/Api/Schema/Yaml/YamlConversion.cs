@@ -1,175 +1,205 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
+using static MiniKube.Machinery.Api.Schema.Yaml.YamlTokenKind;
 
 namespace MiniKube.Machinery.Api.Schema.Yaml;
 
-/// <summary>One YAML document on its way to JSON. What has an anchor is written apart and pasted in, there and at each of its aliases, so
-/// that all growth passes one place.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "Each writer is disposed by the call that opens it.")]
-internal sealed class YamlConversion(IParser parser, List<string>? repeated)
+/// <summary>One YAML document on its way to JSON: the grammar, anchors and merge keys. Depth and growth are checked while it is read.
+/// </summary>
+/// <param name="scale">Multiplies the limits on the size of a request body.</param>
+internal sealed class YamlConversion(YamlScanner tokens, List<string>? repeated, int scale)
 {
+    /// <summary>Keys count too. An ordinary document reaches the limit of the decoder first.</summary>
+    private const int MaxNodes = 3 * ApiLimits.ObjectValues;
+
+    private static readonly YamlScalar Empty = new(null);
     private static readonly JsonWriterOptions Writing = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        MaxDepth = ApiLimits.ObjectDepth * 2,
+        MaxDepth = ApiLimits.ReaderDepth * 2,
     };
 
     /// <summary>Null while the value of the anchor is being read.</summary>
-    private readonly Dictionary<string, Fragment?> _anchors = new(StringComparer.Ordinal);
-    private ArrayBufferWriter<byte> _json = new(4096);
-    private Utf8JsonWriter _writer = null!;
-    private long _pasted;
+    private readonly Dictionary<string, YamlValue?> _anchors = new(StringComparer.Ordinal);
+    private readonly YamlProperties _properties = new();
+    private long _copied;
+    private long _nodes;
+    private int _depth;
 
-    /// <param name="Height">How many levels nest in it; 0 for a scalar.</param>
-    private sealed record Fragment(ReadOnlyMemory<byte> Json, int Height)
+    private YamlTokenKind Next => tokens.Peek().Kind;
+
+    /// <summary>Reads a document with its directives. Its end marker, or whatever else follows, is left to the caller.</summary>
+    /// <inheritdoc cref="YamlValue.Write" path="/param"/>
+    /// <exception cref="DecodeException">The text is not YAML, has no JSON form, or exceeds a limit.</exception>
+    public byte[] Run(bool withRepeats)
     {
-        public bool IsMapping => Json.Span[0] == '{';
+        var hasDirectives = Next == Directive;
+        while (Next == Directive) _properties.AddDirective(tokens.Take());
+        if (!Accept(DocumentStart) && hasDirectives) throw Unexpected("<document start>");
+        var root = Next is Directive or DocumentStart or DocumentEnd or StreamEnd ? Empty : Node(inBlock: true);
+        tokens.Peek();
+        var json = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(json, Writing)) root.Write(writer, withRepeats);
+        return json.WrittenSpan.ToArray();
     }
 
-    /// <exception cref="DecodeException">The document has no JSON form, or exceeds a limit.</exception>
-    /// <exception cref="YamlException">The text is not YAML.</exception>
-    public byte[] Run() => Apart(() => Value(0)).Json.ToArray();
-
-    private Fragment Apart(Func<int> write)
+    /// <param name="mayBeUnindented">The node is in a block mapping, where a sequence needs no indentation.</param>
+    private YamlValue Node(bool inBlock, bool mayBeUnindented = false)
     {
-        var (json, writer) = (_json, _writer);
-        _json = new ArrayBufferWriter<byte>(256);
-        using (_writer = new Utf8JsonWriter(_json, Writing))
+        CountNode();
+        if (Next == Alias) return Aliased(tokens.Take().Text);
+        var anchor = Next == Anchor ? tokens.Take().Text : null;
+        var tag = Next == Tag ? _properties.Resolve(tokens.Take()) : null;
+        if (anchor is null && Next == Anchor) anchor = tokens.Take().Text;
+        if (anchor is not null) _anchors[anchor] = null;
+        CheckDepth(_depth++);
+        YamlValue value = Next switch
         {
-            var height = write();
-            _writer.Flush();
-            var result = new Fragment(_json.WrittenMemory, height);
-            (_json, _writer) = (json, writer);
-            return result;
-        }
+            Plain or Text => Scalar(tokens.Take(), tag),
+            Dash when mayBeUnindented => BlockItems(isIndented: false),
+            BlockSequence when inBlock => BlockItems(isIndented: true),
+            BlockMapping when inBlock => BlockMembers(),
+            FlowSequence => FlowItems(),
+            FlowMapping => FlowMembers(),
+            _ when anchor is not null || tag is not null => Scalar(new YamlToken(Plain, 0), tag),
+            _ => throw Unexpected("node content"),
+        };
+        _depth--;
+        if (anchor is not null) _anchors[anchor] ??= value;
+        return value;
     }
 
-    /// <summary>Writes the next value and returns its height.</summary>
-    private int Value(int depth)
+    private static YamlScalar Scalar(YamlToken token, string? tag) => new(YamlScalars.Resolve(token.Text, tag, token.Kind == Plain))
     {
-        if (parser.TryConsume<AnchorAlias>(out var alias)) return Paste(Find(alias), depth);
-        var node = parser.Consume<NodeEvent>();
-        if (node.Anchor.IsEmpty) return Write(node, depth);
-        _anchors[node.Anchor.Value] = null;
-        var value = Apart(() => Write(node, depth));
-        _anchors[node.Anchor.Value] = value;
-        return Paste(value, depth);
+        IsMerge = token.Text == "<<" && (tag is null ? token.Kind == Plain : tag is "!" or YamlProperties.CoreTags + "merge"),
+    };
+
+    private YamlValue Aliased(string name)
+    {
+        if (!_anchors.TryGetValue(name, out var value)) throw YamlDocuments.Fault($"unknown anchor '{name}' referenced");
+        if (value is null) throw YamlDocuments.Fault($"anchor '{name}' value contains itself");
+        CheckDepth(_depth + value.Height);
+        CountCopy(value.Size);
+        return value;
     }
 
-    private int Write(NodeEvent node, int depth)
+    private YamlSequence BlockItems(bool isIndented)
     {
-        if (node is Scalar scalar)
+        var sequence = new YamlSequence();
+        if (isIndented) tokens.Take();
+        while (Accept(Dash))
+            sequence.Add(Next is Dash or BlockEnd || (!isIndented && Next is Key or Value) ? Nothing() : Node(inBlock: true));
+        return !isIndented || Accept(BlockEnd) ? sequence : throw Unexpected("'-' indicator");
+    }
+
+    private YamlMapping BlockMembers()
+    {
+        var mapping = new YamlMapping();
+        tokens.Take();
+        while (!Accept(BlockEnd))
         {
-            YamlScalars.Write(_writer, scalar);
-            return 0;
-        }
-
-        CheckDepth(depth + 1);
-        return 1 + (node is MappingStart ? Members(depth + 1) : Elements(depth + 1));
-    }
-
-    private int Elements(int depth)
-    {
-        var height = 0;
-        _writer.WriteStartArray();
-        while (!parser.TryConsume<SequenceEnd>(out _)) height = Math.Max(height, Value(depth));
-        _writer.WriteEndArray();
-        return height;
-    }
-
-    // "<<" merges other mappings in; what the mapping says itself wins.
-    private int Members(int depth)
-    {
-        var height = 0;
-        var own = new HashSet<string>(StringComparer.Ordinal);
-        List<Fragment>? merged = null;
-        _writer.WriteStartObject();
-        while (!parser.TryConsume<MappingEnd>(out _))
-        {
-            if (!parser.TryConsume<Scalar>(out var key)) throw YamlDocuments.Fault("invalid map key", parser.Current?.Start.Line);
-            if (key is { Value: "<<", Style: ScalarStyle.Plain })
-            {
-                Merged(merged ??= [], depth);
-                continue;
-            }
-
-            if (!own.Add(key.Value) && repeated?.Count < StrictDecoder.MaxProblems)
-                repeated.Add($"line {key.Start.Line}: key \"{key.Value}\" already set in map");
-            _writer.WritePropertyName(key.Value);
-            height = Math.Max(height, Value(depth));
+            if (!Accept(Key)) throw Unexpected("key");
+            AddMember(mapping, Next is Key or Value or BlockEnd ? Nothing() : Node(inBlock: true, mayBeUnindented: true), BlockEnd);
         }
 
-        foreach (var source in merged ?? []) height = Math.Max(height, Merge(source, own, depth));
-        _writer.WriteEndObject();
-        return height;
+        return mapping;
     }
 
-    private void Merged(List<Fragment> sources, int depth)
+    private YamlSequence FlowItems()
     {
-        if (parser.TryConsume<SequenceStart>(out _))
-        {
-            while (!parser.TryConsume<SequenceEnd>(out _)) sources.Add(Source(depth));
-        }
-        else
-        {
-            sources.Add(Source(depth));
-        }
+        var sequence = new YamlSequence();
+        tokens.Take();
+        for (var isFirst = true; HasFlowEntry(FlowSequenceEnd, isFirst); isFirst = false)
+            sequence.Add(Next == Key ? FlowPair() : Node(inBlock: false));
+        return sequence;
     }
 
-    private Fragment Source(int depth)
+    /// <summary>An item <c>key: value</c> without braces.</summary>
+    private YamlMapping FlowPair()
     {
-        var line = parser.Current?.Start.Line;
-        var source = parser.TryConsume<AnchorAlias>(out var alias) ? Find(alias) : Apart(() => Value(depth));
-        return source.IsMapping ? source : throw YamlDocuments.Fault("map merge requires map or sequence of maps as the value", line);
+        var mapping = new YamlMapping();
+        _depth++;
+        AddFlowMember(mapping, FlowSequenceEnd);
+        _depth--;
+        return mapping;
     }
 
-    private int Merge(Fragment source, HashSet<string> own, int depth)
+    private YamlMapping FlowMembers()
     {
-        CheckDepth(depth + source.Height - 1);
-        Count(source.Json.Length);
-        var reader = new Utf8JsonReader(source.Json.Span, new JsonReaderOptions { MaxDepth = ApiLimits.ObjectDepth * 2 });
-        reader.Read();
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-        {
-            var name = reader.GetString()!;
-            reader.Read();
-            var start = (int)reader.TokenStartIndex;
-            reader.Skip();
-            if (!own.Add(name)) continue;
-            _writer.WritePropertyName(name);
-            _writer.WriteRawValue(source.Json.Span[start..(int)reader.BytesConsumed], skipInputValidation: true);
-        }
-
-        return source.Height - 1;
+        var mapping = new YamlMapping();
+        tokens.Take();
+        for (var isFirst = true; HasFlowEntry(FlowMappingEnd, isFirst); isFirst = false) AddFlowMember(mapping, FlowMappingEnd);
+        return mapping;
     }
 
-    private Fragment Find(AnchorAlias alias)
+    private bool HasFlowEntry(YamlTokenKind end, bool isFirst)
     {
-        var (name, line) = (alias.Value.Value, alias.Start.Line);
-        if (!_anchors.TryGetValue(name, out var value)) throw YamlDocuments.Fault($"unknown anchor '{name}' referenced", line);
-        return value ?? throw YamlDocuments.Fault($"anchor '{name}' value contains itself", line);
+        if (Next != end && !isFirst && !Accept(Comma)) throw Unexpected(end == FlowSequenceEnd ? "',' or ']'" : "',' or '}'");
+        return !Accept(end);
     }
 
-    private int Paste(Fragment value, int depth)
+    private void AddFlowMember(YamlMapping mapping, YamlTokenKind end) =>
+        AddMember(mapping, Accept(Key) && (Next is Value or Comma || Next == end) ? Nothing() : Node(inBlock: false), end);
+
+    /// <summary>Reads the value of a key.</summary>
+    /// <param name="end">What closes the enclosing collection.</param>
+    private void AddMember(YamlMapping mapping, YamlValue key, YamlTokenKind end)
     {
-        CheckDepth(depth + value.Height);
-        Count(value.Json.Length);
-        _writer.WriteRawValue(value.Json.Span, skipInputValidation: true);
-        return value.Height;
+        var (line, inBlock) = (tokens.Peek().Line, end == BlockEnd);
+        var hasValue = Accept(Value) && Next != end && (inBlock ? Next is not (Key or Value) : Next != Comma);
+        var isAlias = Next == Alias;
+        if (hasValue) line = tokens.Peek().Line;
+        var value = hasValue ? Node(inBlock, mayBeUnindented: inBlock) : Nothing();
+        if (key is not YamlScalar scalar) throw YamlDocuments.Fault("invalid map key: a key cannot be a mapping or a sequence", line + 1);
+        if (scalar.Value is null) throw YamlDocuments.Fault("unsupported map key of type: null", line + 1);
+        if (!scalar.IsMerge) Set(mapping, new YamlMember(YamlScalars.KeyText(scalar.Value), scalar.Value is string, value, line));
+        else if (value is not YamlSequence sources || isAlias) Merge(mapping, value);
+        else foreach (var source in Enumerable.Reverse(sources.Items)) Merge(mapping, source);
     }
 
-    private void Count(int bytes)
+    /// <summary>As in Kubernetes, and unlike in the specification, merged members replace those that come before the merge key.</summary>
+    private void Merge(YamlMapping mapping, YamlValue source)
     {
-        _pasted += bytes;
-        if (_pasted > ApiLimits.YamlAliasBytes) throw YamlDocuments.Fault("document contains excessive aliasing");
+        if (source is not YamlMapping other) throw YamlDocuments.Fault("map merge requires map or sequence of maps as the value");
+        CountCopy(other.Members.Count * 4L);
+        foreach (var member in other.Members) Set(mapping, member with { IsMerged = true });
+    }
+
+    private void Set(YamlMapping mapping, YamlMember member)
+    {
+        if (!mapping.Set(member) && repeated?.Count < StrictDecoder.MaxProblems)
+            repeated.Add($"line {member.Line + 1}: key {(member.KeyIsString ? $"\"{member.Name}\"" : member.Name)} already set in map");
+    }
+
+    private YamlScalar Nothing()
+    {
+        CountNode();
+        return Empty;
+    }
+
+    private bool Accept(YamlTokenKind kind)
+    {
+        if (Next != kind) return false;
+        tokens.Take();
+        return true;
+    }
+
+    private DecodeException Unexpected(string expected) => YamlDocuments.Fault($"did not find expected {expected}", tokens.Peek());
+
+    private void CountNode()
+    {
+        if (++_nodes > (long)MaxNodes * scale) throw YamlDocuments.Fault($"more than {(long)ApiLimits.ObjectValues * scale} values");
+    }
+
+    private void CountCopy(long bytes)
+    {
+        _copied += bytes;
+        if (_copied > (long)ApiLimits.YamlAliasBytes * scale) throw YamlDocuments.Fault("document contains excessive aliasing");
     }
 
     private static void CheckDepth(int depth)
     {
-        if (depth > ApiLimits.ObjectDepth) throw YamlDocuments.Fault($"exceeded max depth of {ApiLimits.ObjectDepth}");
+        if (depth >= ApiLimits.ReaderDepth) throw YamlDocuments.Fault($"exceeded max depth of {ApiLimits.ReaderDepth}");
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using MiniKube.Machinery.Api.Cel.Values;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
@@ -10,21 +11,53 @@ namespace MiniKube.Machinery.Api.Schema.Yaml;
 /// <summary>Which JSON value a YAML scalar is: quoted ones are strings, plain ones are what they look like.</summary>
 public static class YamlScalars
 {
-    public static void Write(Utf8JsonWriter writer, Scalar scalar)
-    {
-        var (text, tag) = (scalar.Value, scalar.Tag.IsEmpty ? null : scalar.Tag.Value);
-        if (tag == "tag:yaml.org,2002:binary") writer.WriteStringValue(FromBinary(text));
-        else if (scalar.Style != ScalarStyle.Plain || tag == "tag:yaml.org,2002:str") writer.WriteStringValue(text);
-        else if (IsNull(text)) writer.WriteNullValue();
-        else if (AsBoolean(text) is { } flag) writer.WriteBooleanValue(flag);
-        else if (AsInteger(text) is { } number) writer.WriteNumberValue((decimal)number);
-        else if (AsFloat(text) is { } real) writer.WriteNumberValue(real);
-        else writer.WriteStringValue(text);
-    }
+    public static void Write(Utf8JsonWriter writer, Scalar scalar) =>
+        WriteValue(writer, Resolve(scalar.Value, scalar.Tag.IsEmpty ? null : scalar.Tag.Value, scalar.Style == ScalarStyle.Plain));
 
     /// <summary>Whether a string must be quoted to stay one.</summary>
-    public static bool LooksTyped(string text) =>
-        IsNull(text) || AsBoolean(text) is not null || AsInteger(text) is not null || AsFloat(text) is not null;
+    public static bool LooksTyped(string text) => text == "<<" || ResolvePlain(text) is not string;
+
+    /// <returns>Null, a <c>bool</c>, an <c>Int128</c>, a <c>double</c> or a <c>string</c>. Timestamps are strings.</returns>
+    /// <exception cref="DecodeException">The text does not fit the tag.</exception>
+    internal static object? Resolve(string text, string? tag, bool isPlain)
+    {
+        if (tag is null) return isPlain ? ResolvePlain(text) : text;
+        var wanted = tag.StartsWith(YamlProperties.CoreTags, StringComparison.Ordinal) ? tag[YamlProperties.CoreTags.Length..] : "";
+        if (wanted == "binary") return FromBinary(text);
+        if (wanted is not ("null" or "bool" or "int" or "float")) return text;
+        var value = ResolvePlain(text);
+        var found = value switch { null => "null", bool => "bool", Int128 => "int", double => "float", _ => "str" };
+        if (value is Int128 number && wanted == "float") return (double)number;
+        return found == wanted ? value : throw YamlDocuments.Fault($"cannot decode !!{found} `{text}` as a !!{wanted}");
+    }
+
+    internal static void WriteValue(Utf8JsonWriter writer, object? value)
+    {
+        switch (value)
+        {
+            case string text: writer.WriteStringValue(text); break;
+            case bool flag: writer.WriteBooleanValue(flag); break;
+            case Int128 number: writer.WriteNumberValue((decimal)number); break;
+            case double real when double.IsFinite(real): writer.WriteRawValue(SortedJson.Number(real)); break;
+            case double real:
+                var name = double.IsNaN(real) ? "NaN" : real > 0 ? "+Inf" : "-Inf";
+                throw new DecodeException($"{YamlDocuments.ErrorPrefix}json: unsupported value: {name}", isSyntax: true);
+            default: writer.WriteNullValue(); break;
+        }
+    }
+
+    /// <summary>A key as JSON has it: <c>on</c> is "true" and <c>0644</c> is "420". As in Kubernetes, fractions have 32 bits.</summary>
+    internal static string KeyText(object key) => key switch
+    {
+        bool flag => flag ? "true" : "false",
+        double real when double.IsNaN(real) => ".nan",
+        double real when float.IsInfinity((float)real) => real > 0 ? ".inf" : "-.inf",
+        double real => DoubleText.General(double.Parse(((float)real).ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture)),
+        _ => Convert.ToString(key, CultureInfo.InvariantCulture)!,
+    };
+
+    private static object? ResolvePlain(string text) =>
+        IsNull(text) ? null : AsBoolean(text) ?? (object?)AsInteger(text) ?? (object?)AsFloat(text) ?? text;
 
     private static string FromBinary(string text) => Base64.IsValid(text)
         ? Encoding.UTF8.GetString(Convert.FromBase64String(text))
@@ -59,7 +92,7 @@ public static class YamlScalars
             return ulong.TryParse(digits.AsSpan(2), NumberStyles.AllowBinarySpecifier, CultureInfo.InvariantCulture, out var bits)
                 ? bits
                 : null;
-        if (digits.Length > 1 && digits[0] == '0') return Octal(digits.TrimStart('0').StartsWith('o') ? digits[2..] : digits);
+        if (digits is ['0', _, ..]) return Octal(digits is [_, 'o' or 'O', _, ..] ? digits[2..] : digits);
         return ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;
     }
 
@@ -78,6 +111,10 @@ public static class YamlScalars
     private static double? AsFloat(string text)
     {
         if (text.Length == 0 || !(char.IsAsciiDigit(text[0]) || text[0] is '-' or '+' or '.')) return null;
+        if (text is ".nan" or ".NaN" or ".NAN") return double.NaN;
+        if ((text[0] is '-' or '+' ? text[1..] : text) is ".inf" or ".Inf" or ".INF")
+            return text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
+        if (text[0] != '.') text = text.Replace("_", "", StringComparison.Ordinal);
         if (!text.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or '+' or 'e' or 'E')) return null;
         const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
         return double.TryParse(text, Style, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value) ? value : null;
