@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace MiniKube.Machinery.Client.Rest;
 
 /// <summary>The address of the server and the credentials of the client, from a kubeconfig file or a pod's service account.</summary>
@@ -37,10 +39,20 @@ public sealed record ClientConfig
 
     public string? ProxyUrl { get; init; }
 
+    /// <summary>The proxy if there is no <see cref="ProxyUrl"/>, such as that of the environment. Null connects directly.</summary>
+    public IWebProxy? DefaultProxy { get; init; }
+
     /// <summary>The user to impersonate.</summary>
     public string? ImpersonateUser { get; init; }
 
     public IReadOnlyList<string> ImpersonateGroups { get; init; } = [];
+
+    public string? ImpersonateUid { get; init; }
+
+    public IReadOnlyDictionary<string, IReadOnlyList<string>>? ImpersonateExtra { get; init; }
+
+    /// <summary>Supplies the token or the client certificate. It is not used together with other credentials.</summary>
+    public CredentialSource? Credentials { get; init; }
 }
 
 /// <summary>Where a configuration comes from.</summary>

@@ -1,6 +1,5 @@
 using System.Text;
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
+using MiniKube.Machinery.Client.KubeConfigs;
 
 namespace MiniKube.Machinery.Client.Rest;
 
@@ -11,73 +10,69 @@ public static class KubeConfigFile
     /// <exception cref="KubeConfigException">The file is absent, unreadable or incomplete.</exception>
     public static ClientConfig Load(string path, string? context = null)
     {
+        var file = KubeConfigDocument.Load(path);
+        var name = context ?? file.CurrentContext;
+        if (string.IsNullOrEmpty(name)) throw new KubeConfigException($"{path}: no current-context is set");
+        var chosen = file.Context(name) ?? throw new KubeConfigException($"{path}: context \"{name}\" does not exist");
+        var cluster = file.Cluster(chosen.Cluster ?? "")
+            ?? throw new KubeConfigException($"{path}: cluster \"{chosen.Cluster}\" does not exist");
+        var user = file.User(chosen.User ?? "") ?? (string.IsNullOrEmpty(chosen.User)
+            ? new KubeConfigUser()
+            : throw new KubeConfigException($"{path}: auth info \"{chosen.User}\" does not exist"));
+        if (user.Exec is not null || user.AuthProvider is not null)
+            throw new KubeConfigException($"{path}: credential plugins (exec, auth-provider) are not supported");
         try
         {
-            using var file = File.OpenRead(path);
-            using var reader = new StreamReader(file);
-            var config = Parse(reader, System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(path)) ?? "/", path, context);
-            return config with { Source = config.Source! with { Written = File.GetLastWriteTimeUtc(file.SafeFileHandle) } };
+            return Resolve(cluster, user) with
+            {
+                Namespace = NonEmpty(chosen.Namespace) ?? "default",
+                Source = new KubeConfigSource(path, name, file.Written),
+            };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or YamlException)
+        catch (KubeConfigException e)
         {
-            throw new KubeConfigException($"error loading config file \"{path}\": {e.Message}", e);
+            throw new KubeConfigException($"{path}: {e.Message}", e);
         }
     }
 
-    private static ClientConfig Parse(TextReader reader, string folder, string path, string? context)
+    /// <summary>The configuration for a cluster and a user. Credential plugins are left to the caller, who may start programs.</summary>
+    /// <exception cref="KubeConfigException">The address or an embedded certificate is malformed.</exception>
+    public static ClientConfig Resolve(KubeConfigCluster cluster, KubeConfigUser user) => new()
     {
-        var stream = new YamlStream();
-        stream.Load(reader);
-        if (stream.Documents.Count == 0 || stream.Documents[0].RootNode is not YamlMappingNode root)
-            throw new KubeConfigException($"{path} is not a kubeconfig file");
-        var name = context ?? Text(root, "current-context");
-        if (string.IsNullOrEmpty(name)) throw new KubeConfigException($"{path}: no current-context is set");
-        var chosen = Named(root, "contexts", "context", name)
-            ?? throw new KubeConfigException($"{path}: context \"{name}\" does not exist");
-        var clusterName = Text(chosen, "cluster") ?? "";
-        var cluster = Named(root, "clusters", "cluster", clusterName)
-            ?? throw new KubeConfigException($"{path}: cluster \"{clusterName}\" does not exist");
-        var userName = Text(chosen, "user") ?? "";
-        var user = Named(root, "users", "user", userName)
-            ?? (userName.Length == 0
-                ? new YamlMappingNode()
-                : throw new KubeConfigException($"{path}: auth info \"{userName}\" does not exist"));
-        return Resolve(cluster, user, Text(chosen, "namespace"), folder, path) with { Source = new KubeConfigSource(path, name, default) };
+        Server = Address(cluster),
+        CertificateAuthority = Pem(cluster.CertificateAuthority, cluster.CertificateAuthorityData, "certificate-authority-data"),
+        TlsServerName = NonEmpty(cluster.TlsServerName),
+        InsecureSkipTlsVerify = cluster.InsecureSkipTlsVerify == true,
+        ProxyUrl = NonEmpty(cluster.ProxyUrl),
+        ClientCertificate = Pem(user.ClientCertificate, user.ClientCertificateData, "client-certificate-data"),
+        ClientKey = Pem(user.ClientKey, user.ClientKeyData, "client-key-data"),
+        Token = NonEmpty(user.Token),
+        TokenFile = NonEmpty(user.TokenFile),
+        Username = NonEmpty(user.Username),
+        Password = user.Password,
+        ImpersonateUser = user.AsUser,
+        ImpersonateGroups = user.AsGroups ?? [],
+        ImpersonateUid = NonEmpty(user.AsUid),
+        ImpersonateExtra = user.AsUserExtra,
+    };
+
+    /// <summary>An address without a scheme uses TLS if the cluster says how to verify it.</summary>
+    private static Uri Address(KubeConfigCluster cluster)
+    {
+        var usesTls = cluster.InsecureSkipTlsVerify == true
+            || (NonEmpty(cluster.CertificateAuthority) ?? NonEmpty(cluster.CertificateAuthorityData)) is not null;
+        var server = cluster.Server ?? "";
+        if (!server.Contains("://", StringComparison.Ordinal)) server = $"{(usesTls ? "https" : "http")}://{server}";
+        return Uri.TryCreate(server, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"
+            ? uri
+            : throw new KubeConfigException($"\"{cluster.Server}\" is not a valid server address");
     }
 
-    private static ClientConfig Resolve(YamlMappingNode cluster, YamlMappingNode user, string? ns, string folder, string path)
-    {
-        if (user.Children.ContainsKey("exec") || user.Children.ContainsKey("auth-provider"))
-            throw new KubeConfigException($"{path}: credential plugins (exec, auth-provider) are not supported");
-        var server = Text(cluster, "server");
-        if (!Uri.TryCreate(server, UriKind.Absolute, out var uri))
-            throw new KubeConfigException($"{path}: \"{server}\" is not a valid server address");
-        return new ClientConfig
-        {
-            Server = uri,
-            Namespace = string.IsNullOrEmpty(ns) ? "default" : ns,
-            CertificateAuthority = Pem(cluster, "certificate-authority", folder),
-            TlsServerName = Text(cluster, "tls-server-name"),
-            InsecureSkipTlsVerify = Text(cluster, "insecure-skip-tls-verify") == "true",
-            ProxyUrl = Text(cluster, "proxy-url"),
-            ClientCertificate = Pem(user, "client-certificate", folder),
-            ClientKey = Pem(user, "client-key", folder),
-            Token = Text(user, "token"),
-            TokenFile = Absolute(Text(user, "tokenFile"), folder),
-            Username = Text(user, "username"),
-            Password = Text(user, "password"),
-            ImpersonateUser = Text(user, "as"),
-            ImpersonateGroups = user.Children.TryGetValue("as-groups", out var groups) && groups is YamlSequenceNode list
-                ? [.. list.Select(g => g.ToString())]
-                : [],
-        };
-    }
+    private static PemSource? Pem(string? file, string? data, string key) =>
+        !string.IsNullOrEmpty(data) ? new PemSource(null, Decode(data, key))
+            : string.IsNullOrEmpty(file) ? null : new PemSource(file, null);
 
-    private static PemSource? Pem(YamlMappingNode node, string key, string folder)
-    {
-        if (Text(node, key + "-data") is { Length: > 0 } data) return new PemSource(null, Decode(data, key + "-data"));
-        return Absolute(Text(node, key), folder) is { } file ? new PemSource(file, null) : null;
-    }
+    private static string? NonEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;
 
     private static string Decode(string base64, string key)
     {
@@ -90,19 +85,4 @@ public static class KubeConfigFile
             throw new KubeConfigException($"{key} is not valid base64", e);
         }
     }
-
-    private static string? Absolute(string? path, string folder) =>
-        string.IsNullOrEmpty(path) ? null : System.IO.Path.Combine(folder, path);
-
-    private static YamlMappingNode? Named(YamlMappingNode root, string list, string member, string name)
-    {
-        if (!root.Children.TryGetValue(list, out var node) || node is not YamlSequenceNode items) return null;
-        var found = items.OfType<YamlMappingNode>().FirstOrDefault(i => Text(i, "name") == name);
-        return found is not null && found.Children.TryGetValue(member, out var value)
-            ? value as YamlMappingNode ?? new YamlMappingNode()
-            : null;
-    }
-
-    private static string? Text(YamlMappingNode node, string key) =>
-        node.Children.TryGetValue(key, out var value) && value is YamlScalarNode scalar ? scalar.Value : null;
 }

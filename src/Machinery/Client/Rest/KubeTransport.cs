@@ -15,6 +15,7 @@ internal sealed class KubeTransport : IDisposable
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
     private readonly KubeClientOptions _options;
     private readonly RequestIdentity _identity;
+    private readonly CredentialSource? _credentials;
     private readonly RequestRate _rate;
     private readonly ILogger _log;
 
@@ -23,6 +24,7 @@ internal sealed class KubeTransport : IDisposable
         _options = options;
         Server = config.Server;
         _identity = new RequestIdentity(config, options.TimeProvider);
+        _credentials = config.Credentials;
         _rate = new RequestRate(options.Qps, options.Burst, options.TimeProvider);
         _log = options.LoggerFactory.CreateLogger<KubeTransport>();
         Handler = options.Handler ?? NewHandler(config);
@@ -52,6 +54,8 @@ internal sealed class KubeTransport : IDisposable
             TimeSpan delay;
             string reason;
             if (attempt == 1) timeout.CancelAfter(Timeout.InfiniteTimeSpan);
+            // A plugin may wait for the user to log in, so this comes before the timeout starts.
+            if (_credentials is not null) await _credentials.GetAsync(refused: null, cancellationToken);
             if (!request.PathAndQuery.Contains("watch=true", StringComparison.Ordinal)) await _rate.WaitAsync(cancellationToken);
             if (attempt == 1) timeout.CancelAfter(_options.Timeout);
             right?.Demand();
@@ -100,6 +104,8 @@ internal sealed class KubeTransport : IDisposable
 
     private HttpMessageHandler NewHandler(ClientConfig config) => config switch
     {
+        { Credentials: { } credentials } => new PluginConnections(credentials,
+            given => Connections(config with { ClientCertificate = given.Certificate, ClientKey = given.Key })),
         { ClientCertificate.Path: { } file } => new RenewedConnections(file, () => Connections(config)),
         { ClientCertificate: not null, Source: { } source } =>
             new RenewedConnections(source.Path, () => Connections(Renewed(config, source)), (Connections(config), source.Written)),
@@ -113,8 +119,12 @@ internal sealed class KubeTransport : IDisposable
         return config with { ClientCertificate = now.ClientCertificate, ClientKey = now.ClientKey };
     }
 
-    private SocketsHttpHandler Connections(ClientConfig config) =>
-        config.AdaptConnections is { } adapt ? adapt(UsualConnections(config)) : UsualConnections(config);
+    private HttpMessageHandler Connections(ClientConfig config)
+    {
+        if (config.AdaptConnections is { } adapt) return adapt(UsualConnections(config));
+        var connections = UsualConnections(config);
+        return config.TlsServerName is { Length: > 0 } name ? new NamedServer(name, connections) : connections;
+    }
 
     private SocketsHttpHandler UsualConnections(ClientConfig config) => new()
     {
@@ -130,16 +140,25 @@ internal sealed class KubeTransport : IDisposable
         AllowAutoRedirect = false,
         UseCookies = false,
         ActivityHeadersPropagator = null,
-        UseProxy = config.ProxyUrl is not null,
-        Proxy = config.ProxyUrl is null ? null : new WebProxy(config.ProxyUrl),
+        UseProxy = config.ProxyUrl is not null || config.DefaultProxy is not null,
+        Proxy = config.ProxyUrl is null ? config.DefaultProxy : ProxyAt(config.ProxyUrl),
     };
+
+    /// <summary>The platform ignores a user and a password in the address.</summary>
+    private static WebProxy ProxyAt(string url)
+    {
+        var proxy = new WebProxy(url);
+        if (proxy.Address!.UserInfo.Split(':', 2) is [{ Length: > 0 } user, .. var password])
+            proxy.Credentials = new NetworkCredential(Uri.UnescapeDataString(user), Uri.UnescapeDataString(string.Concat(password)));
+        return proxy;
+    }
 
     private static bool IsRead(HttpMethod method) => method == HttpMethod.Get || method == HttpMethod.Head;
 
     // A request that was not sent can always be repeated. One that may have arrived can be repeated only if it is idempotent.
     private static bool MayRepeat(HttpMethod method, HttpRequestException error)
     {
-        if (error is WriteRightLostException) return false;
+        if (error is WriteRightLostException or { HttpRequestError: HttpRequestError.UserAuthenticationError }) return false;
         if (ConnectionErrors.NothingSent(error)) return true;
         if (error.HttpRequestError is HttpRequestError.SecureConnectionError or HttpRequestError.ConfigurationLimitExceeded) return false;
         return IsRead(method) || method == HttpMethod.Put || method == HttpMethod.Delete;

@@ -17,6 +17,12 @@ internal sealed class RequestIdentity(ClientConfig config, TimeProvider time)
         if (config.ImpersonateUser is not { Length: > 0 } user) yield break;
         yield return ("Impersonate-User", user);
         foreach (var group in config.ImpersonateGroups) yield return ("Impersonate-Group", group);
+        if (config.ImpersonateUid is { } uid) yield return ("Impersonate-Uid", uid);
+        if (config.ImpersonateExtra is null) yield break;
+        foreach (var (key, values) in config.ImpersonateExtra)
+        {
+            foreach (var value in values ?? []) yield return ($"Impersonate-Extra-{Uri.EscapeDataString(key)}", value);
+        }
     }
 
     private AuthenticationHeaderValue? Authorization()
@@ -38,7 +44,7 @@ internal sealed class RequestIdentity(ClientConfig config, TimeProvider time)
                 _token = File.ReadAllText(config.TokenFile).Trim();
                 _tokenRead = time.GetTimestamp();
             }
-            catch (IOException) when (_token is not null)
+            catch (IOException) when ((_token ?? config.Token) is { Length: > 0 })
             {
                 // The last token is used until the file can be read again.
             }

@@ -28,6 +28,12 @@ internal sealed class TransportSecurity
         };
         if (config.ClientCertificate is null) return options;
         _ = security.Certificate();
+        if (security.WithIntermediates() is { } chain)
+        {
+            options.ClientCertificateContext = chain;
+            return options;
+        }
+
         options.LocalCertificateSelectionCallback = (_, _, _, _, _) => security.Certificate();
         return options;
     }
@@ -79,7 +85,16 @@ internal sealed class TransportSecurity
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerPurpose));
         foreach (var link in sent?.ChainElements ?? Enumerable.Empty<X509ChainElement>())
             chain.ChainPolicy.ExtraStore.Add(link.Certificate);
-        return chain.Build(certificate);
+        // As in Go, every certificate of the bundle is trusted, also an intermediate authority or the server's own certificate.
+        return chain.Build(certificate) || (chain.ChainStatus.All(s => s.Status == X509ChainStatusFlags.PartialChain)
+            && chain.ChainElements.Any(link => authorities.Any(a => a.RawDataMemory.Span.SequenceEqual(link.Certificate.RawData))));
+    }
+
+    /// <summary>Null unless intermediate authorities follow the client's certificate. The server may not know them.</summary>
+    private SslStreamCertificateContext? WithIntermediates()
+    {
+        var all = Authorities(_config.ClientCertificate!);
+        return all.Count < 2 ? null : SslStreamCertificateContext.Create(Certificate(), [.. all.Skip(1)], offline: true);
     }
 
     // Called for each handshake, so that the next connection uses a renewed certificate.
