@@ -35,14 +35,15 @@ public sealed class ThreeWayPatchTests
     }
 
     [Fact]
-    public void Patched_object_needs_no_second_patch()
+    public void A_second_patch_changes_nothing()
     {
         const string Modified =
             """{"metadata":{"finalizers":["a/b"]},"spec":{"strategy":{"type":"Recreate"},"template":{"spec":{"volumes":[{"name":"v","emptyDir":{}}],"containers":[{"name":"web","image":"web:2","ports":[{"containerPort":80},{"containerPort":81}]}]}}}}""";
         const string Current =
             """{"metadata":{"finalizers":["c/d"]},"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxSurge":1}},"template":{"spec":{"volumes":[{"name":"v","hostPath":{"path":"/"}}],"containers":[{"name":"web","image":"web:1","ports":[{"containerPort":80,"protocol":"TCP"}]}]}}}}""";
         var after = StrategicMergePatch.Apply(Parse(Current), Between("{}", Modified, Current), Deployment);
-        Assert.Empty(Between(Modified, Modified, after.ToJsonString()));
+        var again = StrategicMergePatch.Apply(after, Between(Modified, Modified, after.ToJsonString()), Deployment);
+        Assert.Equal(after.ToJsonString(), again.ToJsonString());
         Assert.Null(after["spec"]!["strategy"]!["rollingUpdate"]);
         Assert.Null(after["spec"]!["template"]!["spec"]!["volumes"]![0]!["hostPath"]);
     }

@@ -1,7 +1,8 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.Kubeconfigs;
+using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -42,11 +43,29 @@ public sealed class Connection
             HelpName = "TIME"
         };
 
+    // These are rarely used, and would fill the help of every verb. docs/files.md lists them.
+    private readonly Option<string?> _clusterName = new("--cluster") { Hidden = true };
+    private readonly Option<string?> _userName = new("--user") { Hidden = true };
+    private readonly Option<string?> _uid = new("--as-uid") { Hidden = true };
+    private readonly Option<string?> _authority = new("--certificate-authority") { Hidden = true };
+    private readonly Option<string?> _certificate = new("--client-certificate") { Hidden = true };
+    private readonly Option<string?> _key = new("--client-key") { Hidden = true };
+    private readonly Option<string?> _serverName = new("--tls-server-name") { Hidden = true };
+    private readonly Option<string?> _username = new("--username") { Hidden = true };
+    private readonly Option<string?> _password = new("--password") { Hidden = true };
+    private readonly Option<bool> _insecure = new("--insecure-skip-tls-verify") { Hidden = true };
+
     /// <summary>Adds the options to a verb, and an action that gets a session opened with them.</summary>
     public Command Verb(Command command, Func<ApiSession, ParseResult, CancellationToken, Task<int>> act)
     {
-        foreach (var option in (ReadOnlySpan<Option>)[_kubeconfig, _context, _ns, _server, _token, _user, _groups, _timeout])
-            command.Options.Add(option);
+        Option[] options =
+        [
+            _kubeconfig, _context, _ns, _server, _token, _user, _groups, _timeout,
+            _clusterName, _userName, _uid, _authority, _certificate, _key, _serverName, _username, _password, _insecure,
+        ];
+
+        // A verb's own option takes precedence, such as --user of `create rolebinding`.
+        foreach (var option in options.Where(o => !command.Options.Any(own => own.Name == o.Name))) command.Options.Add(option);
         command.SetAction(async (result, cancellation) =>
         {
             await using var session = Open(result);
@@ -55,47 +74,59 @@ public sealed class Connection
         return command;
     }
 
-    /// <summary>The kubeconfig files in kubectl's order, then the local cluster's.</summary>
+    /// <summary>The kubeconfig files in the form of KUBECONFIG. To connect with them, use <see cref="Open(string?)"/>.</summary>
+    /// <exception cref="CommandException">None is named, and there is no default file.</exception>
     public static string FindKubeconfig(string? option)
     {
-        var home = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".kube", "config");
-        var local = ClusterPaths.From(null).AdminKubeconfig;
-        var candidates = new[]
-        {
-            option, Environment.GetEnvironmentVariable("KUBECONFIG"), File.Exists(home) ? home : null, File.Exists(local) ? local : null,
-        };
-        return candidates.FirstOrDefault(c => !string.IsNullOrEmpty(c))
-            ?? throw new CommandException("no kubeconfig found; set KUBECONFIG, or start a cluster with `mk up`");
+        var paths = KubeconfigSet.Paths(option);
+        return string.IsNullOrEmpty(option + Environment.GetEnvironmentVariable("KUBECONFIG")) && !File.Exists(paths[0])
+            ? throw new CommandException(KubeconfigSet.NoneFound)
+            : string.Join(Path.PathSeparator, paths);
     }
+
+    /// <summary>A session with the current context, for a command that has no other option than <c>--kubeconfig</c>.</summary>
+    public static ApiSession Open(string? kubeconfig) => Open(kubeconfig, new ConnectionChoice(), ns: null, timeout: null);
 
     private ApiSession Open(ParseResult result)
     {
-        var file = FindKubeconfig(result.GetValue(_kubeconfig));
-        if (!File.Exists(file)) throw new CommandException($"stat {file}: no such file or directory");
-        if (result.GetValue(_context) is { } wanted && !KubeconfigFile.HasContext(file, wanted))
-            throw new CommandLineException($"Error in configuration: context was not found for specified context: {wanted}");
-        var config = As(result, KubeConfigFile.Load(file, result.GetValue(_context)));
-        var options = new KubeClientOptions { UserAgent = "mk" };
-        if (result.GetValue(_timeout) is { } text && ParseTimeout(text) is { Ticks: > 0 } limit) options = options with { Timeout = limit };
-        return new ApiSession(KubeClient.FromConfig(config, options),
-            result.GetValue(_ns) ?? KubeconfigFile.Namespace(file, result.GetValue(_context)) ?? "default",
-            result.GetValue(_ns) is not null);
+        string? Given(Option<string?> option) => result.GetValue(option) is { Length: > 0 } text ? text : null;
+        var choice = new ConnectionChoice
+        {
+            Context = Given(_context),
+            ClusterName = Given(_clusterName),
+            UserName = Given(_userName),
+            Cluster = new KubeConfigCluster
+            {
+                Server = Given(_server),
+                TlsServerName = Given(_serverName),
+                CertificateAuthority = Given(_authority),
+                InsecureSkipTlsVerify = result.GetValue(_insecure),
+            },
+            User = new KubeConfigUser
+            {
+                Token = Given(_token),
+                ClientCertificate = Given(_certificate),
+                ClientKey = Given(_key),
+                Username = Given(_username),
+                Password = Given(_password),
+                AsUser = Given(_user),
+                AsUid = Given(_uid),
+                AsGroups = result.GetValue(_groups),
+            },
+        };
+        return Open(Given(_kubeconfig), choice, Given(_ns), Given(_timeout));
     }
 
-    private ClientConfig As(ParseResult result, ClientConfig config)
+    private static ApiSession Open(string? kubeconfig, ConnectionChoice choice, string? ns, string? timeout)
     {
-        if (result.GetValue(_server) is { } address)
-            config = config with
-            {
-                Server = Uri.TryCreate(address, UriKind.Absolute, out var uri)
-                ? uri
-                : throw new CommandException($"invalid server address \"{address}\"")
-            };
-        if (result.GetValue(_token) is { } bearer)
-            config = config with { Token = bearer, TokenFile = null, ClientCertificate = null, ClientKey = null };
-        if (result.GetValue(_user) is { } name)
-            config = config with { ImpersonateUser = name, ImpersonateGroups = result.GetValue(_groups) ?? [] };
-        return config;
+        var files = new KubeconfigSet(KubeconfigSet.Paths(kubeconfig));
+        if (files.IsMissing && kubeconfig is not null) throw new CommandException($"stat {kubeconfig}: no such file or directory");
+        var isInPod = files.IsMissing && choice is { Context: null, Cluster.Server: null }
+            && Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is { Length: > 0 } && Directory.Exists(InClusterConfig.Folder);
+        var config = isInPod ? choice.ResolveInCluster() : choice.Resolve(files, TimeProvider.System);
+        var options = new KubeClientOptions { UserAgent = "mk" };
+        if (timeout is not null && ParseTimeout(timeout) is { Ticks: > 0 } limit) options = options with { Timeout = limit };
+        return new ApiSession(KubeClient.FromConfig(config, options), ns ?? config.Namespace, ns is not null);
     }
 
     /// <summary>A duration as kubectl reads it: a number without a unit is in seconds.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -10,7 +11,7 @@ namespace MiniKube.Cli.Mk.Resources;
 
 /// <summary>Requests to the API server that the user chose by kubeconfig, context and namespace. Failed requests throw
 /// <see cref="StatusException"/> with the server's Status. Each warning of the server is printed once, to standard error.</summary>
-public sealed class ApiSession(KubeClient client, string ns, bool named = false) : IAsyncDisposable
+public sealed partial class ApiSession(KubeClient client, string ns, bool named = false) : IAsyncDisposable
 {
     private readonly HashSet<string> _warned = [];
 
@@ -66,7 +67,7 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
     public async Task<(int Status, JsonObject Body)> ExchangeAsync(HttpMethod method, string path, JsonNode? body, string? contentType,
         CancellationToken cancellationToken, string accept = "application/json")
     {
-        var bytes = body is null ? default(ReadOnlyMemory<byte>) : JsonSerializer.SerializeToUtf8Bytes(body, ResourceJson.Default.JsonNode);
+        var bytes = body is null ? default(ReadOnlyMemory<byte>) : Encode(body);
         var answer = await Client.Raw.SendAsync(method, path, bytes, body is null ? null : contentType ?? "application/json", accept,
             cancellationToken);
         Warn(answer);
@@ -79,6 +80,13 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
         await Client.Raw.StreamAsync(HttpMethod.Get, path, accept, cancellationToken);
 
     public ValueTask DisposeAsync() => Client.DisposeAsync();
+
+    /// <summary>Also valid as YAML, which the body of an apply is read as. YAML allows no unescaped control characters.</summary>
+    private static byte[] Encode(JsonNode body) =>
+        Encoding.UTF8.GetBytes(NotInYaml().Replace(SortedJson.Write(body), found => $"\\u{(int)found.Value[0]:x4}"));
+
+    [GeneratedRegex(@"[\u007F-\u009F\uFEFF\uFFFE\uFFFF]")]
+    private static partial Regex NotInYaml();
 
     private static Status StatusOf(RawResponse answer)
     {
@@ -114,6 +122,3 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
         }
     }
 }
-
-[System.Text.Json.Serialization.JsonSerializable(typeof(JsonNode))]
-internal sealed partial class ResourceJson : System.Text.Json.Serialization.JsonSerializerContext;

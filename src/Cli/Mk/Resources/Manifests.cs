@@ -1,48 +1,64 @@
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Resources.Reading;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.Cli.Mk.Resources;
 
-/// <summary>Objects from <c>-f</c>: files, folders (.yaml, .yml, .json) or <c>-</c>; Lists are taken apart, order is kept.</summary>
+/// <summary>Objects from <c>-f</c>: files, folders, patterns, URLs or <c>-</c>. Lists are taken apart, and the order is kept.</summary>
 public static class Manifests
 {
+    /// <summary>What messages call standard input.</summary>
+    public const string StandardInput = "STDIN";
+
     /// <exception cref="CommandException">A file is missing or malformed, or an object has no kind or apiVersion.</exception>
-    public static IReadOnlyList<(string File, JsonObject Object)> Read(IReadOnlyList<string> sources, bool recursive)
+    public static IReadOnlyList<(string File, JsonObject Object)> Read(IReadOnlyList<string> sources, bool recursive) =>
+        [.. Read(sources, recursive, validates: true, failure => throw failure)];
+
+    /// <summary>Goes on as kubectl does: after a malformed document with the next file, and after a bad object with the next object.
+    /// </summary>
+    /// <param name="validates">Whether an object without a kind counts as a malformed document.</param>
+    /// <exception cref="CommandException">A file is missing. Then nothing is read.</exception>
+    public static IEnumerable<(string File, JsonObject Object)> Read(IReadOnlyList<string> sources, bool recursive, bool validates,
+        Action<CommandException> failed) =>
+        ManifestSources.Expand(sources, recursive).SelectMany(source => ReadOne(source, validates, failed));
+
+    private static IEnumerable<(string, JsonObject)> ReadOne(string source, bool validates, Action<CommandException> failed)
     {
-        if (sources.Count == 0) throw new CommandException("must specify one of -f and -k");
-        return [.. sources.SelectMany(s => Files(s, recursive)).SelectMany(f => ReadOne(f).Select(o => (f == "-" ? "STDIN" : f, o)))];
+        var file = source == ManifestSources.StandardInput ? StandardInput : source;
+        var (items, failure) = Items(source, file, validates);
+        foreach (var item in items)
+        {
+            if (ManifestObjects.Undecodable(item) is { } problem) failed(new CommandException($"unable to decode \"{file}\": {problem}"));
+            else yield return (file, item!.AsObject());
+        }
+
+        if (failure is not null) failed(failure);
     }
 
-    private static IEnumerable<string> Files(string source, bool recursive)
+    /// <summary>The items of a file up to its first malformed document, and the error for that one.</summary>
+    private static (List<JsonNode?> Items, CommandException? Failure) Items(string source, string file, bool validates)
     {
-        if (source == "-" || File.Exists(source)) return [source];
-        if (!Directory.Exists(source)) throw new CommandException($"the path \"{source}\" does not exist");
-        return Directory.EnumerateFiles(source, "*", recursive ? SearchOption.AllDirectories : SearchOption.TopDirectoryOnly)
-            .Where(f => Path.GetExtension(f) is ".yaml" or ".yml" or ".json").Order(StringComparer.Ordinal);
-    }
-
-    private static IEnumerable<JsonObject> ReadOne(string file)
-    {
-        IReadOnlyList<JsonNode> documents;
+        List<JsonNode?> items = [];
         try
         {
-            documents = YamlDocuments.Parse(file == "-" ? Console.In.ReadToEnd() : File.ReadAllText(file));
+            var text = ManifestSources.ReadText(source);
+            foreach (var document in ManifestDocuments.Read(text, warning => Console.Error.WriteLine($"Warning: {file}: {warning}")))
+            {
+                List<JsonNode?> found = [.. ManifestObjects.Flatten(document)];
+                if (validates && found.Select(ManifestObjects.Invalid).FirstOrDefault(p => p is not null) is { } problem)
+                {
+                    return (items, new CommandException($"error validating \"{file}\": error validating data: {problem}; "
+                        + "if you choose to ignore these errors, turn validation off with --validate=false"));
+                }
+
+                items.AddRange(found);
+            }
+
+            return (items, null);
         }
-        catch (DecodeException e)
+        catch (Exception e) when (e is DecodeException or CommandException)
         {
-            throw new CommandException($"error parsing {file}: {e.Message}");
+            return (items, e as CommandException ?? new CommandException($"error parsing {file}: {e.Message}"));
         }
-
-        return documents.SelectMany(d => Expand(file, d));
-    }
-
-    private static IEnumerable<JsonObject> Expand(string file, JsonNode document)
-    {
-        if (document is not JsonObject o)
-            throw new CommandException($"error parsing {file}: expected an object, got {document.GetValueKind()}");
-        if (o["kind"] is null) throw new CommandException($"error validating \"{file}\": error validating data: kind not set");
-        if (o["apiVersion"] is null) throw new CommandException($"error validating \"{file}\": error validating data: apiVersion not set");
-        return (string?)o["kind"] == "List" && o["items"] is JsonArray items ? items.SelectMany(i => Expand(file, i!.DeepClone())) : [o];
     }
 }

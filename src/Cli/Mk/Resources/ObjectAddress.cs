@@ -25,10 +25,10 @@ public sealed record ObjectAddress(ResourceType Type, string Namespace, string N
     public static ObjectAddress Of(JsonObject item, string file, ResourceCatalog catalog, ApiSession session)
     {
         var type = catalog.ForManifest(item, file);
-        var name = (string?)item["metadata"]?["name"]
-            ?? throw new CommandException(
-                $"error when retrieving current configuration of: {type.Kind} from \"{file}\": resource name may not be empty");
-        return new ObjectAddress(type, session.NamespaceOf(item), name);
+        if ((string?)item["metadata"]?["name"] is { Length: > 0 } name)
+            return new ObjectAddress(type, type.Namespaced ? session.NamespaceOf(item) : session.Namespace, name);
+        throw new CommandException(
+            $"error when retrieving current configuration of: {type.Kind} from \"{file}\": resource name may not be empty");
     }
 
     /// <summary>The object, or null where it does not exist.</summary>

@@ -41,7 +41,8 @@ public sealed class ResourceCatalog
     }
 
     /// <summary>The resources of a category such as <c>all</c>.</summary>
-    public IReadOnlyList<ResourceType> InCategory(string category) => [.. All.Where(r => r.Categories.Contains(category))];
+    public IReadOnlyList<ResourceType> InCategory(string category) =>
+        [.. All.Where(r => r.Categories.Contains(category)).DistinctBy(r => r.GroupResource)];
 
     private ResourceType? FindKind(string apiVersion, string kind) => All.FirstOrDefault(r => r.Kind == kind && r.ApiVersion == apiVersion);
 }

@@ -21,6 +21,7 @@ public sealed class ApplyCommand
     private readonly Option<bool> _forceConflicts =
         new("--force-conflicts") { Description = "server-side apply will force the changes against conflicts" };
     private readonly Option<bool> _force = new("--force") { Description = "delete and recreate objects that cannot be updated" };
+    private readonly Option<string?> _labels = new("--selector", "-l") { Description = "apply only the objects with these labels" };
     private readonly Option<string?> _output = OutputOption.Create();
     private readonly ManifestOptions _manifests = new();
 
@@ -29,7 +30,7 @@ public sealed class ApplyCommand
         var apply = new ApplyCommand();
         var command = new Command("apply", "Apply a configuration to a resource by file name or stdin")
         {
-            apply._manager, apply._validate, apply._serverSide, apply._forceConflicts, apply._force, apply._output,
+            apply._manager, apply._validate, apply._serverSide, apply._forceConflicts, apply._force, apply._labels, apply._output,
         };
         apply._manifests.AddTo(command);
         return new Connection().Verb(command, apply.RunAsync);
@@ -44,7 +45,7 @@ public sealed class ApplyCommand
         _ => throw new CommandException($"invalid - validate option \"{text}\"; must be one of: strict (or true), warn, ignore (or false)"),
     };
 
-    private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
+    private void CheckOptions(ParseResult arguments)
     {
         if (arguments.GetValue(_forceConflicts) && !arguments.GetValue(_serverSide))
             throw new CommandException("--force-conflicts only works with --server-side");
@@ -55,32 +56,60 @@ public sealed class ApplyCommand
         if (arguments.GetValue(_force) && _manifests.DryRunQuery(arguments).Length > 0)
             throw new CommandException("--dry-run=server cannot be used with --force");
         OutputOption.RequireKnown(arguments.GetValue(_output));
-        var objects = _manifests.ReadWithFiles(arguments);
-        if (objects.Count == 0) throw new CommandException("no objects passed to apply");
-        var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
-        var (failures, results) = (0, new List<JsonObject>());
-        foreach (var (file, item) in objects)
+    }
+
+    private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        CheckOptions(arguments);
+        var (failures, results, format) = (new Failures(), new List<JsonObject>(), arguments.GetValue(_output));
+        var read = _manifests.ReadWithFiles(arguments, failures, Validation(arguments.GetValue(_validate)) != "Ignore");
+        var objects = ManifestOptions.Selected(read, arguments.GetValue(_labels)).ToList();
+        if (objects.Count == 0)
+            return failures.Count > 0 ? await failures.ReportAsync() : throw new CommandException("no objects passed to apply");
+        try
         {
-            try
+            var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
+            foreach (var manifest in objects)
             {
-                var address = ObjectAddress.Of(item, file, catalog, session);
-                var applied = await ApplyAsync(session, arguments, item, address, cancellationToken);
-                if (arguments.GetValue(_output) == "name") await Console.Out.WriteLineAsync(address.Display);
-                else if (!OutputOption.IsTable(arguments.GetValue(_output))) results.Add(applied.Object);
+                var result = await TryApplyAsync(session, catalog, arguments, manifest, failures, cancellationToken);
+                if (result is not var (address, applied)) continue;
+                if (format == "name") await Console.Out.WriteLineAsync(address.Display);
+                else if (!OutputOption.IsTable(format)) results.Add(applied.Object);
                 else await Console.Out.WriteLineAsync($"{address.Display} {applied.Outcome}{_manifests.DryRunSuffix(arguments)}");
             }
-            catch (Exception e) when (e is StatusException or CommandException)
-            {
-                failures++;
-                await Console.Error.WriteLineAsync(e is StatusException status ? Text(status, file) : "error: " + e.Message);
-            }
+
+            if (results.Count > 0)
+                await Console.Out.WriteAsync(
+                    OutputOption.Format(format!, Document(results), o => catalog.ForKind((string)o["apiVersion"]!, (string)o["kind"]!)));
+        }
+        finally
+        {
+            await failures.ReportAsync();
         }
 
-        if (results.Count > 0)
-            await Console.Out.WriteAsync(
-                OutputOption.Format(arguments.GetValue(_output)!, Document(results),
-                    o => catalog.ForKind((string)o["apiVersion"]!, (string)o["kind"]!)));
-        return failures == 0 ? 0 : 1;
+        return failures.Count == 0 ? 0 : 1;
+    }
+
+    private async Task<(ObjectAddress, AppliedObject)?> TryApplyAsync(ApiSession session, ResourceCatalog catalog, ParseResult arguments,
+        (string File, JsonObject Object) manifest, Failures failures, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var metadata = manifest.Object["metadata"];
+            if ($"{metadata?["name"]}".Length == 0 && $"{metadata?["generateName"]}" is { Length: > 0 } prefix)
+                throw new CommandException($"from {prefix}: cannot use generate name with apply");
+            var address = ObjectAddress.Of(manifest.Object, manifest.File, catalog, session);
+            var applied = await ApplyAsync(session, arguments, manifest, address, cancellationToken);
+            if (applied.Outcome != "created" && applied.Object["metadata"]?["deletionTimestamp"] is not null)
+                await Console.Error.WriteLineAsync(
+                    $"Warning: Detected changes to resource {address.Name} which is currently being deleted.");
+            return (address, applied);
+        }
+        catch (Exception e) when (e is StatusException or CommandException)
+        {
+            failures.Add(e);
+            return null;
+        }
     }
 
     /// <summary>The object, or a List if there are several.</summary>
@@ -98,21 +127,19 @@ public sealed class ApplyCommand
             };
     }
 
-    private static string Text(StatusException e, string file) =>
-        e.Status.Reason == "Invalid" ? ErrorText.Of(e) : ErrorText.Of(e, $"error when applying \"{file}\": ");
-
-    private async Task<AppliedObject> ApplyAsync(ApiSession session, ParseResult arguments, JsonObject item, ObjectAddress address,
-        CancellationToken cancellationToken)
+    private async Task<AppliedObject> ApplyAsync(ApiSession session, ParseResult arguments, (string File, JsonObject Object) manifest,
+        ObjectAddress address, CancellationToken cancellationToken)
     {
         var query = $"fieldValidation={Validation(arguments.GetValue(_validate))}&{_manifests.DryRunQuery(arguments)}".TrimEnd('&');
         if (arguments.GetValue(_serverSide))
             return await new ServerSideApply(session, arguments.GetValue(_manager) ?? ServerSideApply.Manager,
-                arguments.GetValue(_forceConflicts), query).ApplyAsync(item, address, cancellationToken);
+                arguments.GetValue(_forceConflicts), query).ApplyAsync(manifest.Object, address, cancellationToken);
         var clientSide = new ClientSideApply(session, arguments.GetValue(_manager) ?? ClientSideApply.Manager, query)
         {
             SendsNothing = _manifests.IsClientDryRun(arguments),
             Force = arguments.GetValue(_force),
+            File = manifest.File,
         };
-        return await clientSide.ApplyAsync(item, address, cancellationToken);
+        return await clientSide.ApplyAsync(manifest.Object, address, cancellationToken);
     }
 }

@@ -66,39 +66,48 @@ public sealed class DeleteCommand(TimeProvider time)
             await Console.Error.WriteLineAsync(
                 "Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.");
         var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
-        var addresses = await AddressesAsync(session, catalog, manifests, arguments, cancellationToken);
-        var (failures, deleted) = (0, new List<(ObjectAddress Address, string Uid)>());
-        foreach (var address in addresses)
+        var failures = new Failures();
+        var objects = manifests.Given(arguments)
+            ? manifests.Addresses(arguments, arguments.GetValue(_words), session, catalog, arguments.GetValue(_labels), failures)
+            : [.. (await AddressesAsync(session, catalog, arguments, cancellationToken)).Select(address => ("", address))];
+        if (objects.Count == 0 && failures.Count == 0) await Console.Out.WriteLineAsync("No resources found");
+        List<(ObjectAddress Address, string Uid)> deleted = [];
+        foreach (var (file, address) in objects)
         {
             try
             {
-                if (manifests.IsClientDryRun(arguments))
-                {
-                    await session.GetAsync(address.Path, cancellationToken);
-                    await SayAsync(arguments, address, manifests.DryRunSuffix(arguments));
-                    continue;
-                }
-
-                // A deletion with a body ignores options in the query.
-                var options = Options(arguments);
-                if (manifests.DryRunQuery(arguments).Length > 0) options["dryRun"] = new JsonArray("All");
-                var answer = await session.SendAsync(HttpMethod.Delete, address.Path, options, null, cancellationToken);
-                var uid = (string?)answer["metadata"]?["uid"] ?? (string?)answer["details"]?["uid"] ?? "";
-                deleted.Add((address, uid));
+                if (!manifests.IsClientDryRun(arguments))
+                    deleted.Add((address, await DeleteAsync(session, address, manifests, arguments, cancellationToken)));
+                else if (file.Length == 0) await session.GetAsync(address.Path, cancellationToken);
                 await SayAsync(arguments, address, manifests.DryRunSuffix(arguments));
             }
-            catch (StatusException e) when (e.IsNotFound)
+            catch (StatusException e)
             {
-                if (arguments.GetValue(_ignoreNotFound)) continue;
-                failures++;
-                await Console.Error.WriteLineAsync(ErrorText.Of(e));
+                if (!e.IsNotFound || !IgnoresNotFound(arguments)) failures.Add(file.Length == 0 ? e : Failures.While("deleting", file, e));
             }
         }
 
+        var exitCode = await failures.ReportAsync();
         if (arguments.GetValue(_wait) && manifests.DryRunQuery(arguments).Length == 0)
             await WaitGoneAsync(session, deleted, arguments, cancellationToken);
-        return failures == 0 ? 0 : 1;
+        return exitCode;
     }
+
+    /// <returns>The UID of the object.</returns>
+    private async Task<string> DeleteAsync(ApiSession session, ObjectAddress address, ManifestOptions manifests, ParseResult arguments,
+        CancellationToken cancellationToken)
+    {
+        // A deletion with a body ignores options in the query.
+        var options = Options(arguments);
+        if (manifests.DryRunQuery(arguments).Length > 0) options["dryRun"] = new JsonArray("All");
+        var answer = await session.SendAsync(HttpMethod.Delete, address.Path, options, null, cancellationToken);
+        return (string?)answer["metadata"]?["uid"] ?? (string?)answer["details"]?["uid"] ?? "";
+    }
+
+    /// <summary>It is the default with a selector, because an object may disappear after it was listed.</summary>
+    private bool IgnoresNotFound(ParseResult arguments) => arguments.GetResult(_ignoreNotFound) is { Implicit: false }
+        ? arguments.GetValue(_ignoreNotFound)
+        : arguments.GetValue(_all) || (arguments.GetValue(_labels) ?? arguments.GetValue(_fields)) is not null;
 
     private Task SayAsync(ParseResult arguments, ObjectAddress address, string suffix) =>
         Console.Out.WriteLineAsync(arguments.GetValue(_output) == "name"
@@ -123,10 +132,9 @@ public sealed class DeleteCommand(TimeProvider time)
         }
     }
 
-    private async Task<IReadOnlyList<ObjectAddress>> AddressesAsync(ApiSession session, ResourceCatalog catalog, ManifestOptions manifests,
-        ParseResult arguments, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<ObjectAddress>> AddressesAsync(ApiSession session, ResourceCatalog catalog, ParseResult arguments,
+        CancellationToken cancellationToken)
     {
-        if (manifests.Given(arguments)) return [.. manifests.Read(arguments).Select(o => ObjectAddress.Of(o, catalog, session.Namespace))];
         List<ObjectAddress> addresses = [];
         foreach (var target in ResourceArguments.Parse(arguments.GetValue(_words)!, catalog))
         {
@@ -151,7 +159,6 @@ public sealed class DeleteCommand(TimeProvider time)
                         (string)o["metadata"]!["name"]!)));
         }
 
-        if (addresses.Count == 0) await Console.Out.WriteLineAsync("No resources found");
         return addresses;
     }
 

@@ -51,6 +51,7 @@ public sealed class GetCommand(TimeProvider time)
     private readonly Option<string?> _at = new("--at") { Description = $"show an earlier state: {Moment.Help}", HelpName = "WHEN" };
     private readonly ManifestOptions _manifests = new();
     private Moment? _moment;
+    private bool _readsStream;
 
     public static Command Build(TimeProvider time)
     {
@@ -70,16 +71,21 @@ public sealed class GetCommand(TimeProvider time)
         if (arguments.GetValue(_at) is { } when) await GoBackAsync(session, when, arguments, cancellationToken);
         if (arguments.GetValue(_raw) is { } path) return await RawAsync(session, path, cancellationToken);
         var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken, _moment is null ? null : Moment.DeletedTypeHint);
-        var targets = Targets(session, catalog, arguments)
+        var unreadable = new Failures();
+        var targets = Targets(session, catalog, arguments, unreadable)
             .Where(t => t.Type.Verbs.Contains("get") || t.Type.Verbs.Contains("list"))
             .ToList();
         var format = arguments.GetValue(_output);
         OutputOption.RequireKnown(format);
+        var exitCode = await unreadable.ReportAsync();
+        if (targets.Count == 0 && exitCode == 0)
+            await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.");
+        if (targets.Count == 0) return exitCode;
         if (arguments.GetValue(_watch) || arguments.GetValue(_watchOnly))
             return await WatchAsync(session, targets, catalog, arguments, cancellationToken);
-        return OutputOption.IsTable(format)
+        return Math.Max(exitCode, OutputOption.IsTable(format)
             ? await TablesAsync(session, targets, arguments, cancellationToken)
-            : await ObjectsAsync(session, targets, catalog, format!, arguments, cancellationToken);
+            : await ObjectsAsync(session, targets, catalog, format!, arguments, cancellationToken));
     }
 
     private async Task GoBackAsync(ApiSession session, string when, ParseResult arguments, CancellationToken cancellationToken)
@@ -90,12 +96,12 @@ public sealed class GetCommand(TimeProvider time)
         await Console.Error.WriteLineAsync($"As of {_moment}:");
     }
 
-    private IReadOnlyList<ResourceTarget> Targets(ApiSession session, ResourceCatalog catalog, ParseResult arguments)
+    private IReadOnlyList<ResourceTarget> Targets(ApiSession session, ResourceCatalog catalog, ParseResult arguments, Failures failures)
     {
         if (!_manifests.Given(arguments)) return ResourceArguments.Parse(arguments.GetValue(_words)!, catalog);
-        return [.. _manifests.Read(arguments)
-            .Select(o => ObjectAddress.Of(o, catalog, session.Namespace))
-            .Select(a => new ResourceTarget(a.Type, a.Name) { Namespace = a.Namespace })];
+        var objects = _manifests.Addresses(arguments, arguments.GetValue(_words), session, catalog, arguments.GetValue(_labels), failures);
+        _readsStream = objects.Any(o => o.File == Manifests.StandardInput);
+        return [.. objects.Select(o => new ResourceTarget(o.Address.Type, o.Address.Name) { Namespace = o.Address.Namespace })];
     }
 
     private static async Task<int> RawAsync(ApiSession session, string path, CancellationToken cancellationToken)
@@ -170,7 +176,7 @@ public sealed class GetCommand(TimeProvider time)
     private JsonObject Document(List<(JsonObject Answer, ResourceType Type)> answers, IReadOnlyList<ResourceTarget> targets,
         ParseResult arguments)
     {
-        if (answers is [var single] && targets is [{ Name: not null }]) return single.Answer;
+        if (answers is [var single] && targets is [{ Name: not null }] && !_readsStream) return single.Answer;
         var items = answers.SelectMany(a => ObjectsOf(a.Answer, a.Type));
         if (arguments.GetValue(_sortBy) is { } order) items = ObjectOrder.By(order).Sort(items.ToList(), i => i);
         return new JsonObject

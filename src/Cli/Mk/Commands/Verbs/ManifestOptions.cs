@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -9,7 +10,7 @@ public sealed class ManifestOptions
 {
     private readonly Option<string[]> _files = new("--filename", "-f")
     {
-        Description = "file, directory, or - for standard input, that contains the resources",
+        Description = "file, directory, pattern, URL, or - for standard input, that contains the resources",
         HelpName = "FILE",
     };
     private readonly Option<bool> _recursive = new("--recursive", "-R") { Description = "process the directory used in -f recursively" };
@@ -36,6 +37,49 @@ public sealed class ManifestOptions
     /// <summary>Each object with the file it is from, for messages.</summary>
     public IReadOnlyList<(string File, JsonObject Object)> ReadWithFiles(ParseResult arguments) =>
         Manifests.Read(arguments.GetValue(_files) ?? [], arguments.GetValue(_recursive));
+
+    /// <summary>The objects that can be read, for a verb that goes on after an error.</summary>
+    /// <param name="validates">Whether an object without a kind ends the reading of its file, as for apply and create.</param>
+    public IEnumerable<(string File, JsonObject Object)> ReadWithFiles(ParseResult arguments, Failures failures, bool validates) =>
+        Manifests.Read(arguments.GetValue(_files) ?? [], arguments.GetValue(_recursive), validates, failures.Add);
+
+    /// <summary>The addresses of the objects that can be read, whose kind the server has, and whose labels match.</summary>
+    /// <param name="words">The arguments of the verb. There must be none.</param>
+    public IReadOnlyList<(string File, ObjectAddress Address)> Addresses(ParseResult arguments, IReadOnlyList<string>? words,
+        ApiSession session, ResourceCatalog catalog, string? selector, Failures failures)
+    {
+        if (words is { Count: > 0 })
+            throw new CommandException("when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well");
+        List<(string, ObjectAddress)> addresses = [];
+        foreach (var (file, item) in Selected(ReadWithFiles(arguments, failures, validates: false), selector))
+        {
+            try
+            {
+                addresses.Add((file, ObjectAddress.Of(item, file, catalog, session)));
+            }
+            catch (CommandException e)
+            {
+                failures.Add(e);
+            }
+        }
+
+        return addresses;
+    }
+
+    /// <summary>The objects whose labels in the manifest match a selector.</summary>
+    public static IEnumerable<(string File, JsonObject Object)> Selected(IEnumerable<(string File, JsonObject Object)> objects,
+        string? selector)
+    {
+        try
+        {
+            var labels = Selector.Parse(selector);
+            return objects.Where(o => labels.Matches(o.Object["metadata"]?["labels"] as JsonObject));
+        }
+        catch (FormatException e)
+        {
+            throw new CommandException($"the provided selector \"{selector}\" is not valid: {e.Message}");
+        }
+    }
 
     public bool IsClientDryRun(ParseResult arguments) => _dryRun.IsClient(arguments);
 

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Commands;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 
@@ -18,37 +20,69 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
     /// a webhook or a policy refuses as invalid.</summary>
     public bool Force { get; init; }
 
-    /// <exception cref="StatusException">The server refused.</exception>
-    public Task<AppliedObject> ApplyAsync(JsonObject manifest, ObjectAddress address, CancellationToken cancellationToken) =>
-        ApplyAsync(manifest, address, Force, cancellationToken);
+    /// <summary>The file of the manifest, for errors.</summary>
+    public string File { get; init; } = "";
 
-    private async Task<AppliedObject> ApplyAsync(JsonObject manifest, ObjectAddress address, bool force,
-        CancellationToken cancellationToken)
+    /// <exception cref="StatusException">The server refused.</exception>
+    public async Task<AppliedObject> ApplyAsync(JsonObject manifest, ObjectAddress address, CancellationToken cancellationToken)
     {
         var modified = LastApplied.Annotate(manifest, address.Type.Namespaced ? address.Namespace : "");
         for (var conflicts = 0; ; conflicts++)
         {
-            var current = await ObjectAddress.TryGetAsync(session, address, cancellationToken);
-            if (current is null) return await CreateAsync(modified, address, cancellationToken);
-            if (SendsNothing) return new AppliedObject("configured", current);
+            var current = await CurrentAsync(address, cancellationToken);
+            if (current is null) return await CreateNewAsync(modified, address, cancellationToken);
+            var patch = ThreeWayPatch.Between(LastApplied.Of(current), modified, current, address.Type.Schema);
+            if (SendsNothing) return new AppliedObject("configured", Preview(current, patch, address));
             if (current["metadata"]?["annotations"]?[LastApplied.Annotation] is null && conflicts == 0) await WarnAsync(address);
+            if (patch.Count == 0) return new AppliedObject("unchanged", current);
             try
             {
-                return await PatchAsync(modified, current, address, cancellationToken);
+                var media = address.Type.Schema is null ? PatchMediaTypes.Merge : PatchMediaTypes.StrategicMerge;
+                return new AppliedObject("configured",
+                    await session.SendAsync(HttpMethod.Patch, $"{address.Path}?{Query()}", patch, media, cancellationToken));
             }
             catch (StatusException e) when (e.IsConflict && conflicts < MaxConflicts && modified["metadata"]?["resourceVersion"] is null)
             {
                 // Another client has changed the object: try again.
             }
-            catch (StatusException e) when (force && (e.IsConflict || e.Reason == StatusReason.Invalid))
+            catch (StatusException e) when (Force && (e.IsConflict || e.Reason == StatusReason.Invalid))
             {
-                return await RecreateAsync(manifest, current, address, cancellationToken);
+                return await RecreateAsync(modified, current, address, cancellationToken);
+            }
+            catch (StatusException e)
+            {
+                var doing = $"applying patch:\n{SortedJson.Write(patch)}\nto:\n{Describe(address)}\nfor:";
+                throw Failures.While(doing, File, Failures.While("patching", File, e));
             }
         }
     }
 
+    private async Task<JsonObject?> CurrentAsync(ObjectAddress address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ObjectAddress.TryGetAsync(session, address, cancellationToken);
+        }
+        catch (StatusException e)
+        {
+            throw Failures.While($"retrieving current configuration of:\n{Describe(address)}\nfrom server for:", File, e);
+        }
+    }
+
+    private async Task<AppliedObject> CreateNewAsync(JsonObject modified, ObjectAddress address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CreateAsync(RemoveNulls(modified), address, cancellationToken);
+        }
+        catch (StatusException e)
+        {
+            throw Failures.While("creating", File, e);
+        }
+    }
+
     /// <summary>Deletes the object and creates it from the manifest. If the new object is refused, restores the original.</summary>
-    private async Task<AppliedObject> RecreateAsync(JsonObject manifest, JsonObject original, ObjectAddress address,
+    private async Task<AppliedObject> RecreateAsync(JsonObject modified, JsonObject original, ObjectAddress address,
         CancellationToken cancellationToken)
     {
         await session.SendAsync(HttpMethod.Delete, address.Path,
@@ -58,7 +92,7 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
             await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
         try
         {
-            return await ApplyAsync(manifest, address, force: false, cancellationToken) with { Outcome = "configured" };
+            return await CreateAsync(RemoveNulls(modified), address, cancellationToken) with { Outcome = "configured" };
         }
         catch (StatusException refusal)
         {
@@ -84,17 +118,37 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
             SendsNothing ? modified : await session.CreateFromManifestAsync(path, modified, cancellationToken));
     }
 
-    private async Task<AppliedObject> PatchAsync(JsonObject modified, JsonObject current, ObjectAddress address,
-        CancellationToken cancellationToken)
+    private static JsonObject Preview(JsonObject current, JsonObject patch, ObjectAddress address)
     {
-        var schema = address.Type.Schema;
-        var patch = ThreeWayPatch.Between(LastApplied.Of(current), modified, current, schema);
-        if (patch.Count == 0) return new AppliedObject("unchanged", current);
-        var media = schema is null ? PatchMediaTypes.Merge : PatchMediaTypes.StrategicMerge;
-        var after = await session.SendAsync(HttpMethod.Patch, $"{address.Path}?{Query()}", patch, media, cancellationToken);
-        var isUnchanged = (string?)after["metadata"]?["resourceVersion"] == (string?)current["metadata"]?["resourceVersion"]
-            && !query.Contains("dryRun", StringComparison.Ordinal);
-        return new AppliedObject(isUnchanged ? "unchanged" : "configured", after);
+        try
+        {
+            return address.Type.Schema is { } schema ? StrategicMergePatch.Apply(current, patch, schema) : MergePatch.Apply(current, patch);
+        }
+        catch (PatchException e)
+        {
+            throw new CommandException($"applying patch locally: {e.Message}");
+        }
+    }
+
+    /// <summary>A null asks for a field to be absent, on creation as in a patch.</summary>
+    private static T RemoveNulls<T>(T node)
+        where T : JsonNode?
+    {
+        if (node is JsonObject members)
+        {
+            foreach (var (name, value) in members.ToList())
+                if (RemoveNulls(value) is null) members.Remove(name);
+        }
+
+        foreach (var item in node as JsonArray ?? []) RemoveNulls(item);
+        return node;
+    }
+
+    private static string Describe(ObjectAddress address)
+    {
+        var (type, version) = (address.Type, $"{address.Type.Group}/{address.Type.Version}");
+        return $"Resource: \"{version}, Resource={type.Plural}\", GroupVersionKind: \"{version}, Kind={type.Kind}\"\n"
+            + $"Name: \"{address.Name}\", Namespace: \"{(type.Namespaced ? address.Namespace : "")}\"";
     }
 
     private string Query() => $"fieldManager={Uri.EscapeDataString(manager)}&{query}".TrimEnd('&');

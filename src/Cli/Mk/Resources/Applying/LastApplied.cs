@@ -1,5 +1,8 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Cli.Mk.Resources.Applying;
 
@@ -13,7 +16,7 @@ public static class LastApplied
     public static JsonObject Annotate(JsonObject manifest, string ns)
     {
         var modified = Bare(manifest, ns);
-        var text = EscapeMarkup(modified.ToJsonString(Plain)) + "\n";
+        var text = SortedJson.Write(modified) + "\n";
         var annotations = (JsonObject)modified["metadata"]!["annotations"]!;
         annotations[Annotation] = text;
         return modified;
@@ -25,7 +28,7 @@ public static class LastApplied
         if ((string?)current["metadata"]?["annotations"]?[Annotation] is not { } text) return null;
         try
         {
-            return JsonNode.Parse(text) as JsonObject;
+            return JsonTree.Parse(Encoding.UTF8.GetBytes(text), repeated: [], ApiLimits.ReaderDepth, int.MaxValue) as JsonObject;
         }
         catch (JsonException)
         {
@@ -33,34 +36,16 @@ public static class LastApplied
         }
     }
 
-    /// <summary>kubectl's encoder writes these three so; in JSON they only occur inside strings.</summary>
-    private static string EscapeMarkup(string json) =>
-        json.Replace("<", "\\u003c", StringComparison.Ordinal)
-            .Replace(">", "\\u003e", StringComparison.Ordinal)
-            .Replace("&", "\\u0026", StringComparison.Ordinal);
-
-    private static readonly JsonSerializerOptions Plain =
-        new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     private static JsonObject Bare(JsonObject manifest, string ns)
     {
-        var copy = Sorted(manifest);
-        var metadata = copy["metadata"] as JsonObject ?? [];
-        copy["metadata"] = metadata;
-        if (ns.Length > 0 && metadata["namespace"] is null) metadata["namespace"] = ns;
-        if (metadata["annotations"] is not JsonObject) metadata["annotations"] = new JsonObject();
-        metadata["annotations"]!.AsObject().Remove(Annotation);
-        return Sorted(copy);
+        var copy = manifest.DeepClone().AsObject();
+        if (copy["metadata"] is not JsonObject metadata) copy["metadata"] = metadata = [];
+        if (ns.Length > 0) metadata["namespace"] = ns;
+        else metadata.Remove("namespace");
+
+        // As in kubectl, an annotation without a value is empty text. Elsewhere, null removes a field.
+        var annotations = (metadata["annotations"] as JsonObject ?? []).Where(a => a.Key != Annotation);
+        metadata["annotations"] = new JsonObject(annotations.Select(a => KeyValuePair.Create<string, JsonNode?>(a.Key, $"{a.Value}")));
+        return copy;
     }
-
-    /// <summary>Members in the order of their names, so that the same manifest always gives the same annotation.</summary>
-    private static JsonObject Sorted(JsonObject o) =>
-        new(o.OrderBy(p => p.Key, StringComparer.Ordinal).Select(p => KeyValuePair.Create(p.Key, Copy(p.Value))));
-
-    private static JsonNode? Copy(JsonNode? value) => value switch
-    {
-        JsonObject o => Sorted(o),
-        JsonArray a => new JsonArray([.. a.Select(Copy)]),
-        _ => value?.DeepClone(),
-    };
 }
