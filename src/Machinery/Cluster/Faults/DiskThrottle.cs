@@ -5,8 +5,9 @@ namespace MiniKube.Machinery.Cluster.Faults;
 /// <summary>Slows down what a process writes to a disk, by a limit of its cgroup. Works with both versions of cgroups.</summary>
 internal static class DiskThrottle
 {
-    /// <summary>Each sync of a log needs about three writes, so it takes 200 ms. Operators are alerted above 100 ms.</summary>
-    public const int WritesPerSecond = 15;
+    /// <summary>A sync of a log must take more than 100 ms, above which operators are alerted. With cgroup v1 it counts as about three
+    /// writes, and with v2 as little as one.</summary>
+    private static int WritesPerSecond => WriteLimits.IsOld ? 15 : 8;
 
     private static readonly WriteLimits Limits = new();
 

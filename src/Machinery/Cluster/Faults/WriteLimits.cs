@@ -13,7 +13,7 @@ internal sealed class WriteLimits(string root = "/mk", string records = "/run/mk
 {
     private const string Mount = "/sys/fs/cgroup";
 
-    private static bool IsOld => Directory.Exists(Mount + "/blkio");
+    public static bool IsOld => Directory.Exists(Mount + "/blkio");
 
     public static string Hierarchy => IsOld ? Mount + "/blkio" : Mount;
 
