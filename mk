@@ -84,7 +84,7 @@ run_tool() { # project folder, program, arguments
   run "$here/artifacts/bin/$program" "$@"
 }
 
-case "${1:-} ${2:-}" in "drill run" | "certs renew" | "image load") require_root "$@" ;; esac
+case "${1:-} ${2:-}" in "drill run" | "certs renew") require_root "$@" ;; esac
 case "${1:-}" in
   up | down | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
   test)

@@ -18,6 +18,7 @@ public sealed class KubeadmTests : IAsyncLifetime
     {
         if (Directory.Exists(Paths.Root)) await DisposeAsync();
         (await Shell.RunAsync($"{Mk} up --layout kubeadm --dual-stack --proxy-mode nftables --stores 1 --nodes 1 --console-port 0 "
+            + $"{LocalClusterFixture.Networks} "
             + "--cloud-controller-managers 0", _environment, Shell.BuildTimeout)).MustSucceed();
     }
 

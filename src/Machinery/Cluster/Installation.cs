@@ -109,8 +109,8 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     [GeneratedRegex(@"\A[\w./+@-]+\z")]
     private static partial Regex PlainWord();
 
-    /// <summary>The script <c>mk</c> of the source tree has the same list of the commands that need root.</summary>
+    /// <summary>The script <c>mk</c> of the source tree has the same list of the commands that always need root.</summary>
     [GeneratedRegex(@"(?<quoted> (?:'[^']*'|\\')+|""[^""]*"")|(?<=^|`|[:;] |&& )mk(?= (?:(?<root>up|down|start|stop|kill|pause|resume"
-        + @"|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew|image load)\b|[a-z]))")]
+        + @"|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew)\b|[a-z]))")]
     private static partial Regex CommandInText();
 }

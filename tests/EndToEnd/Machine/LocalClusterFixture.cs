@@ -8,6 +8,9 @@ public sealed class LocalClusterFixture : IAsyncLifetime
 {
     private readonly Dictionary<string, string> _environment = new() { ["MK_STATE"] = Paths.Root, ["KUBECONFIG"] = Paths.AdminKubeconfig };
 
+    /// <summary>The tests name addresses of the default networks, which <c>mk up</c> would avoid on some machines.</summary>
+    public const string Networks = "--node-cidr 10.89.0.0/24 --pod-cidr 10.244.0.0/16 --service-cidr 10.96.0.0/16";
+
     /// <summary>The root of the source tree.</summary>
     public static string Root { get; } = FindRoot();
 
@@ -24,7 +27,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
         (await Shell.RunAsync($"{Root}/mk --version", _environment, Shell.BuildTimeout)).MustSucceed();
         _environment["MK_NO_BUILD"] = "1";
         if (Directory.Exists(Paths.Root)) await MkAsync("down --wipe");
-        (await Shell.RunAsync($"{Root}/mk up", _environment, Shell.BuildTimeout)).MustSucceed();
+        (await Shell.RunAsync($"{Root}/mk up {Networks}", _environment, Shell.BuildTimeout)).MustSucceed();
     }
 
     public async Task DisposeAsync()

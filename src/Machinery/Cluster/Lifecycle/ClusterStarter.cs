@@ -52,7 +52,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     {
         if (cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning && !NodeMounts.Exists(p.Spec.Node)))
             throw new ClusterException("the nodes were started by an older version; run `mk down` first, which keeps the data");
-        await progress.StepAsync("network", () => new NetworkSetup(_spec, progress).RunAsync(cancellationToken), Created("namespace"))
+        var (network, isRunning) = (new NetworkSetup(_spec, progress), cluster.Processes.Any(p => p.IsRunning));
+        await progress.StepAsync("network", () => network.RunAsync(isRunning, cancellationToken), Created("namespace"))
             .ConfigureAwait(false);
         await NodeMounts.EnsureAsync(_spec, _paths, cancellationToken).ConfigureAwait(false);
     }

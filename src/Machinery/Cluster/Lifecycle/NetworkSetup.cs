@@ -7,17 +7,16 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 /// <summary>Creates or repairs the network of a cluster without containers: the bridge, the way out and the name servers.</summary>
 internal sealed class NetworkSetup(ClusterSpec spec, Progress progress)
 {
+    /// <param name="isRunning">Whether processes of the cluster run. Its nodes may then have been disconnected on purpose.</param>
     /// <returns>How many namespaces were created.</returns>
     /// <exception cref="ClusterException">A step failed, or the machine's firewall still blocks the nodes.</exception>
-    public async Task<int> RunAsync(CancellationToken cancellationToken)
+    public async Task<int> RunAsync(bool isRunning, CancellationToken cancellationToken)
     {
-        var before = BridgeNetwork.Namespaces();
         var created = await BridgeNetwork.EnsureAsync(spec, progress, cancellationToken).ConfigureAwait(false);
         await WayOut.OpenAsync(spec, cancellationToken).ConfigureAwait(false);
         if (spec.HasResolver) await RedirectQueriesAsync(cancellationToken).ConfigureAwait(false);
         if (await NetworkChecks.FirewallAsync(spec, cancellationToken).ConfigureAwait(false) is not { } problem) return created;
-        // Nodes that exist already may have been disconnected on purpose.
-        MachineProblem.Report([problem with { IsFatal = before.Count == 0 }], progress);
+        MachineProblem.Report([problem with { IsFatal = !isRunning }], progress);
         return created;
     }
 

@@ -40,7 +40,7 @@ public static class LocalMachine
         problems.AddRange(await MachineIptables.ProblemsAsync(cancellationToken).ConfigureAwait(false));
         if (ClusterOwner.FindOther(cluster.Paths) is not null || BridgeNetwork.Namespaces().Count == 0) return problems;
         if (await WayOut.FindDamageAsync(cluster.Spec, cancellationToken).ConfigureAwait(false) is { Length: > 0 } damage)
-            problems.Add(new(true, $"the way out of the machine is broken: {damage}", "Nodes cannot pull images.", "mk up"));
+            problems.Add(new(true, $"the way out of the machine is broken: {damage}", "Traffic through the machine is lost.", "mk up"));
         else if (cluster.Faults.Read().Count == 0
             && await NetworkChecks.FirewallAsync(cluster.Spec, cancellationToken).ConfigureAwait(false) is { } p)
             problems.Add(p);
@@ -67,7 +67,8 @@ public static class LocalMachine
         new KernelSettings().Restore();
         MachineIptables.Unlink();
         ClusterOwner.Release();
-        if (Directory.Exists(RunFolder) && Directory.GetFileSystemEntries(RunFolder).Length == 0) Directory.Delete(RunFolder);
+        string[] folders = Directory.Exists(RunFolder) ? [.. Directory.GetDirectories(RunFolder), RunFolder] : [];
+        foreach (var folder in folders.Where(f => Directory.GetFileSystemEntries(f).Length == 0)) Directory.Delete(folder);
     }
 
     /// <summary>The checks that need none of the packages.</summary>

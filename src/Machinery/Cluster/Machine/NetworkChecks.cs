@@ -28,9 +28,13 @@ internal static class NetworkChecks
         }
     }
 
-    public static IEnumerable<MachineProblem> Ports(LocalCluster cluster) =>
-        Ports(cluster.Spec, cluster.Processes.Where(p => p.Spec.NetworkNamespace is null && p.ReadRecord() is null).Select(p => p.Spec),
-            IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners());
+    /// <summary>While the cluster runs, a process that has ended may be restarting, and its port is not checked.</summary>
+    public static IEnumerable<MachineProblem> Ports(LocalCluster cluster)
+    {
+        var isRunning = cluster.Processes.Any(p => p.IsRunning);
+        var absent = cluster.Processes.Where(p => p.Spec.NetworkNamespace is null && (!isRunning || p.ReadRecord() is null));
+        return Ports(cluster.Spec, absent.Select(p => p.Spec), IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners());
+    }
 
     /// <param name="processes">Those that have not been started, so that their ports must be free.</param>
     internal static IEnumerable<MachineProblem> Ports(ClusterSpec spec, IEnumerable<ProcessSpec> processes, IPEndPoint[] listeners) =>

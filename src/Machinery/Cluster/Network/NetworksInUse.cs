@@ -21,6 +21,9 @@ internal static partial class NetworksInUse
     /// <summary>A network of Podman has a device only while one of its containers runs.</summary>
     private static readonly string[] PodmanFolders = ["/etc/containers/networks", "/etc/cni/net.d"];
 
+    /// <summary>Where Podman creates its next networks.</summary>
+    private static readonly UsedNetwork PodmanPool = new(IPNetwork.Parse("10.89.0.0/16"), "Podman");
+
     /// <summary>The networks that have a route now. Before iproute2 is installed, only those of the machine's own addresses.</summary>
     public static async Task<List<UsedNetwork>> RoutedAsync(CancellationToken cancellationToken)
     {
@@ -31,11 +34,25 @@ internal static partial class NetworksInUse
     }
 
     /// <summary>Networks that the machine has no route for, but is likely to need: those of Podman, and the name servers.</summary>
-    public static IEnumerable<UsedNetwork> Reserved() => PodmanFolders.Where(Directory.Exists)
-        .SelectMany(folder => Directory.EnumerateFiles(folder)).Where(File.Exists)
-        .SelectMany(file => OfSubnets(File.ReadAllText(file), file))
-        .Concat(NameServers.Read().Addresses.Where(NameServers.IsReachableFromPods)
-            .Select(a => new UsedNetwork(new(a, 32), "a name server")));
+    public static IEnumerable<UsedNetwork> Reserved() =>
+    [
+        .. PodmanFolders.SelectMany(OfFolder),
+        .. Programs.Find("podman") is null ? [] : (UsedNetwork[])[PodmanPool],
+        .. NameServers.Read().Addresses.Where(NameServers.IsReachableFromPods).Select(a => new UsedNetwork(new(a, 32), "a name server")),
+    ];
+
+    /// <summary>Empty if there is no such folder, or if this user may not read it.</summary>
+    private static List<UsedNetwork> OfFolder(string folder)
+    {
+        try
+        {
+            return [.. Directory.EnumerateFiles(folder).SelectMany(file => OfSubnets(RegularFiles.ReadEnd(file) ?? "", file))];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
 
     /// <param name="json">The output of <c>ip -json route</c>.</param>
     internal static List<UsedNetwork> OfRoutes(string json) =>

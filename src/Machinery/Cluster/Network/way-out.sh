@@ -141,6 +141,7 @@ open() {
 # Prints what is missing, if anything.
 check() {
   for at in $hooks; do hook -C "$at" 2>/dev/null || { echo "its rules in iptables have been removed"; return; }; done
+  if is_router && iptables -w -C MK-FORWARD -j DROP 2>/dev/null; then echo "it drops the traffic that another program has since switched forwarding on for"; return; fi
   for name in "$device" $(ip -4 route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p'); do
     grep -q 1 "$conf/$name/forwarding" || { echo "forwarding is switched off for $name"; return; }
   done

@@ -9,16 +9,19 @@ internal static class Apt
 {
     /// <summary>
     /// Debian's packages start their services unless systemd is offline and the run level has none. They enable them with links, which are
-    /// removed again even if apt fails. One broken source makes <c>apt-get update</c> fail, but the others may have the packages.
+    /// removed again even if apt fails. Other links stay: another program may install something while apt waits for its lock.
     /// </summary>
-    internal const string Install = """
+    private const string Install = """
         export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1 RUNLEVEL=1 NEEDRESTART_SUSPEND=1
         enabled() { find /etc/systemd/system /etc/rc[2-5].d -type l \( -path '*.wants/*' -o -name 'S[0-9][0-9]*' \) 2>/dev/null; }
         disable() {
+          units=$(dpkg-query --listfiles $packages 2>/dev/null | sed -nE 's,^(.*/systemd/system|/etc/init.d)/,,p')
           enabled | grep -vxF "$before" | while read -r link; do
+            echo "$units" | grep -qxF "$(basename "$(readlink "$link")")" || continue
             case $link in /etc/rc*) mv "$link" "${link%/*}/K${link##*/S}" ;; *) rm "$link" ;; esac
           done
         }
+        packages=$(apt-get install --simulate --no-install-recommends "$@" 2>/dev/null | sed -n 's/^Inst \([^ ]*\) (.*/\1/p')
         before=$(enabled)
         trap disable EXIT
         trap 'exit 1' INT TERM HUP
@@ -32,6 +35,7 @@ internal static class Apt
     public static async Task InstallAsync(IReadOnlyList<NeededProgram> missing, Progress progress, CancellationToken cancellationToken)
     {
         string[] required = [.. missing.Where(p => p.IsRequired).Select(p => p.Package).Distinct()];
+        // One broken source makes this fail, but the others may have the packages.
         var update = required.Length == 0 ? null : await RunAsync("apt-get", ["update", "-qq"], cancellationToken).ConfigureAwait(false);
         List<string> packages = [.. required];
         foreach (var tool in missing.Where(p => !p.IsRequired))

@@ -65,6 +65,7 @@ public sealed class WayOutTests
     [Theory]
     [InlineData("nft flush ruleset", "its rules in iptables have been removed")]
     [InlineData("echo 0 >/proc/sys/net/ipv4/conf/wan/forwarding", "forwarding is switched off for wan")]
+    [InlineData(Podman, "it drops the traffic that another program has since switched forwarding on for")]
     public async Task Damage_is_named_and_repaired(string damage, string text) =>
         Assert.Equal(text + " reached",
             await RunAsync($"way open; {damage}; way check; way open; way check; reach mk-node-1 198.51.100.1 80"));
