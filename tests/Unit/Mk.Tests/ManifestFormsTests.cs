@@ -118,6 +118,18 @@ public sealed class ManifestFormsTests : ApiCommandTests, IDisposable
     }
 
     [Fact]
+    public async Task Create_goes_on_after_an_unknown_kind_and_a_malformed_file()
+    {
+        ServeConfigMaps(http => FakeApi.JsonAsync(http, "{}"));
+        var files = $"{Save("a.yaml", "a: [")},{Save("b.yaml", "{apiVersion: x/v1, kind: X, metadata: {name: x}}\n---\n@b")}";
+
+        var created = await RunAsync("create", "-f", files, "--dry-run=client", "-o", "name");
+
+        Assert.Equal((1, "configmap/b\n"), (created.ExitCode, created.Output));
+        Assert.Matches("(?s)error parsing .*a.yaml.*ensure CRDs are installed first", created.Error);
+    }
+
+    [Fact]
     public async Task Delete_with_a_selector_spares_the_other_objects_of_the_file()
     {
         ServeConfigMaps(http => FakeApi.JsonAsync(http, "{}"));

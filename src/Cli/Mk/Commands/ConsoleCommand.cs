@@ -20,8 +20,8 @@ public static class ConsoleCommand
             var url = ConsoleProcess.Url(cluster.Spec, cluster.Paths)
                 ?? throw new CommandException("the console has not started yet; see `mk logs console`");
             if (!cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Console && p.IsRunning))
-                await Console.Error.WriteLineAsync(
-                    "warning: the console is not running; see `mk logs console`, or start it with `mk start console`");
+                await Console.Error.WriteLineAsync(Installation.Hint(
+                    "warning: the console is not running; see `mk logs console`, or start it with `mk start console`"));
             await Console.Out.WriteLineAsync(url);
             return 0;
         });

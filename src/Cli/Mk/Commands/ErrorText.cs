@@ -18,6 +18,7 @@ public static class ErrorText
                     + string.Join('\n', causes.Select(c => $"* {c.Field}: {c.Message}")),
             "Invalid" =>
                 $"The {status.Details?.Kind} \"{status.Details?.Name}\" is invalid: {string.Join(", ", (status.Details?.Causes ?? []).Select(c => $"{c.Field}: {c.Message}"))}",
+            "Unauthorized" => $"error: You must be logged in to the server ({status.Message})",
             { Length: > 0 } reason => $"Error from server ({reason}): {status.Message}",
             _ => $"Error from server: {status.Message}",
         };

@@ -41,30 +41,32 @@ public sealed class CreateCommand
     {
         if (arguments.GetValue(_words) is { Length: > 0 } unknown)
             throw Words.Mistake(arguments, $"Unexpected args: [{string.Join(' ', unknown)}]");
-        var objects = _manifests.ReadWithFiles(arguments);
+        var failures = new Failures();
+        var objects = _manifests.ReadWithFiles(arguments, failures, ApplyCommand.Validation(arguments.GetValue(_validate)) != "Ignore")
+            .ToList();
+        if (objects.Count == 0 && failures.Count == 0) throw new CommandException("no objects passed to create");
+        if (objects.Count == 0) return await failures.ReportAsync();
         var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
-        var failures = 0;
         foreach (var (file, item) in objects)
         {
             try
             {
                 await CreateAsync(session, catalog, arguments, item, file, cancellationToken);
             }
-            catch (StatusException e)
+            catch (Exception e) when (e is StatusException or CommandException)
             {
-                failures++;
-                await Console.Error.WriteLineAsync(ErrorText.Of(e, $"error when creating \"{file}\": "));
+                failures.Add(e is StatusException refusal ? Failures.While("creating", file, refusal) : e);
             }
         }
 
-        return failures == 0 ? 0 : 1;
+        return await failures.ReportAsync();
     }
 
     private async Task CreateAsync(ApiSession session, ResourceCatalog catalog, ParseResult arguments, JsonObject item, string file,
         CancellationToken cancellationToken)
     {
         var type = catalog.ForManifest(item, file);
-        var ns = session.NamespaceOf(item);
+        var ns = type.Namespaced ? session.NamespaceOf(item) : session.Namespace;
         var path = $"{type.Path(ns)}?fieldManager=kubectl-create&fieldValidation={ApplyCommand.Validation(arguments.GetValue(_validate))}&{_manifests.DryRunQuery(arguments)}".TrimEnd(
             '&');
         var made = _manifests.IsClientDryRun(arguments)

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Reflection;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -66,9 +65,7 @@ public static class VersionCommand
 
     private static async Task<JsonObject> ServerAsync(string? kubeconfig, CancellationToken cancellationToken)
     {
-        await using var client = KubeClient.FromKubeConfig(Connection.FindKubeconfig(kubeconfig),
-            new KubeClientOptions { UserAgent = "mk" });
-        await using var session = new Resources.ApiSession(client, "default");
+        await using var session = Connection.Open(kubeconfig);
         return await session.GetAsync("/version", cancellationToken);
     }
 
