@@ -27,14 +27,72 @@ public static class GoText
         return result.Append('"').ToString();
     }
 
-    /// <summary>A scalar as by <c>%v</c>, and anything else as JSON.</summary>
+    /// <summary>A scalar as by <c>%v</c>, and anything else as <see cref="Json"/>.</summary>
     public static string Plain(JsonNode? value) => value?.GetValueKind() switch
     {
         JsonValueKind.String => value.GetValue<string>(),
-        JsonValueKind.Number when value.ToJsonString() is var text && !long.TryParse(text, CultureInfo.InvariantCulture, out _) =>
-            DoubleText.General(double.Parse(text, CultureInfo.InvariantCulture)),
-        _ => SortedJson.Write(value),
+        JsonValueKind.Number => Number(value, DoubleText.General),
+        _ => Json(value),
     };
+
+    /// <summary>Compact JSON with sorted members, and with the characters of HTML escaped. Equal values have the same text. Managed
+    /// fields have this form, which differs from <see cref="SortedJson"/> in small exponents and in two escapes.</summary>
+    public static string Json(JsonNode? value) => Append(new StringBuilder(), value).ToString();
+
+    internal static string Json(IEnumerable<KeyValuePair<string, JsonNode?>> members) => Append(new StringBuilder(), members).ToString();
+
+    private static StringBuilder Append(StringBuilder json, JsonNode? value)
+    {
+        if (value is JsonObject obj) return Append(json, members: obj);
+        if (value is JsonArray list)
+        {
+            json.Append('[');
+            for (var i = 0; i < list.Count; i++) Append(json.Append(i > 0 ? "," : ""), list[i]);
+            return json.Append(']');
+        }
+
+        return value?.GetValueKind() switch
+        {
+            JsonValueKind.String => AppendString(json, value.GetValue<string>()),
+            JsonValueKind.Number => json.Append(
+                Number(value, n => Math.Abs(n) is 0 or (>= 1e-6 and < 1e21) ? DoubleText.Plain(n) : DoubleText.General(n))),
+            JsonValueKind.True => json.Append("true"),
+            JsonValueKind.False => json.Append("false"),
+            _ => json.Append("null"),
+        };
+    }
+
+    private static StringBuilder Append(StringBuilder json, IEnumerable<KeyValuePair<string, JsonNode?>> members)
+    {
+        var start = json.Append('{').Length;
+        foreach (var (name, value) in members.OrderBy(m => m.Key, StringComparer.Ordinal))
+            Append(AppendString(json.Append(json.Length > start ? "," : ""), name).Append(':'), value);
+        return json.Append('}');
+    }
+
+    private static StringBuilder AppendString(StringBuilder json, string text)
+    {
+        json.Append('"');
+        foreach (var c in text)
+        {
+            _ = c switch
+            {
+                '"' or '\\' => json.Append('\\').Append(c),
+                '\n' => json.Append(@"\n"),
+                '\r' => json.Append(@"\r"),
+                '\t' => json.Append(@"\t"),
+                < ' ' or '<' or '>' or '&' or '\u2028' or '\u2029' => json.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}"),
+                _ => json.Append(c),
+            };
+        }
+
+        return json.Append('"');
+    }
+
+    private static string Number(JsonNode number, Func<double, string> ofReal) =>
+        number.ToJsonString() is var text && long.TryParse(text, CultureInfo.InvariantCulture, out _)
+            ? text
+            : ofReal(double.Parse(text, CultureInfo.InvariantCulture));
 
     private static bool IsPrintable(Rune rune) => rune.Value == ' ' || Rune.GetUnicodeCategory(rune) is not (
         UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.PrivateUse or UnicodeCategory.OtherNotAssigned

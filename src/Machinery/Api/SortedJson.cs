@@ -12,9 +12,6 @@ public static class SortedJson
 {
     public static string Write(JsonNode? node) => Append(new StringBuilder(), node).ToString();
 
-    internal static string WriteObject(IEnumerable<KeyValuePair<string, JsonNode?>> members) =>
-        AppendMembers(new StringBuilder(), members).ToString();
-
     internal static string Number(double value) => value == 0 || Math.Abs(value) is >= 1e-6 and < 1e21
         ? DoubleText.Plain(value)
         : DoubleText.General(value).Replace("e-0", "e-", StringComparison.Ordinal);
@@ -33,7 +30,7 @@ public static class SortedJson
         },
     };
 
-    private static StringBuilder AppendMembers(StringBuilder text, IEnumerable<KeyValuePair<string, JsonNode?>> members)
+    private static StringBuilder AppendMembers(StringBuilder text, JsonObject members)
     {
         var start = text.Append('{').Length;
         foreach (var (name, value) in members.OrderBy(m => m.Key, StringComparer.Ordinal))

@@ -16,7 +16,7 @@ internal static class PathSteps
 
     public static string Field(string name) => "f:" + name;
 
-    public static string Value(JsonNode? value) => "v:" + SortedJson.Write(value);
+    public static string Value(JsonNode? value) => "v:" + GoText.Json(value);
 
     public static bool IsField(string step) => step.StartsWith("f:", StringComparison.Ordinal);
 
@@ -76,7 +76,7 @@ internal static class PathSteps
             : $"[{step[2..]}]";
     }
 
-    private static string Key(List<KeyValuePair<string, JsonNode?>> members) => "k:" + SortedJson.WriteObject(members);
+    private static string Key(List<KeyValuePair<string, JsonNode?>> members) => "k:" + GoText.Json(members);
 
     private static JsonNode? Parse(string step) => JsonTree.Parse(Encoding.UTF8.GetBytes(step, 2, step.Length - 2));
 
