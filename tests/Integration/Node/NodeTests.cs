@@ -110,14 +110,7 @@ public sealed class NodeTests
     [InlineData("runc")]
     public async Task The_pause_process_has_a_seccomp_filter_even_if_the_pod_names_no_profile(string runtime)
     {
-        // crun refuses a machine with both versions of cgroups, so version 2 is hidden from it, as on the nodes of mk up.
         using var folder = new TemporaryFolder();
-        await File.WriteAllTextAsync(folder["crun"], """
-            #!/bin/sh
-            list=/sys/fs/cgroup/unified/cgroup.controllers
-            exec unshare --mount sh -c "[ ! -e $list ] || mount --bind /dev/null $list; exec crun \"\$@\"" crun "$@"
-            """);
-        File.SetUnixFileMode(folder["crun"], UnixFileMode.UserRead | UnixFileMode.UserExecute);
         await using var node = await RunningNode.StartAsync("""
               restartPolicy: Never
               shareProcessNamespace: true
@@ -129,7 +122,7 @@ public sealed class NodeTests
                 command: [sh, -c, "grep -e Name: -e Seccomp: /proc/1/status"]
                 securityContext: {seccompProfile: {type: RuntimeDefault}}
 
-            """, runc: runtime == "crun" ? folder["crun"] : runtime);
+            """, runc: runtime == "crun" ? await RunningContainerd.CrunAsync(folder) : runtime);
         await node.SeeAsync(s => s.Phase == "Succeeded");
         Assert.Equal("Name:\tpause\nSeccomp:\t2\n", await node.LogAsync("main"));
     }

@@ -22,7 +22,7 @@ public sealed class StoppedTaskTests
               - {name: emptied, {{container}} }
               - {name: removed, {{container}} }
 
-            """, runc: "crun");
+            """, runc: await RunningContainerd.CrunAsync(signals));
         await node.SeeAsync(s => s.ContainerStatuses is [{ State.Running: not null }, { State.Running: not null }]);
         var runtime = new CriRuntime(node.Channel, TimeProvider.System);
         foreach (var running in await runtime.ListContainersAsync(null, default))

@@ -13,4 +13,17 @@ internal static class RunningContainerd
         await File.WriteAllTextAsync(ContainerdProcess.ConfigFile(1, paths), ContainerdProcess.Config(1, paths, runc));
         return ChildProcess.Start("containerd", ["--config", ContainerdProcess.ConfigFile(1, paths)]);
     }
+
+    /// <summary>crun refuses a machine with both versions of cgroups, so version 2 is hidden from it, as on the nodes of mk up.</summary>
+    /// <returns>The path of a script that runs it.</returns>
+    public static async Task<string> CrunAsync(TemporaryFolder folder)
+    {
+        await File.WriteAllTextAsync(folder["crun"], """
+            #!/bin/sh
+            list=/sys/fs/cgroup/unified/cgroup.controllers
+            exec unshare --mount sh -c "[ ! -e $list ] || mount --bind /dev/null $list; exec crun \"\$@\"" crun "$@"
+            """);
+        File.SetUnixFileMode(folder["crun"], UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        return folder["crun"];
+    }
 }
