@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Lifecycle;
 
 namespace MiniKube.Cluster.Tests;
 
@@ -36,11 +37,23 @@ public sealed class RegistryMirrorTests : IDisposable
     {
         var own = Path.Combine(Directory.CreateDirectory($"{_folder}/quay.io").FullName, "hosts.toml");
         File.WriteAllText(own, "server = \"https://quay.io\"");
-        Write("https://mirror.example");
-        Assert.Contains(own, Assert.Throws<ClusterException>(() => Write("quay.io=https://mirror.example")).Message,
-            StringComparison.Ordinal);
+        Write("https://mirror.example", "quay.io=https://mirror.example");
         Write();
         Assert.Equal([own], Directory.GetFiles(_folder, "*", SearchOption.AllDirectories));
+        Assert.Equal("server = \"https://quay.io\"", File.ReadAllText(own));
+    }
+
+    [Fact]
+    public void A_new_mirror_for_a_file_of_the_user_is_refused_before_it_is_saved()
+    {
+        var (paths, spec) = (new ClusterPaths(_folder), new ClusterSpec { RegistryMirrors = ["https://mirror.example"] });
+        var own = Path.Combine(Directory.CreateDirectory($"{ContainerdProcess.RegistryFolder(2, paths)}/docker.io").FullName, "hosts.toml");
+        File.WriteAllText(own, "");
+        var time = TimeProvider.System;
+        var starter = new ClusterStarter(new LocalCluster(spec, paths, time), new Progress(TextWriter.Null, time), time);
+
+        Assert.Contains(own, Assert.Throws<ClusterException>(() => starter.RequireChangeable(new())).Message, StringComparison.Ordinal);
+        starter.RequireChangeable(spec);
     }
 
     private void Write(params string[] flags) => RegistryMirror.Write(_folder, flags.Select(RegistryMirror.Parse));

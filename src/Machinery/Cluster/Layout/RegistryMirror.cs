@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <param name="Registry">As in the names of images: <c>docker.io</c>, <c>registry.example.com:5000</c>.</param>
 internal sealed partial record RegistryMirror(string Registry, Uri Server)
 {
-    private const string Header = "# Written by `mk up --registry-mirror`.\n";
+    private const string Header = "# Written by `mk up --registry-mirror`. Remove this line to keep your own changes.\n";
     private const string FileName = "hosts.toml";
 
     /// <param name="text"><c>URL</c> for Docker Hub, or <c>REGISTRY=URL</c>.</param>
@@ -28,21 +28,26 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
         return new RegistryMirror(registry is "index.docker.io" or "registry-1.docker.io" ? "docker.io" : registry, server);
     }
 
-    /// <summary>Writes containerd's file for each registry, and removes those that an earlier call has written for others.</summary>
-    /// <exception cref="ClusterException">The user has written a file for one of the registries.</exception>
+    /// <summary>Writes containerd's file for each registry, and removes those that an earlier call has written for others. The user's
+    /// own files stay.</summary>
     public static void Write(string folder, IEnumerable<RegistryMirror> mirrors)
     {
         var files = mirrors.Distinct().GroupBy(m => m.Registry)
             .ToDictionary(g => Path.Combine(folder, g.Key, FileName), g => Header + string.Concat(g.Select(m => m.Entry)));
-        if (files.Keys.FirstOrDefault(file => File.Exists(file) && !IsOurs(file)) is { } own)
-            throw new ClusterException($"--registry-mirror would replace {own}; add the mirror to that file, or remove it");
         var existing = Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
         foreach (var stale in existing.Select(f => Path.Combine(f, FileName)).Except(files.Keys).Where(IsOurs)) File.Delete(stale);
-        foreach (var (file, text) in files)
+        foreach (var (file, text) in files.Where(f => !IsUsers(f.Key)))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
             RegularFiles.Replace(file, text);
         }
+    }
+
+    /// <exception cref="ClusterException">The user has written a file for the registry, so the mirror would have no effect.</exception>
+    public void RequireWritable(string folder)
+    {
+        if (Path.Combine(folder, Registry, FileName) is var file && IsUsers(file))
+            throw new ClusterException($"--registry-mirror would replace {file}; add the mirror to that file instead, or remove the file");
     }
 
     /// <summary>containerd appends <c>/v2</c>, unless it is told that the path is complete.</summary>
@@ -52,6 +57,8 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
           override_path = {(Server.AbsolutePath.Contains("/v2/", StringComparison.Ordinal) ? "true" : "false")}
 
         """;
+
+    private static bool IsUsers(string file) => File.Exists(file) && !IsOurs(file);
 
     private static bool IsOurs(string file) => RegularFiles.ReadEnd(file)?.StartsWith(Header, StringComparison.Ordinal) == true;
 

@@ -126,6 +126,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             : ClusterRanges.All.Where(r => r.Get(saved) != r.Get(_spec))
                 .Select(r => $"the network of {r.Of} cannot be changed from {r.Get(saved)} to {r.Get(_spec)}").FirstOrDefault();
         if (changed is not null) throw new ClusterException($"{changed}; to start over without the data, run `mk down --wipe` first");
+        foreach (var mirror in (_spec.RegistryMirrors ?? []).Except(saved.RegistryMirrors ?? []).Select(RegistryMirror.Parse))
+            foreach (var n in _spec.NodeNumbers) mirror.RequireWritable(ContainerdProcess.RegistryFolder(n, _paths));
 
         // No command would find them any more, neither `mk status` nor `mk down`.
         var surplus = new LocalCluster(saved, _paths, time).Processes
