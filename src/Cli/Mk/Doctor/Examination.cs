@@ -20,7 +20,7 @@ public static class Examination
         new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated),
         new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby),
         new("the control plane has no CPU limits", "ControlPlaneCPULimited", ControlPlaneChecks.HasNoCpuLimits),
-        new("a recent backup has passed a test restore", "etcdBackupNotProven", DataChecks.HasProvenBackup),
+        new("a recent backup has passed a test restore", "etcdBackupNotProven", DataChecks.HasProvenBackup, f => !f.AreBackupsHidden),
         new("the store's disks have space", "etcdDiskLowSpace", DataChecks.DisksHaveSpace),
         new("the store is well below its size limit", "etcdDatabaseQuotaLowSpace", DataChecks.QuotaHasSpace),
         new("the store's disks are fast", "etcdHighFsyncDurations", DataChecks.DisksAreFast),

@@ -20,6 +20,9 @@ public sealed record Facts
     /// <summary>When the newest backup that a drill has restored was taken; null if there is none.</summary>
     public DateTimeOffset? ProvenBackup { get; init; }
 
+    /// <summary>Whether this user may not read the folder of the backups.</summary>
+    public bool AreBackupsHidden { get; init; }
+
     /// <summary>The processes of the control plane that have a limit, by name.</summary>
     public IReadOnlyDictionary<string, CpuLimit> CpuLimits { get; init; } = new Dictionary<string, CpuLimit>();
 

@@ -44,7 +44,8 @@ internal static class FactsReader
             ApiFailure = failure ?? (isFrozen ? "" : $"no response within {Limit.TotalSeconds:0}s"),
             CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
-            ProvenBackup = ReadProvenBackup(cluster.Paths.Backups),
+            ProvenBackup = Environment.IsPrivilegedProcess ? ReadProvenBackup(cluster.Paths.Backups) : null,
+            AreBackupsHidden = !Environment.IsPrivilegedProcess,
             Machine = MachineReader.Read() with { Problems = await machine },
         };
     }

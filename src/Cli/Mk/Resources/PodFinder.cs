@@ -10,7 +10,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Cli.Mk.Resources;
 
 /// <summary>The pod that a user means by <c>NAME</c>, <c>pod/NAME</c>, or a workload such as <c>deployment/web</c>. Of several pods it is
-/// the one that has been ready for the longest time.</summary>
+/// the one that has been ready for the longest time, and is not terminating.</summary>
 public static class PodFinder
 {
     /// <param name="tellChoice">Say which pod was chosen if there are several.</param>
@@ -26,7 +26,7 @@ public static class PodFinder
         var owner = await session.GetAsync(type.Path(session.Namespace, parts[1]), cancellationToken);
         if (SelectorOf(owner, type.Kind).ToString() is not { Length: > 0 } selector) throw new CommandException($"{word} selects no pods");
         var list = await session.GetAsync<PodList>($"{pods}?labelSelector={Uri.EscapeDataString(selector)}", cancellationToken);
-        List<Pod> found = [.. list.Items.OrderByDescending(p => p.IsReady).ThenBy(
+        List<Pod> found = [.. list.Items.OrderBy(p => p.Metadata?.DeletionTimestamp is not null).ThenByDescending(p => p.IsReady).ThenBy(
             p => p.Condition("Ready")?.LastTransitionTime?.Value ?? DateTimeOffset.MaxValue)];
         if (found.Count == 0) throw new CommandException($"timed out waiting for the condition: {word} has no pods");
         if (found.Count > 1 && tellChoice) await Console.Error.WriteLineAsync($"Found {found.Count} pods, using pod/{found[0].Name}");

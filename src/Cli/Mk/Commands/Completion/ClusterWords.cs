@@ -2,10 +2,14 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands.Completion;
 
-/// <summary>The candidates that depend on the cluster: contexts, namespaces, kinds, and the names of objects.</summary>
+/// <summary>The candidates that depend on the cluster: contexts, namespaces, kinds, and the names of objects and processes.</summary>
 internal static class ClusterWords
 {
     private const string OnlyMetadata = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
@@ -19,13 +23,30 @@ internal static class ClusterWords
         {
             if (line.Option?.Name == "--context" || (line.IsAtArgument && line.CommandName is "config use-context" or "config set-context"))
                 return Contexts(line);
-            return LookupFor(line) is { } lookup ? await RunAsync(line, lookup) : [];
+            return [.. LocalNames(line), .. LookupFor(line) is { } lookup ? await RunAsync(line, lookup) : []];
         }
         catch (Exception e) when (e is CommandException or CommandLineException or KubeConfigException or StatusException
             or HttpRequestException or IOException or UnauthorizedAccessException)
         {
             return [];
         }
+    }
+
+    /// <summary>The processes and nodes of the local cluster, if this user may read its state.</summary>
+    private static IEnumerable<string> LocalNames(PartialLine line)
+    {
+        var paths = ClusterPaths.From(line.Values.GetValueOrDefault("--state"));
+        using var readable = line.IsAtArgument ? RegularFiles.OpenRead(paths.SpecFile) : null;
+        if (readable is null || ClusterSpec.Load(paths) is not { } spec) return [];
+        var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.NodeNumbers.Select(ClusterNetwork.NodeName));
+        return line.CommandName switch
+        {
+            "kill" or "stop" or "start" or "pause" or "resume" or "cut" or "heal" => processes.Select(p => p.Name).Concat(nodes),
+            "fill-disk" or "slow-disk" => processes.Where(p => p.Kind == ProcessKind.Store).Select(p => p.Name),
+            "logs" => processes.Select(p => p.Name),
+            "ssh" or "shutdown" => nodes,
+            _ => [],
+        };
     }
 
     private static Lookup? LookupFor(PartialLine line)
