@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.Cli.Mk.Images;
 
@@ -31,14 +32,7 @@ internal sealed record ArchiveContents(IReadOnlyList<string> Names, int Count)
     }
 
     /// <summary>The name under which a node looks for an image: <c>app</c> is <c>docker.io/library/app:latest</c>.</summary>
-    public static string FullName(string name)
-    {
-        var parts = name.Split('/', 2);
-        var hasRegistry = parts is [var first, _] && (first == "localhost" || first.AsSpan().ContainsAny(".:"));
-        var (registry, rest) = hasRegistry ? (parts[0], parts[1]) : ("docker.io", name);
-        if (registry == "index.docker.io") registry = "docker.io";
-        return WithTag($"{registry}/{(registry == "docker.io" && !rest.Contains('/') ? "library/" : "")}{rest}");
-    }
+    public static string FullName(string name) => WithTag(ImagePull.WithRegistry(name));
 
     public static string WithTag(string name) => name.Split('/')[^1].Contains(':') ? name : name + ":latest";
 

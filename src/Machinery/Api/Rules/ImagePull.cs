@@ -21,7 +21,7 @@ public static partial class ImagePull
             : "IfNotPresent";
 
     /// <summary>The first part of a name is a registry only if it looks like a host. The others are names on Docker Hub.</summary>
-    private static string WithRegistry(string image) => image.Split('/', 2) switch
+    public static string WithRegistry(string image) => image.Split('/', 2) switch
     {
         ["docker.io" or "index.docker.io", var path] => path.Contains('/') ? $"docker.io/{path}" : $"docker.io/library/{path}",
         [var host, _] => host == "localhost" || host.Any(c => c is '.' or ':' || char.IsUpper(c)) ? image : $"docker.io/{image}",
