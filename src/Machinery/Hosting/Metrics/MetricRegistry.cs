@@ -18,7 +18,9 @@ public sealed class MetricRegistry
     /// <param name="includeProcess">False for a second registry of a process, whose use would otherwise be counted twice.</param>
     public MetricRegistry(bool includeProcess = true)
     {
-        if (includeProcess) ProcessMetrics.AddTo(this);
+        if (!includeProcess) return;
+        ProcessMetrics.AddTo(this);
+        Add(LimitMetric.MetricName, () => new LimitMetric());
     }
 
     /// <param name="name">Ends in <c>_total</c>.</param>

@@ -1,0 +1,62 @@
+using System.Diagnostics.Metrics;
+using System.Globalization;
+
+namespace MiniKube.Machinery.Limits;
+
+/// <summary>One limit that MiniKube adds to Kubernetes. Declare it in a static field beside the code that applies it: docs/limits.md is
+/// generated from those fields. Thread-safe.</summary>
+public sealed class Limit
+{
+    /// <summary>The meter that has a counter for each limit, under the limit's name.</summary>
+    public const string MeterName = "MiniKube.Limits";
+
+    private static readonly Meter Meter = new(MeterName);
+    private long _timesReached;
+
+    /// <param name="name">Lowercase words with hyphens, unique in the product: <c>requests-per-user</c>.</param>
+    /// <param name="max">The number that is enforced, unless a flag or the machine decides it: see <see cref="Amount"/>.</param>
+    /// <param name="unit">What is counted, in the plural: <c>requests</c>, <c>bytes</c>.</param>
+    public Limit(string name, long max, string unit)
+    {
+        (Name, Max) = (name, max);
+        Amount = unit == "bytes" ? Size(max) : string.Create(CultureInfo.InvariantCulture, $"{max:N0} {unit}");
+        Meter.CreateObservableCounter(name, () => TimesReached);
+    }
+
+    public string Name { get; }
+
+    public long Max { get; }
+
+    /// <summary>The size of the limit for people. Set it if it depends on a flag or the machine: <c>8 writes per processor</c>.</summary>
+    public string Amount { get; init; }
+
+    /// <summary>One or two sentences: what is limited, for whom, and what happens at the limit.</summary>
+    public required string Rule { get; init; }
+
+    /// <summary>What Kubernetes does in the same case.</summary>
+    public required string InKubernetes { get; init; }
+
+    /// <summary>How often something was refused, delayed or dropped. Counted for the whole process, as its memory is.</summary>
+    public long TimesReached => Interlocked.Read(ref _timesReached);
+
+    /// <summary>Records that the limit was reached. The mechanisms of this library do that themselves.</summary>
+    public void Reached() => Interlocked.Increment(ref _timesReached);
+
+    /// <summary>Completes an error message with the name of the limit, and says that it is MiniKube's.</summary>
+    public string Explain(string problem) => $"{problem} (MiniKube's limit {Name}: {Amount})";
+
+    /// <summary><see cref="Reached"/> and <see cref="Explain"/>, for a limit that is checked without one of the mechanisms.</summary>
+    public string Refuse(string problem)
+    {
+        Reached();
+        return Explain(problem);
+    }
+
+    private static string Size(long bytes)
+    {
+        string[] units = ["bytes", "KiB", "MiB", "GiB", "TiB"];
+        var unit = 0;
+        for (; bytes >= 1024 && bytes % 1024 == 0 && unit < units.Length - 1; unit++) bytes /= 1024;
+        return string.Create(CultureInfo.InvariantCulture, $"{bytes:N0} {units[unit]}");
+    }
+}
