@@ -127,7 +127,7 @@ public static class Problems
         var repair = Repair(processes);
         var isOneCommand = repair.Split(' ').Length == 2 + processes.Count;
         return new Problem($"{node} does not respond",
-            $"If {node} is dead or cut off, so are its pods: requests to them fail until it is NotReady after 40 seconds. "
+            $"If {node} is dead or cut off, so are its pods: requests to them fail until it is NotReady after 50 seconds. "
                 + "After 5 more minutes they are replaced on other nodes.",
             "The other nodes, and Services that have pods there.", isOneCommand ? $"mk {repair.Split(' ')[1]} {node}" : repair)
         { Id = node, Since = CausedAt(processes), IsOutage = true };
@@ -138,7 +138,7 @@ public static class Problems
         var node = ClusterNetwork.NodeName(process.Process.Node);
         var (fails, works) = process.Process.Kind switch
         {
-            ProcessKind.Kubelet => ($"No pod of {node} is started, stopped or restarted. After 40 seconds the node is NotReady, "
+            ProcessKind.Kubelet => ($"No pod of {node} is started, stopped or restarted. After 50 seconds the node is NotReady, "
                 + "and after 5 more minutes its pods are replaced on other nodes.",
                 $"The containers of {node} and their traffic."),
             ProcessKind.Proxy => ($"{node} does not learn of new Services and endpoints.",

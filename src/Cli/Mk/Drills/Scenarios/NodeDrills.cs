@@ -11,7 +11,7 @@ namespace MiniKube.Cli.Mk.Drills.Scenarios;
 internal static class NodeDrills
 {
     public static Drill Dies { get; } = new("node-lost", "A node dies", """
-        Its last heartbeat is 40 seconds old before the cluster believes it. Until then the Service sends some requests
+        Its last heartbeat is 50 seconds old before the cluster believes it. Until then the Service sends some requests
         to a pod that no longer exists. Then it leaves that pod out, and the pod is replaced on another node.
         """,
         async drill =>
