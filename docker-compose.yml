@@ -11,7 +11,7 @@ x-control-plane: &control-plane
   <<: *container
   network_mode: service:network
   volumes: ["state:/var/lib/mk"]
-  environment: [DOTNET_TC_CallCountThreshold] # passed on if set; see docs/performance.md
+  environment: [DOTNET_TC_CallCountThreshold] # passed on if set; see tests/Benchmarks/README.md
 
 # All capabilities except SYS_RESOURCE. That is enough for containerd, and also works where `privileged` or SYS_RESOURCE is not allowed.
 x-node: &node

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
-/// <summary>Settings of the .NET runtime that keep some twenty processes small and quiet on one machine. docs/performance.md has the
+/// <summary>Settings of the .NET runtime that keep some twenty processes small and quiet on one machine. The benchmarks' README has the
 /// measurements behind them.</summary>
 public static class RuntimeSettings
 {
