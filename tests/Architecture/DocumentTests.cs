@@ -2,9 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>Objects whose kind has a record are read through the record. Only code for objects of any kind works on documents.</summary>
+/// <summary>Rules for two kinds of documents: the JSON documents of objects, and the Markdown pages of the repository.</summary>
 public sealed partial class DocumentTests
 {
+    private const int MaxWords = 2500;
+
+    /// <summary>Folders of build output and installed packages. Hidden folders are skipped too.</summary>
+    private static readonly string[] ForeignFolders = ["artifacts", "bin", "obj", "node_modules"];
+
     private static readonly string[] Documents =
     [
         "src/Machinery/Api/Apply/", "src/Machinery/Api/Patch/", "src/Machinery/Api/Schema/", "src/ControlPlane/ApiServer/Objects/",
@@ -20,11 +25,36 @@ public sealed partial class DocumentTests
         "src/ControlPlane/ApiServer/Resources/ApiExtensions/BetaDefinition.cs",
     ];
 
+    /// <summary>Objects whose kind has a record are read through it. Only code for objects of any kind works on documents.</summary>
     [Fact]
     public void Spec_and_status_are_not_read_by_name() => Assert.Empty(Repository.SourceFiles()
         .Where(f => !Documents.Any(d => Repository.Relative(f).StartsWith(d, StringComparison.Ordinal))
             && ReadsByName().IsMatch(File.ReadAllText(f)))
         .Select(Repository.Relative));
+
+    /// <summary>Words are counted as by <c>wc -w</c>. A generated page is exempt, and says so in a comment at its start.</summary>
+    [Fact]
+    public void Pages_stay_short()
+    {
+        var pages = Pages(new DirectoryInfo(Repository.Root)).ToDictionary(Repository.Relative, File.ReadAllText);
+
+        Assert.Contains("docs/security.md", pages.Keys);
+        Assert.Empty(pages.Where(page => !GeneratedPage().IsMatch(page.Value))
+            .Select(page => (File: page.Key, Words: Word().Count(page.Value)))
+            .Where(page => page.Words > MaxWords)
+            .Select(page => $"{page.File}: {page.Words} words"));
+    }
+
+    private static IEnumerable<string> Pages(DirectoryInfo folder) => folder.EnumerateFiles("*.md").Select(file => file.FullName)
+        .Concat(folder.EnumerateDirectories()
+            .Where(child => child.LinkTarget is null && !child.Name.StartsWith('.') && !ForeignFolders.Contains(child.Name))
+            .SelectMany(Pages));
+
+    [GeneratedRegex(@"\A<!--[^>]*\b[Gg]enerated\b")]
+    private static partial Regex GeneratedPage();
+
+    [GeneratedRegex(@"\S+")]
+    private static partial Regex Word();
 
     /// <summary>An indexer with a constant, or with a literal unless it is assigned to, as in the initializer of a patch.</summary>
     [GeneratedRegex("""\["(spec|status)"\](?!\s*=[^=>])|(GetProperty|TryGetPropertyValue|ContainsKey)\("(spec|status)"[,)]"""
