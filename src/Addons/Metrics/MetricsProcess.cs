@@ -8,6 +8,7 @@ using MiniKube.Addons.Metrics.Scraping;
 using MiniKube.Addons.Metrics.Serving;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Tls;
@@ -51,7 +52,7 @@ internal static class MetricsProcess
         ILoggerFactory logs, CancellationToken cancellationToken)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(logs);
+        builder.Services.AddSingleton(logs).LeaveSignalsToProcess();
         builder.WebHost.UseKestrelForUntrustedClients().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -59,7 +60,7 @@ internal static class MetricsProcess
             kestrel.Listen(IPAddress.Parse(options.BindAddress), options.SecurePort, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1; // an HTTP/2 connection can hold megabytes of headers
-                listen.Use(new ConnectionShares(HealthServer.MaxConnections).Limit);
+                listen.Use(new ConnectionShares(HealthServer.Connections).Limit);
                 listen.UseTls(() => certificate.Certificate, null, ClientCertificates.Requested);
             });
         });

@@ -25,7 +25,8 @@ internal static class MemberHost
     private const long MaxCompactionThreshold = 256L << 20;
     private static readonly TimeSpan StartupDelay = TimeSpan.FromSeconds(1);
 
-    public static async Task RunAsync(StoreOptions options, ILoggerFactory logs, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task RunAsync(StoreOptions options, ILoggerFactory logs, TimeProvider time, Action? afterReplay,
+        CancellationToken cancellationToken)
     {
         _ = new StoreTls(options); // a wrong certificate must stop the start before a new cluster is written to the folder
         using var folder = DataFolderLock.Take(options.DataFolder);
@@ -44,7 +45,7 @@ internal static class MemberHost
         await using var server = new StoreServer(options, new StoreParts(consensus, state, watches, metrics), logs, time);
         await new LoopGroup(time)
             .Add("consensus", stop => consensus.Completion.WaitAsync(stop))
-            .AddTask("memory after replay", stop => ReleaseReplayBuffersAsync(consensus, values, time, stop))
+            .AddTask("memory after replay", stop => ReleaseReplayBuffersAsync(consensus, values, time, afterReplay, stop))
             .RunAsync("server", server.RunAsync, cancellationToken);
     }
 
@@ -63,7 +64,7 @@ internal static class MemberHost
     /// value files from the last run. Nothing can be released until the replay is complete, and right after it clients are waiting.
     /// </summary>
     private static async Task ReleaseReplayBuffersAsync(
-        IPeerComparison member, FasterValueTier values, TimeProvider time, CancellationToken cancellationToken)
+        IPeerComparison member, FasterValueTier values, TimeProvider time, Action? afterReplay, CancellationToken cancellationToken)
     {
         if (!member.Replayed.IsCompleted)
         {
@@ -72,7 +73,7 @@ internal static class MemberHost
         }
 
         values.DeleteUnusedFiles();
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        afterReplay?.Invoke();
     }
 
     /// <summary>The size from which on garbage among the values is compacted. It is lower on a small disk.</summary>

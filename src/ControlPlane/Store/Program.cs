@@ -1,7 +1,7 @@
+using Microsoft.Extensions.Hosting;
 using MiniKube.ControlPlane.Store;
 using MiniKube.ControlPlane.Store.Operations;
 using MiniKube.Machinery.Hosting;
-using MiniKube.Machinery.Hosting.Logging;
 
 // Continue after socket operations on the thread that polls the sockets: nothing here blocks it, and a put needs two thread switches less.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
@@ -14,5 +14,6 @@ if (options.Validate() is { } wrong)
     return 1;
 }
 
-using var logs = ComponentLogging.CreateFactory("mk-store", options.Logging.Verbosity, options.Logging.Format);
-return await ComponentHost.RunAsync("mk-store", logs, stop => MemberHost.RunAsync(options, logs, TimeProvider.System, stop));
+var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+builder.Services.AddStore(options, () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true));
+return await builder.RunAsProcessAsync("mk-store", options.Logging);

@@ -15,6 +15,7 @@ using MiniKube.ControlPlane.Store.Space;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Watch;
 using MiniKube.Machinery.Grpc.Server;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -105,7 +106,7 @@ internal sealed class StoreServer : IAsyncDisposable
         StoreMetrics.AddTo(parts.Metrics, parts.Consensus, parts.State, parts.Watches, progress, Quota(options));
         var health = new StoreHealth(parts.Consensus, parts.State, startup, parts.Metrics);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        var services = builder.Services;
+        var services = builder.Services.LeaveSignalsToProcess();
         services.AddSingleton(time).AddSingleton(options).AddSingleton(parts.Watches).AddSingleton(leader);
         var node = new StoreNode(parts.Consensus, parts.State, limits, log) { Space = space };
         services.AddSingleton(node).AddSingleton(new MaintenanceMetrics(parts.Metrics, time))

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Hosting.Tests;
 
+#pragma warning disable CS0618 // the obsolete wrapper is tested, and the host through it
 public sealed class ComponentHostTests
 {
     [Fact]

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Hosting.Tests;
 
@@ -22,9 +23,9 @@ public sealed class RecordTurnTests
     [InlineData(TlsInput.RecordsPerTurn, true)]
     public async Task A_connection_waits_for_a_turn_after_many_records(int records, bool waits)
     {
-        using SemaphoreSlim handshakes = new(1), taken = new(0);
+        using SemaphoreSlim taken = new(0);
         var pipe = new Pipe();
-        var input = new TlsInput(new Transport(pipe.Reader, pipe.Writer), handshakes, taken);
+        var input = new TlsInput(new Transport(pipe.Reader, pipe.Writer), new KeyedConcurrency(TlsInput.LargeHandshakes), taken);
         input.End();
         await pipe.Writer.WriteAsync(Enumerable.Repeat(Record(17), records).SelectMany(bytes => bytes).ToArray());
         input.AdvanceTo((await input.ReadAsync()).Buffer.End);

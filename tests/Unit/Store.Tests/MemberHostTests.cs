@@ -33,7 +33,7 @@ public sealed class MemberHostTests : IDisposable
         };
         using var log = new ListLog();
         using var stop = new CancellationTokenSource();
-        var running = MemberHost.RunAsync(options, log, TimeProvider.System, stop.Token);
+        var running = MemberHost.RunAsync(options, log, TimeProvider.System, afterReplay: null, stop.Token);
         await TestCluster.EventuallyAsync(() => running.IsCompleted || log.Text.Contains("Serving clients", StringComparison.Ordinal));
         await stop.CancelAsync();
         Assert.True(await Record.ExceptionAsync(() => running) is null or OperationCanceledException, $"{running.Exception}");

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Health;
 
@@ -10,7 +11,11 @@ public sealed class ConnectionShares(int most)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<IPAddress, LinkedList<ConnectionContext>> _open = [];
+    private readonly Limit? _limit;
     private int _count;
+
+    public ConnectionShares(Limit limit)
+        : this((int)limit.Max) => _limit = limit;
 
     /// <summary>Connection middleware that closes what exceeds the limit. It replaces that of Kestrel, which closes whatever comes last.
     /// </summary>
@@ -36,6 +41,7 @@ public sealed class ConnectionShares(int most)
         {
             if (_count == most)
             {
+                _limit?.Reached();
                 var (richest, connections) = _open.MaxBy(o => o.Value.Count);
                 if (connections.Count <= (_open.GetValueOrDefault(address)?.Count ?? 0)) return false;
                 replaced = connections.Last!.Value; // the oldest are watches and sessions, whose end would cost their clients most

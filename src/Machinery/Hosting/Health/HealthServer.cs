@@ -11,6 +11,7 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Health;
 
@@ -61,6 +62,13 @@ public sealed class HealthServer : IAsyncDisposable
     /// <summary>Pods reach some health ports. Without a limit their connections would take all files that the process may open.</summary>
     public const int MaxConnections = 200;
 
+    public static readonly Limit Connections = new("connections-per-health-port", MaxConnections, "connections")
+    {
+        Rule = "The connections of a port for health or metrics, of the console, and of the metrics server. When a port is full, the "
+            + "client address with the most connections loses one.",
+        InKubernetes = "No limit.",
+    };
+
     private readonly WebApplication _app;
 
     private HealthServer(WebApplication app) => _app = app;
@@ -83,14 +91,14 @@ public sealed class HealthServer : IAsyncDisposable
         CancellationToken cancellationToken)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(logs);
+        builder.Services.AddSingleton(logs).LeaveSignalsToProcess();
         builder.WebHost.UseKestrelForUntrustedClients().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Listen(IPAddress.Parse(options.Address), options.Port, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1; // an HTTP/2 connection can hold megabytes of headers
-                listen.Use(new ConnectionShares(MaxConnections).Limit);
+                listen.Use(new ConnectionShares(Connections).Limit);
                 Secure(listen, options);
             });
         });

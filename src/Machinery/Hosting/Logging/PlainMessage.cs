@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using MiniKube.Machinery.Limits;
 using Serilog.Events;
 using Serilog.Parsing;
 
@@ -9,6 +10,12 @@ namespace MiniKube.Machinery.Hosting.Logging;
 internal static class PlainMessage
 {
     private const int KeptAtEachEnd = 8192;
+
+    private static readonly Limit Length = new("log-text-length", 2 * KeptAtEachEnd, "characters")
+    {
+        Rule = "A message in the log of a component. A longer one loses its middle.",
+        InKubernetes = "No limit.",
+    };
 
     public static string Render(LogEvent line)
     {
@@ -27,6 +34,7 @@ internal static class PlainMessage
     public static string Shorten(string text)
     {
         if (text.Length <= 2 * KeptAtEachEnd) return text;
+        Length.Reached();
         return string.Concat(text.AsSpan(0, CutAt(KeptAtEachEnd)), "...", text.AsSpan(CutAt(text.Length - KeptAtEachEnd)));
 
         int CutAt(int index) => char.IsLowSurrogate(text[index]) ? index - 1 : index;

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Limits;
+
 namespace MiniKube.Machinery.Hosting.Loops;
 
 /// <summary>Limits how many operations with the same key run at a time. An operation that takes longer than
@@ -5,19 +7,8 @@ namespace MiniKube.Machinery.Hosting.Loops;
 /// <param name="inTotal">The limit for all keys together, if there is one.</param>
 public sealed class LimitedTurns(int atOnce, TimeSpan longestTurn, TimeProvider time, int? inTotal = null)
 {
-    private readonly KeyedLocks _turns = new(atOnce);
-    private readonly KeyedLocks? _all = inTotal is { } total ? new(total) : null;
+    private readonly KeyedConcurrency _turns = new(limit: null, atOnce, inTotal);
 
-    public async Task RunAsync(string key, Func<Task> operation, CancellationToken cancellationToken)
-    {
-        Task running;
-        using (await _turns.EnterAsync(key, cancellationToken).ConfigureAwait(false))
-        using (_all is null ? null : await _all.EnterAsync("", cancellationToken).ConfigureAwait(false))
-        {
-            running = operation();
-            await running.WaitAsync(longestTurn, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        await running.ConfigureAwait(false);
-    }
+    public Task RunAsync(string key, Func<Task> operation, CancellationToken cancellationToken) =>
+        _turns.RunAsync(key, operation, longestTurn, time, cancellationToken);
 }

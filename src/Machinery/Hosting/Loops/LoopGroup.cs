@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MiniKube.Machinery.Hosting.Loops;
 
 /// <summary>The background loops of a process, or of a part of it. They run until they are told to stop: when one fails, or ends by itself,
-/// all are stopped and the reason is thrown. Passed on to <see cref="ComponentHost"/>, it ends the process, so that nothing goes on with a
+/// all are stopped and the reason is thrown. Passed on to the host, it ends the process, so that nothing goes on with a
 /// part missing.</summary>
 public sealed class LoopGroup(TimeProvider? time = null)
 {

@@ -1,5 +1,5 @@
 using System.Net;
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Streams;
 
@@ -8,7 +8,15 @@ namespace MiniKube.Machinery.Hosting.Streams;
 public sealed class HostLookups(Func<string, IPAddress[]> resolve)
 {
     public const int ThreadsPerOwner = 8;
-    private readonly KeyedLocks _threads = new(ThreadsPerOwner);
+
+    public static readonly Limit Threads = new("host-lookups-per-owner", ThreadsPerOwner, "lookups")
+    {
+        Rule = "The host names that a process resolves at the same time for one owner, such as a namespace that pulls images. The "
+            + "others wait.",
+        InKubernetes = "No limit.",
+    };
+
+    private readonly KeyedConcurrency _threads = new(Threads);
 
     /// <param name="owner">A lookup counts against its owner until its thread has ended.</param>
     public async Task<IPAddress[]> ResolveAsync(string host, string owner, CancellationToken cancellationToken)

@@ -1,17 +1,24 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Streams;
 
 /// <summary>Makes the connections of a tenant take turns at handling their input, so that a flood of tiny frames, chunks or TLS records
 /// cannot occupy all threads. A turn begins when a read has returned, and ends as soon as the reader waits for anything. So a slow client,
 /// pod or runtime never holds one. Thread-safe.</summary>
-/// <param name="turns">One lock per tenant.</param>
-public sealed class InputTurns(KeyedLocks turns)
+/// <param name="turns">Keyed by tenant.</param>
+public sealed class InputTurns(KeyedConcurrency turns)
 {
-    /// <summary>The number of concurrent turns per tenant.</summary>
-    private static readonly int AtOnce = Math.Max(1, Environment.ProcessorCount / 4);
+    public static readonly Limit Threads = new("input-threads-per-tenant", Math.Max(1, Environment.ProcessorCount / 4), "threads")
+    {
+        Amount = "one thread for every four CPUs, but at least one",
+        Rule = "The threads that handle the input of sessions and other upgraded connections: in a kubelet for one namespace, in an "
+            + "API server for one user. An API server has as many for the responses of each aggregated server, and of pods or "
+            + "kubelets for each user. Further input waits.",
+        InKubernetes = "No limit.",
+    };
 
     /// <summary>A turn includes further reads up to this size, because switching threads for each would slow down large copies.</summary>
     private const int BytesPerTurn = 64 * 1024, LeastBytesPerRead = 2 * 1024;
@@ -21,7 +28,13 @@ public sealed class InputTurns(KeyedLocks turns)
     private static int _bytesLeft;
 
     public InputTurns()
-        : this(new KeyedLocks(AtOnce))
+        : this(new KeyedConcurrency(Threads))
+    {
+    }
+
+    /// <param name="turns">One lock per tenant.</param>
+    public InputTurns(KeyedLocks turns)
+        : this(turns.Turns)
     {
     }
 

@@ -1,6 +1,6 @@
 using System.Security.Authentication;
-using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -15,8 +15,31 @@ internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(i
 
     public static readonly int AtOncePerKey = Math.Max(1, Environment.ProcessorCount / 2);
 
-    private static readonly KeyedLocks KeyTurns = new(AtOncePerKey);
-    private static readonly KeyedLocks LargeTurns = new();
+    private static readonly Limit Size = new("server-handshake-size", MostBytes, "bytes")
+    {
+        Rule = "What a webhook, an aggregated server, a kubelet or a pod sends in a TLS handshake as a server. Above that, the "
+            + "connection is closed.",
+        InKubernetes = "Each message of a handshake may have 64 KiB, and the certificates 256 KiB.",
+    };
+
+    private static readonly Limit Handshakes = new("server-handshakes-per-host", AtOncePerKey, "handshakes")
+    {
+        Amount = "one handshake for every two CPUs, but at least one",
+        Rule = "The TLS handshakes that a process computes at the same time with one webhook or aggregated server, or with pods and "
+            + "kubelets for one user. The others wait.",
+        InKubernetes = "No limit.",
+    };
+
+    private static readonly Limit LargeHandshakes = new("large-server-handshakes", 1, "handshake")
+    {
+        Rule = "The TLS handshakes that a process computes at the same time with servers that have sent more than 6 KiB. The others "
+            + "wait.",
+        InKubernetes = "No limit.",
+    };
+
+    // Shared by all components of a process, as its processors are.
+    private static readonly KeyedConcurrency KeyTurns = new(Handshakes);
+    private static readonly KeyedConcurrency LargeTurns = new(LargeHandshakes);
 
     private int _received;
     private IDisposable? _keyTurn;
@@ -43,7 +66,8 @@ internal sealed class HandshakeStream(Stream inner, string key) : StreamFilter(i
     {
         // The turn is for computing: a server that sends nothing must not hold it.
         EndTurn();
-        if (_received == MostBytes) throw new IOException($"tls: the handshake of the server is longer than {MostBytes} bytes");
+        if (_received == MostBytes)
+            throw new IOException(Size.Refuse($"tls: the handshake of the server is longer than {MostBytes} bytes"));
         var read = await base.ReadAsync(buffer[..Math.Min(buffer.Length, MostBytes - _received)], cancellationToken).ConfigureAwait(false);
         if (_received == 0) RefuseText(buffer.Span[..read]);
         _received += read;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -26,6 +27,14 @@ internal static unsafe partial class OpenSslHandshakes
 
     /// <summary>A handshake takes about 20 steps, and each key update takes three.</summary>
     private const int MostSteps = 128;
+
+    private static readonly Limit Messages = new("tls-messages-without-data", MostSteps, "steps")
+    {
+        Amount = "about 35 key updates, or 100 warnings",
+        Rule = "The TLS key updates, session tickets and warnings on one connection of a process that serves TLS, with OpenSSL 3. "
+            + "Above that, the connection is closed.",
+        InKubernetes = "Only consecutive ones are counted.",
+    };
 
     /// <summary>The index at which OpenSSL stores the step count of a connection.</summary>
     private static readonly Lazy<int> Index = new(Install);
@@ -56,6 +65,7 @@ internal static unsafe partial class OpenSslHandshakes
         if ((where & Leaves) != 0 && outcome < 0 && Want(connection) == Reading) ClearErrors();
         if ((where & AdvancesOrAlerts) == 0) return;
         var steps = GetData(connection, Index.Value) + 1;
+        if (steps == MostSteps + 1) Messages.Reached();
         if (SetData(connection, Index.Value, steps) == 0 || steps > MostSteps) SetShutdown(connection, InputEnded);
     }
 

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -31,7 +32,7 @@ public static class ServerTls
     public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
         ClientCertificates clients)
     {
-        var (turn, recordTurn) = (new SemaphoreSlim(1), new SemaphoreSlim(1));
+        var (turn, recordTurn) = (new KeyedConcurrency(TlsInput.LargeHandshakes), new SemaphoreSlim(1));
         listen.Use(next => connection => TlsInput.ServeAsync(connection, next, turn, recordTurn));
         listen.UseHttps(https => Configure(https, certificate, trust, clients));
         listen.Use(next => connection =>

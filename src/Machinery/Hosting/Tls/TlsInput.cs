@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -15,7 +16,7 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// </remarks>
 /// <param name="turn">For large handshakes. Shared by the connections of a port.</param>
 /// <param name="recordTurn">For records. Shared by the connections of a port.</param>
-internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, SemaphoreSlim recordTurn) : PipeReader, IDuplexPipe
+internal sealed class TlsInput(IDuplexPipe transport, KeyedConcurrency turn, SemaphoreSlim recordTurn) : PipeReader, IDuplexPipe
 {
     public const int RecordsPerTurn = 256;
 
@@ -23,12 +24,32 @@ internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, Semaph
     private const int UsualBytes = 4 * 1024;
     private const int MostBytes = 12 * 1024;
 
+    public static readonly Limit LargeHandshakes = new("large-client-handshakes", 1, "handshake")
+    {
+        Rule = "The TLS handshakes that a port computes at the same time with clients that have sent more than 4 KiB. The others "
+            + "wait. The store is exempt.",
+        InKubernetes = "No limit.",
+    };
+
+    private static readonly Limit Size = new("client-handshake-size", MostBytes, "bytes")
+    {
+        Rule = "What a client sends in a TLS handshake, except to the store. Above that, the connection is closed.",
+        InKubernetes = "Each message of a handshake may have 64 KiB, and the certificates 256 KiB.",
+    };
+
+    private static readonly Limit Records = new("tls-records-per-turn", RecordsPerTurn, "records")
+    {
+        Rule = "The TLS records that a client's connection sends, plus those of one read, before it waits for its turn among the "
+            + "other connections of the port.",
+        InKubernetes = "No limit.",
+    };
+
     private readonly PipeReader _input = transport.Input;
     private readonly RecordCounter _counter = new();
     private ReadOnlySequence<byte> _buffer;
     private int _records;
     private long _left = MostBytes;
-    private bool _hasTurn;
+    private IDisposable? _turn;
     private bool _hasEnded;
 
     public PipeReader Input => this;
@@ -36,7 +57,8 @@ internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, Semaph
     public PipeWriter Output => transport.Output;
 
     /// <summary>Serves a connection. <paramref name="next"/> does the handshake, and then calls <see cref="End"/>.</summary>
-    public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, SemaphoreSlim turn, SemaphoreSlim recordTurn)
+    public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, KeyedConcurrency turn,
+        SemaphoreSlim recordTurn)
     {
         var (transport, input) = (connection.Transport, new TlsInput(connection.Transport, turn, recordTurn));
         connection.Transport = input;
@@ -86,15 +108,11 @@ internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, Semaph
     {
         // The turn is for computing: a client that sends nothing must not hold it.
         EndTurn();
-        if (_left == 0) throw new IOException($"the handshake is longer than {MostBytes} bytes");
+        if (_left == 0) throw new IOException(Size.Refuse($"the handshake is longer than {MostBytes} bytes"));
         var read = await _input.ReadAsync(cancellationToken).ConfigureAwait(false);
         _buffer = read.Buffer.Slice(0, Math.Min(_left, read.Buffer.Length));
         if (MostBytes - _left + _buffer.Length > UsualBytes)
-        {
-            await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-            _hasTurn = true;
-        }
-
+            _turn = await turn.EnterAsync("", cancellationToken).ConfigureAwait(false);
         return new ReadResult(_buffer, read.IsCanceled, read.IsCompleted && _buffer.Length == read.Buffer.Length);
     }
 
@@ -103,6 +121,7 @@ internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, Semaph
     {
         if (_records >= RecordsPerTurn)
         {
+            if (recordTurn.CurrentCount == 0) Records.Reached();
             await recordTurn.TakeTurnAsync(cancellationToken).ConfigureAwait(false);
             _records = 0;
         }
@@ -114,7 +133,7 @@ internal sealed class TlsInput(IDuplexPipe transport, SemaphoreSlim turn, Semaph
 
     private void EndTurn()
     {
-        if (_hasTurn) turn.Release();
-        _hasTurn = false;
+        _turn?.Dispose();
+        _turn = null;
     }
 }

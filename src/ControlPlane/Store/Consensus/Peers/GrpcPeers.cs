@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Grpc.Server;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
@@ -38,7 +39,7 @@ public sealed class GrpcPeers(PeerOptions options) : IPeerTransport
     {
         _reports = reports;
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(options);
+        builder.Services.LeaveSignalsToProcess().AddSingleton(options);
         builder.Services.AddSingleton(reports);
         builder.Services.AddSingleton<Action<PeerHello>>(AddCaller);
         builder.Services.AddSingleton<PeerService>();

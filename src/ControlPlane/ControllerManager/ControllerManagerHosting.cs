@@ -1,0 +1,20 @@
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ControllerManager.Controllers;
+using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.ControlPlane.ControllerManager;
+
+/// <summary>Adds the controller manager to a host.</summary>
+public static class ControllerManagerHosting
+{
+    /// <exception cref="FlagException">The options are not valid.</exception>
+    public static IServiceCollection AddControllerManager(this IServiceCollection services, ControllerManagerOptions options)
+    {
+        if (options.Validate() is { } problem) throw new FlagException(problem);
+        return services.AddComponent((logs, stop) =>
+            new ControllerProcess("kube-controller-manager", options.Process, ControllerTable.For(options), logs, KeptPods.Reader)
+                .RunAsync(stop));
+    }
+}

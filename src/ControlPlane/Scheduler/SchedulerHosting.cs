@@ -1,0 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.Machinery.Hosting;
+
+namespace MiniKube.ControlPlane.Scheduler;
+
+/// <summary>Adds the scheduler to a host.</summary>
+public static class SchedulerHosting
+{
+    public static IServiceCollection AddScheduler(this IServiceCollection services, SchedulerOptions options) =>
+        services.AddComponent((logs, stop) => SchedulerApp.RunAsync(options, logs, stop));
+}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.Node.Proxy;
+
+/// <summary>Adds the proxy to a host.</summary>
+public static class ProxyHosting
+{
+    /// <exception cref="FlagException">The options are not valid.</exception>
+    public static IServiceCollection AddProxy(this IServiceCollection services, ProxyOptions options)
+    {
+        if (options.Validate() is { } problem) throw new FlagException(problem);
+        return services.AddComponent((logs, stop) => ProxyProcess.RunAsync(options, logs, stop));
+    }
+}
