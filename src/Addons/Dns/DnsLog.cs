@@ -17,13 +17,13 @@ internal static partial class DnsLog
     [LoggerMessage(Level = LogLevel.Error, Message = "Query failed")]
     public static partial void QueryFailed(this ILogger log, Exception error);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message =
-        "Skipping {Kind} {Key}: memory is full and its namespace uses the most. Remove Services or endpoints, or raise the memory limit")]
-    public static partial void Skipping(this ILogger log, string kind, string key);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Skipping {Kind} {Key}: memory is full and its namespace uses the most. "
+        + "Remove Services or endpoints, or raise the memory limit{Limit}")]
+    public static partial void Skipping(this ILogger log, string kind, string key, string limit);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "Skipping some endpoints of Service {Key}: it has too many. Remove endpoints, or raise the memory limit")]
-    public static partial void TooManyEndpoints(this ILogger log, string key);
+        Message = "Skipping some endpoints of Service {Key}: it has too many. Remove endpoints, or raise the memory limit{Limit}")]
+    public static partial void TooManyEndpoints(this ILogger log, string key, string limit);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot list the skipped {Kind}s in namespace {Namespace}: {Problem}")]
     public static partial void RefillFailed(this ILogger log, string kind, string @namespace, string problem);

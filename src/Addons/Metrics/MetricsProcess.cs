@@ -31,7 +31,7 @@ internal static class MetricsProcess
         using var usage = new UsageStore(TimeProvider.System);
         var trust = new FrontProxyTrust(client);
         await using var scraping = new ScrapeLoop(client, usage, options, TimeProvider.System, log);
-        using var names = new ObjectNames(client);
+        var names = new ObjectNames(client);
         using var certificate = new ServingCertificate(options.Service);
         await using var api = await ServeAsync(options, new MetricsApi(usage, names, trust), certificate, logs, cancellationToken);
         log.Serving(MetricsApi.Root, options.SecurePort);

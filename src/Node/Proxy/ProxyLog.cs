@@ -16,8 +16,8 @@ internal static partial class ProxyLog
     public static partial void PoliciesSynced(this ILogger log, int chains, int policies, double milliseconds);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "Network policies that allow nothing, because those of their namespace need more than {Most} rules: [{Policies}]")]
-    public static partial void PoliciesTooLarge(this ILogger log, string policies, int most);
+        Message = "Network policies that allow nothing, because those of their namespace need more than {Most} rules: [{Policies}]{Limit}")]
+    public static partial void PoliciesTooLarge(this ILogger log, string policies, int most, string limit);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Service}: {Problem}")]
     public static partial void ServiceTooLarge(this ILogger log, string service, string problem);
@@ -62,11 +62,12 @@ internal static partial class ProxyLog
     public static partial void CleanedUp(this ILogger log);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "The node is running out of {Resource}; removing the connections of the largest clients: {Clients}")]
-    public static partial void RemovingConnections(this ILogger log, string resource, string clients);
+        Message = "The node is running out of {Resource}; removing the connections of the largest clients: {Clients}{Limit}")]
+    public static partial void RemovingConnections(this ILogger log, string resource, string clients, string limit);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Namespace {Name} exceeded its rate limit for {Kind}: {Packets} packets dropped")]
-    public static partial void NamespaceLimitExceeded(this ILogger log, string name, string kind, string packets);
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "Namespace {Name} exceeded its rate limit for {Kind}: {Packets} packets dropped{Limit}")]
+    public static partial void NamespaceLimitExceeded(this ILogger log, string name, string kind, string packets, string limit);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not make room in the connection tracking table: {Reason}")]
     public static partial void ConnectionTableNotRelieved(this ILogger log, string reason);

@@ -2,21 +2,32 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Limits;
+using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy;
 
 /// <summary>Tells the owner of a Service and the operator when it gets no rules because it is too large. Not for concurrent use.</summary>
 public sealed class RefusedServices(int namespaceLimit, IEventRecorder events, ILogger log)
 {
+    public static readonly Limit Size = new("services-size-per-namespace", ServiceTable.DefaultNamespaceLimit, "endpoints")
+    {
+        Amount = "50,000 by default",
+        Rule = "The size of the Services of a namespace, which is about their ports times their endpoints (--namespace-size-limit of "
+            + "the proxy). Above that, the largest get no rules, and the event TooManyEndpoints.",
+        InKubernetes = "No limit.",
+    };
+
     private HashSet<(string Key, string Uid)> _reported = [];
 
     /// <param name="refused">All that have no rules now. Each is reported once.</param>
     public void Report(IReadOnlyList<Service> refused)
     {
-        var message = "The Service gets no traffic, because the Services of its namespace have too many ports and endpoints "
-            + $"(--namespace-size-limit={namespaceLimit})";
+        var message = Size.Explain("The Service gets no traffic, because the Services of its namespace have too many ports and endpoints "
+            + $"(--namespace-size-limit={namespaceLimit})");
         foreach (var service in refused.Where(s => _reported.Add((s.Key, s.Uid))))
         {
+            Size.Reached();
             log.ServiceTooLarge(service.Key, message);
             events.Event(service, "Warning", "TooManyEndpoints", message);
         }

@@ -13,7 +13,7 @@ public sealed class ObjectNamesTests
         var server = new Server();
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
             new KubeClientOptions { Handler = server });
-        using var names = new ObjectNames(client);
+        var names = new ObjectNames(client);
         Task[] slow = [.. Enumerable.Range(0, 10).Select(_ => names.ListAsync<Pod>("slow", new ListOptions(), default))];
         Assert.Empty(await names.ListAsync<Pod>("other", new ListOptions(), default).WaitAsync(TimeSpan.FromMinutes(1)));
         server.Slow.SetResult();

@@ -55,7 +55,8 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
         await _node.RequireAsync("ip", ["-batch", "-"], "link del veth1\nlink del veth2\n", default);
         await loop.SyncAsync(default);
 
-        Assert.Equal($"Namespace 1-many exceeded its rate limit for {kind}: 6 packets dropped", Assert.Single(_log));
+        Assert.Equal(NamespaceLimits.Of(kind).Explain($"Namespace 1-many exceeded its rate limit for {kind}: 6 packets dropped"),
+            Assert.Single(_log));
         Assert.DoesNotContain("1-many", await _node.RequireAsync("nft", ["list ruleset"], null, default), StringComparison.Ordinal);
     }
 

@@ -76,7 +76,8 @@ internal sealed partial class BoundedCache<T>
     {
         if (!_incomplete.TryGetValue(ns, out var backlog)) _incomplete[ns] = backlog = new Backlog();
         backlog.SmallestSize = Math.Min(backlog.SmallestSize ?? size, size);
-        if (!_hasWarned) log.Skipping(typeof(T).Name, key);
+        NamespaceUsage.Memory.Reached();
+        if (!_hasWarned) log.Skipping(typeof(T).Name, key, NamespaceUsage.Memory.Explain(""));
         _hasWarned = true;
     }
 

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.Addons.Dns.Records;
@@ -16,6 +17,15 @@ namespace MiniKube.Addons.Dns.Records;
 public sealed class ClusterWatcher
 {
     private const string ByService = "service";
+
+    private static readonly Limit ServiceMemory = new("dns-memory-per-service", 0, "bytes")
+    {
+        Amount = "an eighth of the heap, or about 15,000 addresses with the default of 170 MiB",
+        Rule = "The memory of the DNS server for the EndpointSlices of one Service. Further slices get no records, and a warning is "
+            + "logged.",
+        InKubernetes = "No limit.",
+    };
+
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly BoundedCache<Service> _services;
@@ -115,7 +125,7 @@ public sealed class ClusterWatcher
         long size = 0;
         var used = slices.OrderBy(s => s.Name, StringComparer.Ordinal).TakeWhile(s => (size += SizeOf(s)) <= _maxServiceBytes).ToList();
         if (used.Count == slices.Count) _truncated.Remove(key);
-        else if (_truncated.Add(key)) _log.TooManyEndpoints(key);
+        else if (_truncated.Add(key)) _log.TooManyEndpoints(key, ServiceMemory.Refuse(""));
         return used;
     }
 

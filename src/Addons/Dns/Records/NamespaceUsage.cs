@@ -1,8 +1,19 @@
+using MiniKube.Machinery.Limits;
+
 namespace MiniKube.Addons.Dns.Records;
 
 /// <summary>Tracks the memory used by each namespace and object. All operations take logarithmic time. Not thread-safe.</summary>
 internal sealed class NamespaceUsage
 {
+    public static readonly Limit Memory = new("dns-memory", 0, "bytes")
+    {
+        Amount = "65% of the heap, or about 15,000 Services and 45,000 endpoint addresses with the default of 170 MiB",
+        Rule = "The memory of the DNS server for Services and EndpointSlices. When it is full, the largest objects of the largest "
+            + "namespace lose their records, and a warning is logged. A tenant with many small namespaces can still displace part "
+            + "of a larger one.",
+        InKubernetes = "CoreDNS is killed when it exceeds its memory limit.",
+    };
+
     private static readonly Comparer<(long Bytes, string Name)> BySize = Comparer<(long Bytes, string Name)>.Create((a, b) =>
         a.Bytes != b.Bytes ? a.Bytes.CompareTo(b.Bytes) : string.CompareOrdinal(a.Name, b.Name));
 

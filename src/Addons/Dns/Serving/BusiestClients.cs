@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Addons.Dns.Serving;
 
@@ -18,6 +19,15 @@ public sealed class BusiestClients(Socket socket, TimeProvider time)
     /// <summary>SOL_SOCKET and SO_MEMINFO of Linux.</summary>
     private const int SocketLevel = 1, MemoryInfo = 55;
 
+    private static readonly Limit TimeShare = new("dns-time-per-client", 20, "milliseconds")
+    {
+        Amount = "20 ms per second, or less with more than 25 clients",
+        Rule = "The time of the DNS server that one client uses while its receive buffer is more than half full. Further UDP queries "
+            + "of that client are dropped. A flood from many nodes or namespaces can still make the server drop the queries of "
+            + "others.",
+        InKubernetes = "The kernel drops the queries of all clients.",
+    };
+
     private Dictionary<IPAddress, (int Queries, TimeSpan Time)> _now = [];
     private Dictionary<IPAddress, (int Queries, TimeSpan Time)> _before = [];
     private long _since = time.GetTimestamp();
@@ -33,7 +43,9 @@ public sealed class BusiestClients(Socket socket, TimeProvider time)
     public bool ShouldDrop(IPAddress client)
     {
         var (now, before) = (ExcessiveQueries(_now, client), ExcessiveQueries(_before, client));
-        return (Math.Max(now, before) > FewQueries || Math.Min(now, before) > 0) && IsHalfFull();
+        var drops = (Math.Max(now, before) > FewQueries || Math.Min(now, before) > 0) && IsHalfFull();
+        if (drops) TimeShare.Reached();
+        return drops;
     }
 
     /// <summary>The number of a client's queries in a second if they took more than its share of time, otherwise 0.</summary>

@@ -2,7 +2,7 @@ using System.Net;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Wire;
-using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Addons.Dns.Serving;
 
@@ -13,10 +13,31 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
     /// <summary>The maximum number of records that are read for the target of an ExternalName. A response can have thousands.</summary>
     private const int MostTargetRecords = 100;
 
-    private readonly FairShares<IPAddress> _forwarded = new(Forwarder.MaxConcurrent / 2);
+    private static readonly Limit Forwarded = new("dns-forwarded-queries", Forwarder.MaxConcurrent / 2, "queries")
+    {
+        Rule = "The queries that the DNS server forwards at the same time. One client gets at most a fifth, and less if others use "
+            + "many. Further queries use dns-forwarded-reserve.",
+        InKubernetes = "All clients share the 1,000 of CoreDNS's max_concurrent.",
+    };
+
+    private static readonly Limit Reserve = new("dns-forwarded-reserve", Forwarder.MaxConcurrent / 2, "queries")
+    {
+        Rule = "The forwarded queries of clients that get no more of dns-forwarded-queries, up to four each. Further ones get "
+            + "SERVFAIL.",
+        InKubernetes = "All clients share the 1,000 of CoreDNS's max_concurrent.",
+    };
+
+    public static readonly Limit TargetRecords = new("dns-records-of-external-name", MostTargetRecords, "records")
+    {
+        Rule = "The records that the DNS server reads for the target of an ExternalName Service. The others are left out, which is "
+            + "not counted in the metric.",
+        InKubernetes = "No limit.",
+    };
+
+    private readonly SharedBudget<IPAddress> _forwarded = new(Forwarded, Share.OfWhatIsFree());
 
     /// <summary>Two dozen clients can exhaust the regular slots. The reserve allows up to four each and serves 250 clients.</summary>
-    private readonly FairShares<IPAddress> _reserve = new(Forwarder.MaxConcurrent / 2, divisor: 128);
+    private readonly SharedBudget<IPAddress> _reserve = new(Reserve, Share.OfWhatIsFree(divisor: 128));
     private int _rotation;
 
     /// <param name="packet">Must not change any more.</param>

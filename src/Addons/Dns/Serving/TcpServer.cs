@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Health;
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Addons.Dns.Serving;
 
@@ -12,7 +12,6 @@ namespace MiniKube.Addons.Dns.Serving;
 public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger log) : IDisposable
 {
     private const int LargestQuery = 4096;
-    private const int MaxConnections = 256;
 
     /// <summary>Socket buffers count towards the memory limit, and would grow to megabytes for a client that does not read.</summary>
     private const int SocketBuffer = 16 << 10;
@@ -21,10 +20,24 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
 
     /// <summary>A client that needs longer connects again, so that nobody keeps what others need.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
-    private readonly TcpListener _listener = new(address);
-    private readonly ConnectionShares _connections = new(MaxConnections);
 
-    private readonly KeyedLocks _turns = new();
+    private static readonly Limit Connections = new("dns-tcp-connections", 256, "connections")
+    {
+        Rule = "The TCP connections of the DNS server, each for at most 30 seconds. When there are no more, the client with the most "
+            + "connections loses one.",
+        InKubernetes = "No limit.",
+    };
+
+    private static readonly Limit Queries = new("dns-tcp-queries-per-client", 1, "query")
+    {
+        Rule = "The TCP queries of one client that the DNS server works on at the same time, not counting those that wait for a name "
+            + "server. The others wait.",
+        InKubernetes = "No limit.",
+    };
+
+    private readonly TcpListener _listener = new(address);
+    private readonly ConnectionShares _connections = new(Connections);
+    private readonly KeyedConcurrency _turns = new(Queries);
 
     /// <returns>The bound address, including the assigned port.</returns>
     /// <exception cref="SocketException">The port is taken.</exception>

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Limits;
 using IPAddress = System.Net.IPAddress;
 
 namespace MiniKube.Addons.Metrics.Scraping;
@@ -14,7 +15,12 @@ namespace MiniKube.Addons.Metrics.Scraping;
 internal sealed class KubeletReader(KubeClient server, string tokenFile, string node, Uri address, TimeProvider time) : IAsyncDisposable
 {
     private const int DefaultPort = 10250;
-    private const int MaxBytes = 4 * 1024 * 1024;
+
+    private static readonly Limit Response = new("kubelet-metrics-size", 4 * 1024 * 1024, "bytes")
+    {
+        Rule = "The response of a kubelet to the metrics server. With a longer one, the node and its pods get no new metrics.",
+        InKubernetes = "No limit.",
+    };
 
     private readonly KubeClient _kubelet = KubeClient.FromConfig(
         server.Config with
@@ -49,7 +55,7 @@ internal sealed class KubeletReader(KubeClient server, string tokenFile, string 
         for (int read; (read = await response.Body.ReadAsync(buffer, either.Token)) > 0;)
         {
             text.Write(buffer, 0, read);
-            if (text.Length > MaxBytes) throw new InvalidDataException("the response is too long");
+            if (text.Length > Response.Max) throw new InvalidDataException(Response.Refuse("the response is too long"));
         }
 
         var sample = MetricsText.Parse(Encoding.UTF8.GetString(text.GetBuffer(), 0, (int)text.Length), time.GetUtcNow())

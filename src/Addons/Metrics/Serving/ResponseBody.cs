@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using MiniKube.Addons.Metrics.Scraping;
 using MiniKube.Machinery.Api.Types.Metrics;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Addons.Metrics.Serving;
 
@@ -12,7 +13,11 @@ internal sealed class ResponseBody(IEnumerable<ReadOnlyMemory<byte>> parts)
     private const int FlushBytes = 16 * 1024;
 
     /// <summary>A slow client keeps the metrics of an old scrape in memory.</summary>
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
+    private static readonly Limit WriteTime = new("metrics-response-time", 30, "seconds")
+    {
+        Rule = "The time in which a client must read a response of the metrics server. After that, the response is aborted.",
+        InKubernetes = "The request times out after 60 seconds.",
+    };
 
     private static readonly byte[] Comma = [.. ","u8];
 
@@ -26,8 +31,12 @@ internal sealed class ResponseBody(IEnumerable<ReadOnlyMemory<byte>> parts)
         http.Response.StatusCode = code;
         http.Response.ContentType = "application/json";
         http.Response.ContentLength = parts.Sum(p => (long)p.Length);
-        using var timeout = new CancellationTokenSource(WriteTimeout);
-        await using var abort = timeout.Token.Register(http.Abort);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(WriteTime.Max));
+        await using var abort = timeout.Token.Register(() =>
+        {
+            WriteTime.Reached();
+            http.Abort();
+        });
         await http.Response.StartAsync(http.RequestAborted);
         var writer = http.Response.BodyWriter;
         foreach (var part in parts)

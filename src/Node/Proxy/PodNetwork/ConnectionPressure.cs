@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Policies;
 
@@ -20,6 +21,24 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
 
     /// <summary>The kernel lists entries in the order of their hashes, so the first ones are a random sample.</summary>
     private const string Sample = "conntrack -L | head -n 4000";
+
+    private static readonly Limit Entries = new("connection-tracking-entries", 80, "percent")
+    {
+        Amount = "80% of nf_conntrack_max",
+        Rule = "The entries in a node's connection tracking table, checked every second. Above that, the namespaces or outside "
+            + "clients with the most entries lose them, pod by pod, until half of the table is free, which can break their "
+            + "connections. For a minute, these pods can each open 100 connections per second. The proxy logs the namespace.",
+        InKubernetes = "Once the table is full, the kernel drops the new connections of all pods.",
+    };
+
+    private static readonly Limit Ports = new("source-ports-per-server", 80, "percent")
+    {
+        Amount = "80%, or about 51,000 connections",
+        Rule = "The source ports of a node that pods use for one server address and port, not counting TIME_WAIT. Above that, the "
+            + "largest namespaces lose connections to that server until half of the ports are free. The proxy logs the namespace. A "
+            + "pod can still use up the ports for a few seconds, and source ports below 1024 are not protected.",
+        InKubernetes = "Once the ports are used up, no pod of the node can connect to that server.",
+    };
 
     private readonly FlowRemoval _removals = new(commands, time, log);
 
@@ -57,13 +76,13 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
         var sampled = entries.Count / count;
 
         // A client that is not a pod may be a node that forwards for many, so it has a separate count for each server.
-        var fromTable = RemoveLargest("connection tracking entries", max * sampled,
+        var fromTable = RemoveLargest(Entries, "connection tracking entries", max * sampled,
             [.. entries.Select(e => new Owner(e.Client, IsPod(e.Client) ? null : e.Server))], filter: []);
         var tenants = fromTable.Select(TenantOf).ToHashSet(StringComparer.Ordinal);
         foreach (var pool in entries.Where(e => e.PortPool is not null && IsPod(e.Client)).GroupBy(e => e.PortPool!))
         {
             var (protocol, server, port) = pool.Key;
-            var fromPool = RemoveLargest($"source ports for {protocol} port {port} of {server}", SourcePorts * sampled,
+            var fromPool = RemoveLargest(Ports, $"source ports for {protocol} port {port} of {server}", SourcePorts * sampled,
                 [.. pool.Select(e => new Owner(e.Client, e.Server))], filter: ["-p", protocol, "--reply-port-src", port]);
             tenants.UnionWith(fromPool.Select(TenantOf));
         }
@@ -78,7 +97,7 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
     /// <param name="filter">Further <c>conntrack</c> options that select the entries.</param>
     /// <param name="capacity">Scaled to the size of the sample.</param>
     /// <returns>The owners that lose their entries; none below the threshold.</returns>
-    private List<Owner> RemoveLargest(string resource, double capacity, List<Owner> entries, string[] filter)
+    private List<Owner> RemoveLargest(Limit limit, string resource, double capacity, List<Owner> entries, string[] filter)
     {
         if (entries.Count < Threshold * capacity) return [];
         var largestFirst = entries.CountBy(o => o).GroupBy(o => TenantOf(o.Key)).SelectMany(Rank)
@@ -90,7 +109,7 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
             left -= count;
             removed.Add(owner);
         }
-        log.RemovingConnections(resource, string.Join(", ", removed.Select(TenantOf).Distinct().DefaultIfEmpty("none")));
+        log.RemovingConnections(resource, string.Join(", ", removed.Select(TenantOf).Distinct().DefaultIfEmpty("none")), limit.Refuse(""));
         _removals.Add(removed.Select(owner => owner.DeleteArguments(filter)));
         return removed;
     }

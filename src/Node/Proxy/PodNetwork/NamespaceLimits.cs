@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Policies;
 
@@ -12,10 +13,32 @@ public static class NamespaceLimits
 
     private const int BytesPerQuery = 200;
 
+    private static readonly Limit Fragments = new("fragments-per-namespace", 30_000, "fragments per second")
+    {
+        Rule = "The IP fragments that the pods of a namespace send on one node. The rest is dropped, and the proxy logs the "
+            + "namespace. Four namespaces together can still fill a node's memory for reassembly.",
+        InKubernetes = "No limit.",
+    };
+
+    private static readonly Limit Connections = new("throttled-connections-per-namespace", 1000, "connections per second")
+    {
+        Rule = "The new connections of a namespace on one node, for a minute after it has lost connections to "
+            + "connection-tracking-entries or source-ports-per-server. The rest is dropped, and the proxy logs the namespace.",
+        InKubernetes = "No limit.",
+    };
+
+    private static readonly Limit Dns = new("dns-traffic-per-namespace", DefaultDnsRate, "packets per second")
+    {
+        Amount = "5,000 packets, 1 MB and 500 TCP connections per second, or as set by --namespace-dns-rate",
+        Rule = "The DNS traffic of a namespace on one node, to port 53 of any pod. The rest is dropped, and the proxy logs the "
+            + "namespace.",
+        InKubernetes = "No limit.",
+    };
+
     public static void AddTo(NftTable table, IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods, int dnsRate)
     {
-        AddLimit(table, pods, "fragments", "limit rate over 30000/second burst 3000 packets");
-        AddLimit(table, pods, "connections", "limit rate over 1000/second burst 1000 packets");
+        AddLimit(table, pods, "fragments", $"limit rate over {Fragments.Max}/second burst 3000 packets");
+        AddLimit(table, pods, "connections", $"limit rate over {Connections.Max}/second burst 1000 packets");
         // One TCP packet can hold hundreds of queries, so bytes are limited, too.
         AddLimit(table, pods, "dns", $"tcp flags syn limit rate over {dnsRate / 10}/second burst 500 packets",
             $"limit rate over {dnsRate}/second burst 1000 packets", $"limit rate over {dnsRate * BytesPerQuery} bytes/second");
@@ -23,6 +46,9 @@ public static class NamespaceLimits
         table.AddHook("dns-queries", "type filter hook forward priority -10", podNetworks.Select(network =>
             $"th dport 53 {PodPacketRules.HeaderOf(network.BaseAddress)} daddr {network} ct direction original {Enforce("dns")}"));
     }
+
+    /// <param name="kind">The first part of the name of a counter.</param>
+    public static Limit Of(string kind) => kind switch { "fragments" => Fragments, "connections" => Connections, _ => Dns };
 
     /// <summary>The statement that applies the limit of the sender's namespace.</summary>
     public static string Enforce(string kind) => $"iifname vmap @{kind}-limits";

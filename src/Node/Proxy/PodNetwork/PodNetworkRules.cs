@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
@@ -18,6 +19,15 @@ public static class PodNetworkRules
 
     /// <summary>Below the ports that Linux gives to the node's own connections.</summary>
     private const string ApiSourcePorts = "1024-32767";
+
+    public static readonly Limit ApiServerConnections = new("api-connections-of-pods", ApiConnections, "connections")
+    {
+        Amount = "4 connections for each pod, and 400 more for all pods of a node",
+        Rule = "The connections of pods to an API server or its load balancer. The kernel resets further ones, which is not counted "
+            + "in the metric. A pod that keeps deceiving its node's connection tracking can use up those of all pods of that node, "
+            + "but not the kubelet's.",
+        InKubernetes = "No limit.",
+    };
 
     /// <summary>Adds the chain for this node's pod CIDRs; without one yet, the chain is empty.</summary>
     public static void AddTo(RuleSet rules, IReadOnlyList<string> podCidrs, string clusterCidr)

@@ -60,7 +60,10 @@ public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses add
     {
         var counters = await commands.RunAsync("nft", [$"reset counters table {PodPacketRules.Table}"], null, cancellationToken);
         foreach (var found in UsedCounter().Matches(counters.Output).Select(m => m.Groups))
-            log.NamespaceLimitExceeded(found["namespace"].Value, found["kind"].Value, found["packets"].Value);
+        {
+            var kind = found["kind"].Value;
+            log.NamespaceLimitExceeded(found["namespace"].Value, kind, found["packets"].Value, NamespaceLimits.Of(kind).Refuse(""));
+        }
     }
 
     [GeneratedRegex(@"counter (?<kind>\w+)/(?<namespace>\S+) \{\s+packets (?<packets>[1-9]\d*)")]

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Policies;
 
@@ -14,6 +15,13 @@ public static class PodPacketRules
 
     private const string FromPod = "iifname \"veth*\"";
     private const int FragmentsPerSecond = 10_000;
+
+    public static readonly Limit Fragments = new("fragments-per-pod", FragmentsPerSecond, "fragments per second")
+    {
+        Rule = "The IP fragments that a pod sends, which is about 120 Mbit/s. The kernel drops the rest, which is not counted in the "
+            + "metric.",
+        InKubernetes = "No limit.",
+    };
 
     public static NftTable Build(IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods,
         int dnsRate = NamespaceLimits.DefaultDnsRate)

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Limits;
+
 namespace MiniKube.Node.Proxy.Policies;
 
 /// <summary>Limits the work for the policies of one namespace, because the pods of all namespaces wait for it. Work may lead to no rule,
@@ -6,6 +8,14 @@ public sealed class PolicyBudget
 {
     private const int MaxSteps = 3 * PolicyRules.MaxRulesPerNamespace;
     private const int MaxComparisons = 10_000_000;
+
+    public static readonly Limit Size = new("network-policies-per-namespace", PolicyRules.MaxRulesPerNamespace, "rules")
+    {
+        Amount = "50,000 rules; 150,000 ports and terms of selectors; 10 million comparisons with pods",
+        Rule = "The NetworkPolicies of a namespace on one node. Further policies allow nothing, and the proxy logs them. If the "
+            + "terms of their own pod selectors exceed the limit, all pods of the namespace are isolated.",
+        InKubernetes = "It depends on the network plugin.",
+    };
 
     private long _steps;
     private long _comparisons;

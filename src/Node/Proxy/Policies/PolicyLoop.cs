@@ -155,7 +155,7 @@ public sealed class PolicyLoop : IDisposable
         }
         _released.Update(addressed, hasPolicies: policies.Count > 0);
         if (tooLarge.Count > 0 && !tooLarge.SetEquals(_tooLarge))
-            _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace);
+            _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace, PolicyBudget.Size.Refuse(""));
         _tooLarge = tooLarge;
         LastSynced = _time.GetUtcNow();
         var took = _time.GetElapsedTime(started);

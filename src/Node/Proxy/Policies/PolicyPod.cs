@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Node.Proxy.Policies;
 
@@ -10,6 +11,13 @@ public sealed class PolicyPod : IKubeObject
     /// <summary>Each container can use a name for another number. That would multiply the rules of other namespaces' egress policies,
     /// which allow nothing if they have too many.</summary>
     private const int MaxNumbersPerName = 4;
+
+    public static readonly Limit NumbersPerName = new("numbers-per-port-name", MaxNumbersPerName, "numbers")
+    {
+        Rule = "The different numbers that the containers of a pod give to one port name. A NetworkPolicy that names the port does "
+            + "not allow further ones, which is not counted in the metric.",
+        InKubernetes = "It depends on the network plugin.",
+    };
 
     private readonly (string? V4, string? V6) _addresses;
     private ILookup<(string Name, string Protocol), int>? _numbers;

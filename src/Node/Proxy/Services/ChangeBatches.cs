@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Limits;
+
 namespace MiniKube.Node.Proxy.Services;
 
 /// <summary>Divides a large change of Service ports into several writes. Namespaces take turns in each, and so do the Services of a
@@ -6,6 +8,13 @@ public sealed class ChangeBatches
 {
     /// <summary>See <see cref="PortSize"/>. The last port of a batch may exceed it. A batch takes about 0.1 s of CPU time.</summary>
     public const int Size = 1000;
+
+    private static readonly Limit WriteSize = new("service-changes-per-write", Size, "endpoints")
+    {
+        Rule = "The size of the Service ports that the proxy changes in one write. The rest follows in further writes, in which "
+            + "namespaces take turns.",
+        InKubernetes = "All pending changes are written at once.",
+    };
 
     /// <summary>The deferred ports, and the write that first deferred each.</summary>
     private Dictionary<ServicePortName, long> _waiting = [];
@@ -30,6 +39,7 @@ public sealed class ChangeBatches
         var taken = ordered.TakeWhile(c => (size += c.Size) - c.Size < Size).ToList();
         var later = ordered[taken.Count..];
         _waiting = later.ToDictionary(c => c.Name, c => c.Since);
+        if (later.Count > 0) WriteSize.Reached();
         if (later.Count == 0 && changes.Count > 0) return wanted;
 
         foreach (var change in taken.Where(c => c.New is null).Concat(InTheWay(later, taken))) ports.Remove(change.Name);
