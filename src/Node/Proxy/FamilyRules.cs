@@ -5,6 +5,7 @@ using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.Nftables;
+using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy;

@@ -11,6 +11,7 @@ using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
+using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Node.Proxy;
 
@@ -56,7 +57,7 @@ public sealed record ProxyOptions
     [Flag("namespace-dns-rate",
         "The DNS packets per second that the pods of one namespace can send from this node. The limits for bytes and TCP connections "
         + "grow with it.")]
-    public int NamespaceDnsRate { get; init; } = PodNetwork.NamespaceLimits.DefaultDnsRate;
+    public int NamespaceDnsRate { get; init; } = NamespaceLimits.DefaultDnsRate;
 
     [Flag("cleanup", "Remove all rules and routes of the proxy, and end.")]
     public bool Cleanup { get; init; }

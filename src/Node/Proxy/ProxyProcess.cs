@@ -15,6 +15,7 @@ using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
+using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Node.Proxy;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using MiniKube.Addons.Dns.Records;
+using MiniKube.Addons.Dns.Protections;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Addons.Dns.Protections;
 using MiniKube.Addons.Dns.Records;
-using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;

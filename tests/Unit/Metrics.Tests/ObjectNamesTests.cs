@@ -1,5 +1,5 @@
 using System.Net;
-using MiniKube.Addons.Metrics.Scraping;
+using MiniKube.Addons.Metrics.Protections;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 

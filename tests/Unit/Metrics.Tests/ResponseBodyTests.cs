@@ -1,8 +1,8 @@
 using System.IO.Pipelines;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using MiniKube.Addons.Metrics.Protections;
 using MiniKube.Addons.Metrics.Scraping;
-using MiniKube.Addons.Metrics.Serving;
 
 namespace MiniKube.Metrics.Tests;
 

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 

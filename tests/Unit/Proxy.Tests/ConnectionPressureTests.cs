@@ -2,8 +2,8 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Nftables;
-using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
+using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Proxy.Tests;
 

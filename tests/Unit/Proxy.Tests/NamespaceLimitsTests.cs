@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
-using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
+using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Proxy.Tests;
 

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Nftables;
-using MiniKube.Node.Proxy.PodNetwork;
+using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Proxy.Tests;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Policies;
+using MiniKube.Node.Proxy.Protections;
 using static MiniKube.Proxy.Tests.PolicyRulesTests;
 
 namespace MiniKube.Proxy.Tests;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Metrics.Protections;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -39,7 +40,6 @@ internal sealed class ScrapeLoop(KubeClient client, UsageStore store, MetricsOpt
 
     public async ValueTask DisposeAsync()
     {
-        _names.Dispose();
         foreach (var kubelet in _kubelets.Values) await kubelet.DisposeAsync();
     }
 

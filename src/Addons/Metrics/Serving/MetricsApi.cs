@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using MiniKube.Addons.Metrics.Protections;
 using MiniKube.Addons.Metrics.Scraping;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;

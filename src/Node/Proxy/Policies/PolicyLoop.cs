@@ -9,6 +9,7 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.PodNetwork;
+using MiniKube.Node.Proxy.Protections;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Node.Proxy.Policies;

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
+using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Node.Proxy.Services;
 

@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.Addons.Dns.Records;
+namespace MiniKube.Addons.Dns.Protections;
 
 /// <summary>Tracks the memory used by each namespace and object. All operations take logarithmic time. Not thread-safe.</summary>
 internal sealed class NamespaceUsage

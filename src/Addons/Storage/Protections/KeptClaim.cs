@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.Addons.Storage;
+namespace MiniKube.Addons.Storage.Protections;
 
 /// <summary>What the provisioner keeps of a claim. Its memory is limited, and any user can write claims of a megabyte. The result must not
 /// be written back as a whole.</summary>

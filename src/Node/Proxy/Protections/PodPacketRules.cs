@@ -5,7 +5,7 @@ using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Policies;
 
-namespace MiniKube.Node.Proxy.PodNetwork;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Keeps pods from interfering with the traffic of others. These rules need nftables in both modes, because
 /// iptables sees fragments only after they have been reassembled. Pure.</summary>

@@ -3,7 +3,7 @@ using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Policies;
 
-namespace MiniKube.Node.Proxy.PodNetwork;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Rate limits that the pods of a namespace share on a node. For each kind of traffic, a map leads from a pod's link to the
 /// chain of its namespace. Dropped packets are counted under the name <c>kind/namespace</c>. Pure.</summary>

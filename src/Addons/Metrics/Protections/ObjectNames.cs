@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.Addons.Metrics.Scraping;
+namespace MiniKube.Addons.Metrics.Protections;
 
 /// <summary>Asks the API server which objects exist. Users decide how large the objects are and how often metrics are requested, so only
 /// names are kept, and only a few lists are read at a time: one of each namespace, so that none can make the others wait.

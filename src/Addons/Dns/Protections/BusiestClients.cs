@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.Addons.Dns.Serving;
+namespace MiniKube.Addons.Dns.Protections;
 
 /// <summary>When a socket's receive buffer is more than half full, drops queries from clients that use more than their share of the
 /// server's time. Otherwise the kernel would soon drop queries from all clients. Not thread-safe.</summary>

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 
-namespace MiniKube.Addons.Dns.Records;
+namespace MiniKube.Addons.Dns.Protections;
 
 /// <summary>An informer with a memory limit, which also applies while a list is being received. When memory is full, the largest objects
 /// of the largest namespace are evicted. They are restored when there is room again.</summary>

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Policies;
 
-namespace MiniKube.Node.Proxy.PodNetwork;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Keeps pods from using up the node's connection tracking table, or its source ports for one server. Either would block new
 /// connections for days. When one is nearly used up, the namespaces with the most entries lose some and are throttled. A fixed limit would

@@ -7,7 +7,7 @@ using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Policies;
 
-namespace MiniKube.Node.Proxy.PodNetwork;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Keeps <see cref="PodPacketRules"/> up to date with the pods of this node, and logs which namespaces exceed a limit.</summary>
 public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses addresses, ICommandRunner commands, TimeProvider time,

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Limits;
+using MiniKube.Node.Proxy.Services;
 
-namespace MiniKube.Node.Proxy.Services;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Divides a large change of Service ports into several writes. Namespaces take turns in each, and so do the Services of a
 /// namespace, so a small change waits only for the write that is under way. Not for concurrent use.</summary>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace MiniKube.Node.Proxy.PodNetwork;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>The connections to one port of a server, which compete for the node's source ports.</summary>
 internal sealed record PortPool(string Protocol, string Server, string Port);

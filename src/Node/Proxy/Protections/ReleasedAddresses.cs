@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Policies;
 
-namespace MiniKube.Node.Proxy.Policies;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Makes the kernel forget the flows of addresses that pods have given up. Tracked flows pass all policies, so the next pod with
 /// the address would inherit them. Most pods of other nodes have no flows here, so their addresses are looked up together first.</summary>

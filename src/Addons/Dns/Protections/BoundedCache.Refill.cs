@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 
-namespace MiniKube.Addons.Dns.Records;
+namespace MiniKube.Addons.Dns.Protections;
 
 // Restores skipped objects by listing their namespace again. Their keys are not stored, because their number is unbounded.
 internal sealed partial class BoundedCache<T>

@@ -5,7 +5,7 @@ using MiniKube.Addons.Metrics.Scraping;
 using MiniKube.Machinery.Api.Types.Metrics;
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.Addons.Metrics.Serving;
+namespace MiniKube.Addons.Metrics.Protections;
 
 /// <summary>A JSON response made of shared parts, which are copied only as fast as the client reads them.</summary>
 internal sealed class ResponseBody(IEnumerable<ReadOnlyMemory<byte>> parts)

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Services;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Tells the owner of a Service and the operator when it gets no rules because it is too large. Not for concurrent use.</summary>
 public sealed class RefusedServices(int namespaceLimit, IEventRecorder events, ILogger log)

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Limits;
+using MiniKube.Node.Proxy.Policies;
 
-namespace MiniKube.Node.Proxy.Policies;
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Limits the work for the policies of one namespace, because the pods of all namespaces wait for it. Work may lead to no rule,
 /// as with selectors that match nothing and policies that turn out too large. Once a limit is exceeded, everything is refused.</summary>

@@ -1,4 +1,6 @@
-namespace MiniKube.Node.Proxy.Services;
+using MiniKube.Node.Proxy.Services;
+
+namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>What the rules of a Service port cost the kernel, counted in endpoints.</summary>
 public static class PortSize
