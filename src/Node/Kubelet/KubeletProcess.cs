@@ -4,22 +4,28 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Certificates;
 using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Composition;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
+using MiniKube.Node.Kubelet.Protections.Commands;
+using MiniKube.Node.Kubelet.Protections.ImageChecks;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Registration;
-using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Server;
+using MiniKube.Node.Kubelet.Shutdown;
 using MiniKube.Node.Kubelet.StaticPods;
 using MiniKube.Node.Kubelet.Stats;
 using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
-using MiniKube.Node.Kubelet.Volumes.Types;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 using MiniKube.Node.Kubelet.Volumes.Types.Projected;
 
@@ -152,7 +158,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         var commands = new ContainerdCommands(_parts.Channel, runtime, starts, _parts.Paths.PodInMemory, time);
         var probers = new Probers(_http, new TcpProber(), new ExecProber(commands), new GrpcProber(time));
         var hooks = new HookRunner(probers, time);
-        var disks = new PodDisks(_parts.Paths, events, _parts.Snapshots.WritableLayerAsync) { RemovedPods = () => _pods.ListRemoved() };
+        var disks = new PodDiskGuard(_parts.Paths, events, _parts.Snapshots.WritableLayerAsync) { RemovedPods = () => _pods.ListRemoved() };
         var killer = new ContainerKiller(runtime, hooks, events, time);
         var starter = new ContainerStarter(runtime, _images, new ImageCheck(_parts.Snapshots, _parts.Paths),
             new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _configs,

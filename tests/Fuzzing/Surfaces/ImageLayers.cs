@@ -1,6 +1,6 @@
 using System.Formats.Tar;
 using MiniKube.Fuzzing.Tests.Engine;
-using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
 namespace MiniKube.Fuzzing.Tests.Surfaces;
 

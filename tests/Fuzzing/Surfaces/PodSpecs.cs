@@ -7,9 +7,9 @@ using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Kubelet.Containers;
-using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Probes;
-using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Fuzzing.Tests.Surfaces;

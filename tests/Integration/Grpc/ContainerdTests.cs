@@ -7,7 +7,7 @@ using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Grpc.Client;
-using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Protections.ImageChecks;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes.Types.Image;
 using Runtime.V1;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Node.Kubelet.Cleanup;
-using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Runtime;
 using Runtime.V1;

@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Images;
-using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
 namespace MiniKube.Integration.Tests.Node;
 

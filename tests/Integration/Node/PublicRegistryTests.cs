@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.Node.Kubelet.Images;
-using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Runtime;
 using static MiniKube.Integration.Tests.Node.ScriptedRegistry;

@@ -1,4 +1,4 @@
-using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Integration.Tests.Node;

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Node.Kubelet.Files;
 using MiniKube.Node.Kubelet.Images;
-using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Runtime;
 using Runtime.V1;
 

@@ -1,5 +1,3 @@
-using MiniKube.Node.Kubelet.Containers;
-
 namespace MiniKube.Kubelet.Tests;
 
 /// <summary>What containers get from machines with different resolvers and cgroups.</summary>

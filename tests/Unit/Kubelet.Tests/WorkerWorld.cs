@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Events;
-using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Probes;
 
@@ -224,7 +223,7 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
         var ids = new RuntimeIdIndex();
         var plugin = new ProjectedType(paths, new ProjectedSources(this, Tokens), new AtomicWriter(Time));
         var starts = new StartQueue(2, Time);
-        var disks = new PodDisks(paths, this, (_, _) => Task.FromResult<string?>(null));
+        var disks = new PodDiskGuard(paths, this, (_, _) => Task.FromResult<string?>(null));
         var killer = new ContainerKiller(Runtime, hooks, this, Time);
         return new PodServices
         {

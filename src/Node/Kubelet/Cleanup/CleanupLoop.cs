@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Runtime;
 

@@ -1,7 +1,7 @@
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
-using MiniKube.Node.Kubelet.StaticPods;
 using MiniKube.Node.Kubelet.Volumes;
 
 namespace MiniKube.Node.Kubelet.Cleanup;

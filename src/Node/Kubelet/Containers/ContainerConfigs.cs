@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using MiniKube.Machinery.Api;
-using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Resources;
-using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Containers;
 

@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Events;
-using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Containers;

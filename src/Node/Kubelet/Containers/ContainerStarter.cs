@@ -1,7 +1,11 @@
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Kubelet.Images;
-using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Probes;
+using MiniKube.Node.Kubelet.Protections.ImageChecks;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes;
 
@@ -39,7 +43,7 @@ public sealed class ContainerStarter(
     IContainerRuntime runtime, ImagePuller images, ImageCheck imageCheck, EnvironmentBuilder environments, IServiceSource services,
     ConfigBudget budget, EnvironmentCheckpoint checkpoint, StartQueue queue,
     HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids,
-    SubPathMonitor subPathMonitor, PodDisks disks, ContainerKiller killer)
+    SubPathMonitor subPathMonitor, PodDiskGuard disks, ContainerKiller killer)
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
 
@@ -146,7 +150,7 @@ public sealed class ContainerStarter(
         {
             return services.List();
         }
-        catch (ObjectUnavailableException) when (StaticPods.StaticManifest.IsStatic(pod))
+        catch (ObjectUnavailableException) when (StaticManifest.IsStatic(pod))
         {
             return [];
         }

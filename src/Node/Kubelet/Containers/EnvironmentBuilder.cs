@@ -1,18 +1,7 @@
 using System.Text;
-using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Containers;
-
-/// <summary>The facts of the node and pod that environment variables and volumes may ask for.</summary>
-public sealed record PodFacts(
-    IReadOnlyList<string> PodAddresses, IReadOnlyList<string> HostAddresses, IReadOnlyDictionary<string, Quantity> Allocatable)
-{
-    /// <summary>The folder of an <c>emptyDir</c> volume, by its name. Null for other names, and before the volumes are set up.</summary>
-    public Func<string, string?> EmptyDirOf { get; init; } = static _ => null;
-}
-
-/// <summary>A container cannot be made because of its configuration; the message is for the pod's status.</summary>
-public sealed class ContainerConfigException(string message) : Exception(message);
 
 /// <summary>Resolves a container's environment: services, envFrom, env in order, later ones winning, references
 /// <c>$(NAME)</c> seeing what came before.</summary>

@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Client.Informers;
-using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Containers;
 

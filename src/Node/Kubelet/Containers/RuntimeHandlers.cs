@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Types.Nodes;
-using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 
 namespace MiniKube.Node.Kubelet.Containers;

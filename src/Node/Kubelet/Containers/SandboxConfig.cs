@@ -1,5 +1,5 @@
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
-using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Containers;
 

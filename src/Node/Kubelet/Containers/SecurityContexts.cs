@@ -1,7 +1,6 @@
-namespace MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Model;
 
-/// <summary>What an image says about the user it runs as; the container's own settings override it.</summary>
-public sealed record ImageUser(long? Uid, string Username);
+namespace MiniKube.Node.Kubelet.Containers;
 
 /// <summary>Merges a pod's and a container's security settings into the CRI's. Pure.</summary>
 public static class SecurityContexts

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Containers;
 

@@ -1,6 +1,5 @@
 using System.Text;
-using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Containers;
 

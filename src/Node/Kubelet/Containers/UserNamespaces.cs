@@ -1,7 +1,7 @@
 using System.Globalization;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
-using MiniKube.Node.Kubelet.Volumes;
 
 namespace MiniKube.Node.Kubelet.Containers;
 

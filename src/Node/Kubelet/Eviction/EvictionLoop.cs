@@ -1,6 +1,7 @@
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
 using MiniKube.Node.Kubelet.Runtime;
-using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 

@@ -1,5 +1,4 @@
-using MiniKube.Node.Kubelet.Resources;
-using MiniKube.Node.Kubelet.Status;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
@@ -15,7 +14,7 @@ public static class EvictionPlan
 
     /// <summary>Whether the pod keeps the cluster running. It is never evicted.</summary>
     public static bool IsCritical(Pod pod) =>
-        (pod.Spec?.Priority ?? 0) >= CriticalPriority || StaticPods.StaticManifest.IsStatic(pod);
+        (pod.Spec?.Priority ?? 0) >= CriticalPriority || StaticManifest.IsStatic(pod);
 
     /// <summary>Whether there is something to evict. A pod that is being deleted runs for as long as its own grace period says.</summary>
     public static bool MayRun(Pod pod) => pod is { IsTerminal: false, Status: { StartTime: not null, Reason: not PodFailure.Evicted } };

@@ -1,4 +1,6 @@
 using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes;

@@ -1,15 +1,13 @@
-using MiniKube.Node.Kubelet.Runtime;
-
 namespace MiniKube.Node.Kubelet.Images;
 
 /// <summary>One attempt to pull an image, with one set of credentials or none.</summary>
-public sealed record ImagePull(Pod Pod, ImageName Name, Cri.AuthConfig? Credentials, Cri.PodSandboxConfig Sandbox);
+public sealed record PullAttempt(Pod Pod, ImageName Name, Cri.AuthConfig? Credentials, Cri.PodSandboxConfig Sandbox);
 
 /// <summary>Pulls images to the node, and records in <see cref="ImageAccess"/> who may use them.</summary>
 public interface IImagePulls
 {
     /// <exception cref="RuntimeException">The pull has failed.</exception>
-    Task<Cri.Image> PullAsync(ImagePull pull, CancellationToken cancellationToken);
+    Task<Cri.Image> PullAsync(PullAttempt pull, CancellationToken cancellationToken);
 
     /// <summary>False if the image may come from a pull whose credentials have not been recorded yet.</summary>
     Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken);

@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using MiniKube.Machinery.Client.Events;
-using MiniKube.Node.Kubelet.Containers;
-using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Runtime;
-using MiniKube.Node.Kubelet.Volumes;
 
 namespace MiniKube.Node.Kubelet.Images;
 
@@ -92,7 +91,7 @@ public sealed class ImagePuller(
         try
         {
             var started = time.GetTimestamp();
-            var image = await PullWithCredentialsAsync(new ImagePull(pod, name, null, sandbox), cancellationToken);
+            var image = await PullWithCredentialsAsync(new PullAttempt(pod, name, null, sandbox), cancellationToken);
             events.Event(subject, "Normal", "Pulled",
                 $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image.Size} bytes.");
             Forget(key);
@@ -127,7 +126,7 @@ public sealed class ImagePuller(
     private async Task<IReadOnlyList<Cri.AuthConfig>> CredentialsAsync(Pod pod, ImageName name, CancellationToken cancellationToken) =>
         PullSecrets.For(name, await SecretsAsync(pod, cancellationToken));
 
-    private async Task<Cri.Image> PullWithCredentialsAsync(ImagePull pull, CancellationToken cancellationToken)
+    private async Task<Cri.Image> PullWithCredentialsAsync(PullAttempt pull, CancellationToken cancellationToken)
     {
         RuntimeException? last = null;
         foreach (var credentials in await CredentialsAsync(pull.Pod, pull.Name, cancellationToken))

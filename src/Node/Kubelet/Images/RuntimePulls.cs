@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
-using MiniKube.Node.Kubelet.Volumes;
 
 namespace MiniKube.Node.Kubelet.Images;
 
@@ -24,7 +24,7 @@ public sealed class RuntimePulls(IImageService images, ImageAccess access) : IIm
         return !_pulls.Keys.Any(p => p.IdBefore != image.Id && image.RepoTags.Concat(image.RepoDigests).Contains(p.Name.ToString()));
     }
 
-    public async Task<Cri.Image> PullAsync(ImagePull pull, CancellationToken cancellationToken)
+    public async Task<Cri.Image> PullAsync(PullAttempt pull, CancellationToken cancellationToken)
     {
         await SettleAsync(cancellationToken);
         var pending = pull.Credentials is null ? null : await BeginAsync(pull.Name, cancellationToken);

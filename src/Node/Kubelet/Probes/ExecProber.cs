@@ -1,5 +1,5 @@
 using System.Text;
-using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Probes;

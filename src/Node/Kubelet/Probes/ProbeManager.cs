@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Client.Events;
-using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Probes;
 

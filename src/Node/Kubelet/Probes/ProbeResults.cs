@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Node.Kubelet.Probes;

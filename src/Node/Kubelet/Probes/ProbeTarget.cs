@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Probes;
 

@@ -1,5 +1,5 @@
 using MiniKube.Node.Kubelet.Eviction;
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Registration;
 

@@ -1,3 +1,5 @@
+using MiniKube.Node.Kubelet.Model;
+
 namespace MiniKube.Node.Kubelet.Resources;
 
 /// <summary>What is written into a pod's cgroup; null leaves the kernel's default.</summary>

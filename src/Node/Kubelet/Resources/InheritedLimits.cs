@@ -1,3 +1,5 @@
+using MiniKube.Node.Kubelet.Model;
+
 namespace MiniKube.Node.Kubelet.Resources;
 
 /// <summary>A container without a CPU or memory limit inherits the pod's limit, because programs size their heaps and thread pools by

@@ -1,3 +1,5 @@
+using MiniKube.Node.Kubelet.Model;
+
 namespace MiniKube.Node.Kubelet.Resources;
 
 /// <summary>The OOM score adjustment of a container, by which the kernel chooses what to kill when memory runs out.</summary>

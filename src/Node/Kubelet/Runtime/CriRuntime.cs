@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Runtime;
 

@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MiniKube.Machinery.Api;
-using MiniKube.Node.Kubelet.Containers;
-using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Runtime;
 

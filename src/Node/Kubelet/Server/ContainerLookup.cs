@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;

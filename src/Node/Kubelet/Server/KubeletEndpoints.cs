@@ -9,6 +9,7 @@ using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 namespace MiniKube.Node.Kubelet.Server;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Node.Kubelet.Probes;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;

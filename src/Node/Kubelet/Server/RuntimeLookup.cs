@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Stats;
 

@@ -1,8 +1,8 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Node.Kubelet.StaticPods;

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
 

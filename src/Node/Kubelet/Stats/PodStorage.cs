@@ -1,6 +1,6 @@
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
-using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.State;
 
 namespace MiniKube.Node.Kubelet.Stats;

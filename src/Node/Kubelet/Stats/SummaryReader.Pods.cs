@@ -1,6 +1,7 @@
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Resources;
-using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Stats;
 

@@ -2,8 +2,6 @@ using System.Net.Sockets;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Resources;
-using MiniKube.Node.Kubelet.Runtime;
-using MiniKube.Node.Kubelet.Server;
 using MiniKube.Node.Kubelet.Volumes.State;
 
 namespace MiniKube.Node.Kubelet.Stats;

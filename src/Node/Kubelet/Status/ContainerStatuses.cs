@@ -1,6 +1,6 @@
-using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Resources;
-using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Status;
 

@@ -1,5 +1,4 @@
-using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Planning;
 
 namespace MiniKube.Node.Kubelet.Status;
 

@@ -1,5 +1,3 @@
-using MiniKube.Node.Kubelet.Resources;
-
 namespace MiniKube.Node.Kubelet.Status;
 
 /// <summary>Derives the phase of a pod from the states of its containers.</summary>

@@ -1,4 +1,4 @@
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 namespace MiniKube.Node.Kubelet.Status;
 

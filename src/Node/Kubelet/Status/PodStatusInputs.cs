@@ -1,5 +1,5 @@
-using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
 
 namespace MiniKube.Node.Kubelet.Status;
 
@@ -41,22 +41,6 @@ public sealed record PodStatusInputs
     public bool Terminated { get; init; }
 
     public bool IsRestartingAll => !Terminated && Failure is null && PodPlanner.CauseToRestartAll(Pod, Runtime) is not null;
-}
-
-/// <summary>Why the node ended or refused a pod.</summary>
-public sealed record PodFailure(string Reason, string Message)
-{
-    /// <summary>The reason when the node needs what the pod uses, or the pod uses more than it may.</summary>
-    public const string Evicted = "Evicted";
-
-    /// <summary>The reason when the node shuts down.</summary>
-    public const string Terminated = "Terminated";
-
-    /// <summary>The longest grace period that the pod gets.</summary>
-    public long MaxGraceSeconds { get; init; } = long.MaxValue;
-
-    /// <summary>Whether the node is the cause, not the pod. Jobs can choose not to count such failures.</summary>
-    public bool IsDisruption { get; init; }
 }
 
 /// <summary>Probe verdicts, for the plan and for the status.</summary>

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Status;
 
@@ -21,7 +22,7 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
 
     public void Publish(Pod pod, PodStatus status, bool deletable, bool isRemoved = false)
     {
-        var isSent = !isRemoved && !StaticPods.StaticManifest.IsStatic(pod);
+        var isSent = !isRemoved && !StaticManifest.IsStatic(pod);
         var unchanged = _entries.TryGetValue(pod.Uid, out var before) && ReferenceEquals(before.Known, pod) && before.Deletable == deletable
             && before.IsSent == isSent && ApiJson.Serialize(before.Wanted).AsSpan().SequenceEqual(ApiJson.Serialize(status));
         if (unchanged) return;

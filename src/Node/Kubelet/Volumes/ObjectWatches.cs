@@ -5,7 +5,8 @@ using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 

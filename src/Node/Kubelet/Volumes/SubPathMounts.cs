@@ -1,5 +1,6 @@
 using System.Globalization;
-using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 

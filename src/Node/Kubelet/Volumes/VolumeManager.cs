@@ -1,4 +1,6 @@
-using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 using MiniKube.Node.Kubelet.Volumes.Types;

@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Volumes.Claims;
 

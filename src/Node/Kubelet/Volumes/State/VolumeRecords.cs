@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Volumes.State;
 

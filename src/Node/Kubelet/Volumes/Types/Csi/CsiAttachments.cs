@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Csi;

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Grpc.Core;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Kubelet.Model;
 using PluginRegistration.V1;
 using RegistrationClient = PluginRegistration.V1.Registration.RegistrationClient;
 

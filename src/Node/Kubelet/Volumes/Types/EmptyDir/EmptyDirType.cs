@@ -1,4 +1,4 @@
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 

@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 using MiniKube.Node.Kubelet.Volumes.Types.HostPath;

@@ -1,4 +1,4 @@
-using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 

@@ -1,3 +1,5 @@
+using MiniKube.Node.Kubelet.Model;
+
 namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 
 // A deleted file takes space for as long as a process has it open, and no pod's cgroup is charged for what the kubelet has written.

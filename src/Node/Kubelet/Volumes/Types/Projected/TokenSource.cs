@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Authentication;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 

@@ -1,0 +1,57 @@
+using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+using MiniKube.Node.Kubelet.Volumes.Claims;
+using MiniKube.Node.Kubelet.Volumes.Types;
+using MiniKube.Node.Kubelet.Volumes.Types.Csi;
+using MiniKube.Node.Kubelet.Volumes.Types.EmptyDir;
+using MiniKube.Node.Kubelet.Volumes.Types.HostPath;
+using MiniKube.Node.Kubelet.Volumes.Types.Image;
+using MiniKube.Node.Kubelet.Volumes.Types.Local;
+using MiniKube.Node.Kubelet.Volumes.Types.Projected;
+
+namespace MiniKube.Node.Kubelet.Composition;
+
+/// <summary>What volume types are made from.</summary>
+public sealed record VolumeServices
+{
+    public required KubeletPaths Paths { get; init; }
+
+    /// <summary>ConfigMaps and Secrets of pods, which are watched while they are in use.</summary>
+    public required IReferencedObjects Objects { get; init; }
+
+    public required ITokenSource Tokens { get; init; }
+
+    public required IStorageObjects Storage { get; init; }
+
+    public required CsiDrivers Drivers { get; init; }
+
+    public required ImagePuller Images { get; init; }
+
+    public required IImageContents ImageContents { get; init; }
+
+    public required string NodeName { get; init; }
+
+    /// <summary>Whether a volume is among the <c>volumesInUse</c> and <c>volumesAttached</c> of the Node.</summary>
+    public required Func<string, bool> IsReportedInUse { get; init; }
+
+    public required TimeProvider Time { get; init; }
+}
+
+/// <summary>The types of volumes that this kubelet can mount. Every other one is refused.</summary>
+public static class VolumeTypes
+{
+    public static IReadOnlyList<IVolumeType> All(VolumeServices services) =>
+    [
+        new EmptyDirType(services.Paths),
+        new HostPathType(),
+        new DiskType(services.Paths),
+        new LocalType(NodePressures.IsScarceAt),
+        new LoopType(services.Paths),
+        new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time)),
+        new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),
+            services.Storage, services.Tokens, services.Paths),
+        new ImageType(services.Images, services.ImageContents, services.Paths),
+    ];
+}

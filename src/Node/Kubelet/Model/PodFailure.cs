@@ -1,0 +1,17 @@
+namespace MiniKube.Node.Kubelet.Model;
+
+/// <summary>Why the node ended or refused a pod.</summary>
+public sealed record PodFailure(string Reason, string Message)
+{
+    /// <summary>The reason when the node needs what the pod uses, or the pod uses more than it may.</summary>
+    public const string Evicted = "Evicted";
+
+    /// <summary>The reason when the node shuts down.</summary>
+    public const string Terminated = "Terminated";
+
+    /// <summary>The longest grace period that the pod gets.</summary>
+    public long MaxGraceSeconds { get; init; } = long.MaxValue;
+
+    /// <summary>Whether the node is the cause, not the pod. Jobs can choose not to count such failures.</summary>
+    public bool IsDisruption { get; init; }
+}

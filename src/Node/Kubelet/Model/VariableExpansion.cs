@@ -1,0 +1,44 @@
+using System.Text;
+
+namespace MiniKube.Node.Kubelet.Model;
+
+/// <summary>Expands <c>$(NAME)</c>; <c>$$</c> is a dollar sign, and a reference that cannot be resolved stays as it is.</summary>
+public static class VariableExpansion
+{
+    /// <summary>Linux takes no longer argument or variable. References to references could otherwise double a text without end.</summary>
+    public const int MaxLength = 128 * 1024;
+
+    /// <exception cref="ContainerConfigException">The result is longer than a process can be given.</exception>
+    public static string Expand(string input, Func<string, string?> lookup)
+    {
+        if (!input.Contains('$')) return input;
+        var output = new StringBuilder(input.Length);
+        var lastEnd = input.LastIndexOf(')');
+        for (var i = 0; i < input.Length; i++)
+        {
+            if (input[i] != '$' || i + 1 >= input.Length)
+            {
+                output.Append(input[i]);
+                continue;
+            }
+            if (input[i + 1] == '$')
+            {
+                output.Append('$');
+                i++;
+                continue;
+            }
+            var end = input[i + 1] == '(' && i < lastEnd ? input.IndexOf(')', i + 2) : -1;
+            if (end < 0)
+            {
+                output.Append('$');
+                continue;
+            }
+            var name = input[(i + 2)..end];
+            output.Append(lookup(name) ?? $"$({name})");
+            if (output.Length > MaxLength)
+                throw new ContainerConfigException($"the expansion of variable references is longer than {MaxLength} bytes");
+            i = end;
+        }
+        return output.ToString();
+    }
+}

@@ -1,0 +1,100 @@
+using MiniKube.Node.Kubelet.Model;
+
+namespace MiniKube.Node.Kubelet.Planning;
+
+/// <summary>
+/// Checks whether the node can run a pod that was bound to it, because the scheduler may have decided on old data or been bypassed.
+/// </summary>
+public static class PodAdmission
+{
+    /// <param name="others">Pods on the node that use resources.</param>
+    /// <param name="node">Null while it is not known.</param>
+    /// <param name="appArmor">Whether the kernel of the node enforces AppArmor profiles.</param>
+    /// <returns>Null when the pod may run.</returns>
+    public static PodFailure? Check(Pod pod, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable,
+        KubeNode? node, bool appArmor = false)
+    {
+        if (Unsupported(pod.Spec, appArmor) is { } unsupported) return unsupported;
+        // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
+        if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
+        if (node is not null && pod.Spec?.Selects(node) == false)
+            return Rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector");
+        if (node is not null && (pod.Spec?.Tolerations).FirstUntolerated(node.Spec?.Taints, Taints.NoExecute) is not null)
+            return Rejected("TaintToleration", "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate");
+        if (ForbiddenSysctl(pod.Spec) is { } sysctl) return Rejected("SysctlForbidden", "forbidden sysctl: " + sysctl);
+        if (HostPort.AnyConflict(HostPort.Of(pod), others.SelectMany(HostPort.Of)))
+            return Rejected("NodePorts", "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
+        if (allocatable.TryGetValue("pods", out var most) && others.Count + 1 > Amount.Units(most))
+            return new PodFailure("OutOfpods", "Pod was rejected: " + new Shortage("pods", 1, others.Count, Amount.Units(most)));
+        return FindShortage(pod, others, allocatable, node) is { } shortage
+            ? new PodFailure("OutOf" + shortage.Name, "Pod was rejected: " + shortage)
+            : null;
+    }
+
+    /// <returns>The first resource of which the node has too little left for the pod; null if there is none.</returns>
+    public static Shortage? FindShortage(Pod pod, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable,
+        KubeNode? node)
+    {
+        foreach (var (name, amount) in PodResources.Requests(pod).OrderBy(r => r.Key, StringComparer.Ordinal))
+        {
+            var requested = Amount.Milli(amount);
+            if (requested == 0 || Capacity(name, allocatable, node) is not { } capacity) continue;
+            var used = others.Sum(o => (decimal)(Amount.Milli(PodResources.Requests(o), name) ?? 0));
+            if (used + requested > capacity) return new Shortage(name, Shown(name, requested), Shown(name, used), Shown(name, capacity));
+        }
+
+        return null;
+    }
+
+    /// <summary>What the node has of a resource, in thousandths. Extended resources are what the Node object says. Null for one that it
+    /// does not name, because that belongs to the cluster and not to a node.</summary>
+    private static long? Capacity(string name, IReadOnlyDictionary<string, Quantity> allocatable, KubeNode? node)
+    {
+        if (allocatable.TryGetValue(name, out var own)) return Amount.Milli(own);
+        if (!PodResources.IsExtended(name)) return 0;
+        return node?.Status?.Allocatable?.TryGetValue(name, out var extended) == true ? Amount.Milli(extended) : null;
+    }
+
+    /// <summary>What the node could only ignore.</summary>
+    private static PodFailure? Unsupported(PodSpec? spec, bool appArmor)
+    {
+        if (spec?.Os?.Name is { Length: > 0 } and not "linux")
+            return Rejected("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS");
+        if (spec?.SecurityContext?.SupplementalGroupsPolicy == "Strict")
+            return Rejected("SupplementalGroupsPolicyNotSupported", "SupplementalGroupsPolicy=Strict is not supported in this node");
+        if (spec?.ResourceClaims is { Count: > 0 } claims)
+            return Rejected("ResourceClaimsNotSupported",
+                $"resource claims are not supported by this node: {string.Join(", ", claims.Select(c => c.Name))}");
+        if (!appArmor && NeedsAppArmor(spec))
+            return Rejected("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host");
+        return null;
+    }
+
+    private static bool NeedsAppArmor(PodSpec? spec) => (spec?.Containers ?? []).Concat(spec?.InitContainers ?? [])
+        .Select(c => c.SecurityContext?.AppArmorProfile ?? spec?.SecurityContext?.AppArmorProfile)
+        .Any(p => p?.Type is "RuntimeDefault" or "Localhost");
+
+    private static string? ForbiddenSysctl(PodSpec? spec)
+    {
+        foreach (var name in (spec?.SecurityContext?.Sysctls ?? []).Select(s => s.Name.Replace('/', '.')))
+        {
+            if (!SafeSysctls.Contains(name)) return $"\"{name}\" not allowlisted";
+            if (spec!.HostNetwork == true && name.StartsWith("net.", StringComparison.Ordinal))
+                return $"\"{name}\" not allowed with host net enabled";
+            if (spec.HostIPC == true && name.StartsWith("kernel.", StringComparison.Ordinal))
+                return $"\"{name}\" not allowed with host ipc enabled";
+        }
+        return null;
+    }
+
+    private static PodFailure Rejected(string reason, string message) => new(reason, "Pod was rejected: " + message);
+
+    private static long Shown(string name, decimal milli) => long.CreateSaturating(name == "cpu" ? milli : milli / 1000);
+}
+
+/// <summary>A resource of which a node has too little left. CPU is in thousandths, everything else in whole units.</summary>
+public sealed record Shortage(string Name, long Requested, long Used, long Capacity)
+{
+    public override string ToString() =>
+        $"Node didn't have enough resource: {Name}, requested: {Requested}, used: {Used}, capacity: {Capacity}";
+}

@@ -1,0 +1,42 @@
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+
+namespace MiniKube.Node.Kubelet.Planning;
+
+/// <summary>What is wanted of a pod on this node, as last heard.</summary>
+/// <param name="Removed">The API server does not know it any more: end it and leave nothing.</param>
+/// <param name="Failure">The node refuses or ends it, and why.</param>
+public sealed record PodTarget(Pod Pod, bool Removed = false, PodFailure? Failure = null)
+{
+    /// <summary>Set while <c>Pod</c> has the resources that it was granted earlier, because the node cannot grant the new ones.</summary>
+    public PendingResize? Pending { get; init; }
+
+    /// <summary>Whether the pod is to be ended, whatever its containers do.</summary>
+    public bool MustEnd => Removed || Failure is not null || Pod.IsBeingDeleted || Pod.IsTerminal;
+
+    /// <summary>Whether nothing of it is to stay on the node once it has ended.</summary>
+    public bool MustVanish => Removed || Pod.IsBeingDeleted;
+
+    public bool IsEvicted => Failure?.Reason == PodFailure.Evicted;
+
+    /// <summary>Seconds between the polite and the forced end.</summary>
+    public long GraceSeconds
+    {
+        get
+        {
+            var grace = Math.Min(Pod.GracePeriodSeconds, Failure?.MaxGraceSeconds ?? long.MaxValue);
+            if (IsEvicted) return Math.Min(grace, MinimumGrace);
+            return Math.Clamp(grace, MinimumGrace, Removed && !StaticManifest.IsStatic(Pod) ? RemovedGrace : long.MaxValue);
+        }
+    }
+
+    /// <summary>Even a hurried end leaves processes this many seconds.</summary>
+    public const long MinimumGrace = 2;
+
+    /// <summary>The additional time that hooks and sidecars have to stop after a pod's grace period.</summary>
+    public static readonly TimeSpan Overdue = TimeSpan.FromSeconds(8);
+
+    /// <summary>The longest grace period of a pod that was deleted by force, which no quota counts any more. It is normally 30 seconds.
+    /// A pod with its own disk gets only two, because new pods of its namespace wait until that disk is removed.</summary>
+    private long RemovedGrace => PodDiskGuard.LimitOf(Pod) is null ? 30 : MinimumGrace;
+}

@@ -1,0 +1,47 @@
+using Google.Protobuf;
+using MiniKube.Node.Kubelet.Model;
+
+namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+
+/// <summary>Limits the size of container configurations. The runtime keeps several copies of each in memory, even after the pod has
+/// terminated. Configurations from before the kubelet last started are not counted. Thread-safe.</summary>
+public sealed class ConfigBudget
+{
+    private const long Guaranteed = 512 * 1024;
+    private const long PerPod = 8 * 1024 * 1024;
+    private const int NodeMemoryDivisor = 512;
+
+    /// <summary>The fixed overhead of each sandbox and container of a terminated pod.</summary>
+    private const long RecordBytes = 8 * 1024;
+
+    private readonly PodBudget _running;
+
+    public ConfigBudget(long nodeMemoryBytes)
+    {
+        PerNamespace = Math.Max(4 * PerPod, nodeMemoryBytes / NodeMemoryDivisor);
+        _running = new PodBudget("the configuration of the pod's containers (environments, arguments and mounts)", Guaranteed, PerPod,
+            PerNamespace);
+    }
+
+    public long PerNamespace { get; }
+
+    /// <exception cref="ContainerConfigException">The container would exceed the limit of the pod or its namespace.</exception>
+    public void Reserve(Pod pod, Cri.ContainerConfig config)
+    {
+        if (_running.Reserve(pod, config.Metadata.Name, SizeOf(config)) is { } problem) throw new ContainerConfigException(problem);
+    }
+
+    /// <summary>Stops counting a pod that has terminated.</summary>
+    /// <returns>The bytes that the runtime keeps until the pod's containers are removed.</returns>
+    public long Release(Pod pod, PodRuntimeState state) =>
+        _running.Release(pod.Uid) + (RecordBytes * (state.Sandboxes.Count + state.Containers.Count));
+
+    /// <summary>Roughly the size in JSON, in which the runtime escapes some characters.</summary>
+    private static long SizeOf(Cri.ContainerConfig config)
+    {
+        const int escaped = 6;
+        var size = 0L;
+        foreach (var b in config.ToByteArray()) size += (char)b is < ' ' or '<' or '>' or '&' ? escaped : 1;
+        return size;
+    }
+}

@@ -1,0 +1,40 @@
+using MiniKube.Machinery.Api;
+using MiniKube.Node.Kubelet.Planning;
+using MiniKube.Node.Kubelet.Status;
+
+namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+
+/// <summary>Keeps a status within the room that <see cref="ApiLimits.PodBytes"/> leaves. A pod chooses much of its text, and if the store
+/// refused it, the pod would keep its phase and its address in the API after it has ended.</summary>
+internal static class StatusSize
+{
+    private const int MaxBytes = ApiLimits.PodStatusBytes;
+
+    public static PodStatus Limit(PodStatus status) => ApiJson.Serialize(status).Length <= MaxBytes ? status : status with
+    {
+        Message = status.Message?[..Math.Min(status.Message.Length, 1024)],
+        Conditions = status.Conditions?.Select(c => c with { Message = null }).ToList(),
+        AllocatedResources = PodResize.Resizable(new ResourceRequirements { Requests = status.AllocatedResources }).Requests,
+        InitContainerStatuses = status.InitContainerStatuses?.Select(WithoutDetails).ToList(),
+        ContainerStatuses = status.ContainerStatuses?.Select(WithoutDetails).ToList(),
+        EphemeralContainerStatuses = status.EphemeralContainerStatuses?.Select(WithoutDetails).ToList(),
+    };
+
+    private static ContainerStatus WithoutDetails(ContainerStatus status) => status with
+    {
+        Image = "",
+        ImageID = "",
+        VolumeMounts = null,
+        State = WithoutMessage(status.State),
+        LastState = WithoutMessage(status.LastState),
+        Resources = status.Resources is { } resources ? PodResize.Resizable(resources) : null,
+        AllocatedResources = PodResize.Resizable(new ResourceRequirements { Requests = status.AllocatedResources }).Requests,
+    };
+
+    private static ContainerState? WithoutMessage(ContainerState? state) => state switch
+    {
+        { Waiting: { } waiting } => state with { Waiting = waiting with { Message = null } },
+        { Terminated: { } ended } => state with { Terminated = ended with { Message = null } },
+        _ => state,
+    };
+}

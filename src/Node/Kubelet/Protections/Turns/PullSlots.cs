@@ -1,0 +1,64 @@
+namespace MiniKube.Node.Kubelet.Protections.Turns;
+
+/// <summary>Limits concurrent pulls. Each namespace has a slot of its own, so that registries that never respond do not hold up the
+/// pods of other tenants. Its other pulls need a shared slot. Thread-safe.</summary>
+public sealed class PullSlots
+{
+    private const int PerNamespace = 3, Shared = 6;
+    private readonly Lock _gate = new();
+    private readonly List<Slot> _waiting = [], _running = [];
+
+    /// <returns>Frees the slot when disposed.</returns>
+    public async Task<IDisposable> EnterAsync(string ns, CancellationToken cancellationToken)
+    {
+        var slot = new Slot(this, ns);
+        lock (_gate)
+        {
+            _waiting.Add(slot);
+            Grant();
+        }
+        try
+        {
+            await slot.Granted.Task.WaitAsync(cancellationToken);
+            return slot;
+        }
+        catch
+        {
+            slot.Dispose();
+            throw;
+        }
+    }
+
+    private void Leave(Slot slot)
+    {
+        lock (_gate)
+        {
+            _waiting.Remove(slot);
+            _running.Remove(slot);
+            Grant();
+        }
+    }
+
+    /// <summary>The namespace with the fewest running pulls goes first.</summary>
+    private void Grant()
+    {
+        int Held(Slot slot) => _running.Count(s => s.Namespace == slot.Namespace);
+        while (_waiting.MinBy(Held) is { } next)
+        {
+            var sharedInUse = _running.Count - _running.DistinctBy(s => s.Namespace).Count();
+            if (Held(next) >= (sharedInUse < Shared ? PerNamespace : 1)) return;
+            _waiting.Remove(next);
+            _running.Add(next);
+            next.Granted.SetResult();
+        }
+    }
+
+    private sealed class Slot(PullSlots slots, string ns) : IDisposable
+    {
+        public string Namespace => ns;
+
+        public TaskCompletionSource Granted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public void Dispose() => slots.Leave(this);
+    }
+}
