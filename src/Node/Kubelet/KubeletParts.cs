@@ -4,14 +4,10 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Certificates;
-using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Composition;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
-using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Probes;
-using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
@@ -91,17 +87,11 @@ public sealed class KubeletParts : IAsyncDisposable
     /// <summary>Limits all pods together, so that they cannot take what the node's own processes need.</summary>
     public void LimitPods() => Cgroups.Limit(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
 
-    public IImagePulls ImagePulls(ImageAccess access, ImageCollector unused) => Settings.RegistryConfigDir is { } folder
-        ? new RegistryPulls(Channel, access, folder, new ImageShares(Channel, unused, HasRoomForImages), Time)
-        : new RuntimePulls(Runtime, access);
-
     public async ValueTask DisposeAsync()
     {
         Channel.Dispose();
         await Client.DisposeAsync();
     }
-
-    private bool HasRoomForImages(DiskUsage reserve) => NodePressures.HasRoomForImages(Room.Read(), Settings.Thresholds, reserve);
 
     private static NodeEnvironment Describe(KubeletSettings settings, MachineFacts facts, PidLimits pids) => new()
     {

@@ -195,7 +195,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     public async Task Room_is_made_by_removing_pulled_images_but_not_imported_ones()
     {
         var pulled = await node.PullAsync(_registry.Publish("app", [_base]));
-        await node.Runtime.NameImageAsync("docker.io/library/busybox:1.35", ["a.example/copy@" + Digests.Of("copy")], [], default);
+        await node.Names.NameImageAsync("docker.io/library/busybox:1.35", ["a.example/copy@" + Digests.Of("copy")], [], default);
         var time = new FakeTimeProvider();
         var unused = new ImageCollector(node.Runtime, node.Runtime, CriRuntime.PauseImage, time, NullLogger.Instance);
         await unused.RunOnceAsync(() => false, default);

@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
@@ -13,7 +13,7 @@ public sealed class LayerDownloadTests
         var name = ImageName.Parse(registry.Publish("app", [ScriptedRegistry.NewLayer()]))!;
         using var repository = new Repository(RegistryHost.For(name.Registry, "/nonexistent"), name, null, "default");
         var manifest = await repository.ManifestAsync(await repository.ResolveAsync(default), default);
-        var turns = new KeyedLocks();
+        var turns = new KeyedConcurrency(DownloadTurn.Threads, perKey: 1);
 
         await foreach (var _ in LayerDownload.ReadAsync(repository, manifest.Layers[0], new(), new(turns, "a"), default))
         {

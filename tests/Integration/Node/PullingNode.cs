@@ -16,10 +16,13 @@ namespace MiniKube.Integration.Tests.Node;
 public sealed class PullingNode : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
+    private readonly LeasesInUse _leases = new();
     private ChildProcess _containerd = null!;
     private GrpcChannel _channel = null!;
 
     public CriRuntime Runtime => new(_channel, TimeProvider.System);
+
+    public ImageNames Names => new(_channel, TimeProvider.System);
 
     private ImageAccess Access => new(_folder["access"]);
 
@@ -39,6 +42,7 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
         new RegistryPulls(_channel, Access, _folder["certs.d"], shares ?? Shares(_ => true), TimeProvider.System)
         {
             Memory = memory ?? new(),
+            Leases = _leases,
         }
             .PullAsync(new(PodOf(owner), ImageName.Parse(name)!, credentials, new()), cancellationToken);
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Node.Kubelet.Server;
 
 namespace MiniKube.Kubelet.Tests;
 
@@ -24,6 +25,9 @@ internal sealed class ServedPods : IAsyncDisposable
 
     public static DefaultHttpContext Request(string ns, string pod) =>
         new() { Request = { RouteValues = { ["ns"] = ns, ["pod"] = pod, ["container"] = "main" } } };
+
+    public ContainerLookup Lookup(IContainerRuntime runtime) =>
+        new(Manager, new LookupTurns(new RuntimeLookup(runtime)), new ServerLimits(new()).ForwardedConnections);
 
     public async Task RunAsync(params Pod[] pods)
     {

@@ -15,8 +15,15 @@ internal static class TestVolumes
     {
         var records = new VolumeRecords(paths, NullLogger.Instance);
         if (Directory.Exists(paths.VolumeRecords)) records.Load();
-        return new VolumeManager(types, new ClaimResolver(objects, () => null), records, paths, time);
+        return Manager(paths, objects, records, time, types);
     }
+
+    public static VolumeManager Manager(KubeletPaths paths, StoredObjects objects, VolumeRecords records, TimeProvider time,
+        params IVolumeType[] types) => new(new VolumeTurns(new VolumeLifecycle(types, records), time), new(objects, () => null), records,
+            [new PodDiskGuard(paths, null!, null!)], paths, time);
+
+    public static ProjectedType Projected(KubeletPaths paths, ProjectedSources sources, TimeProvider time, PodBudget? budget = null) =>
+        new(paths, sources, new AtomicWriter(time), budget is null ? new ProjectedMemory(paths) : new(paths) { Budget = budget });
 }
 
 /// <summary>Objects by kind and name.</summary>

@@ -221,22 +221,21 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
         var probes = new ProbeResults();
         var hooks = new HookRunner(new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time)), Time);
         var ids = new RuntimeIdIndex();
-        var plugin = new ProjectedType(paths, new ProjectedSources(this, Tokens), new AtomicWriter(Time));
+        var plugin = TestVolumes.Projected(paths, new ProjectedSources(this, Tokens), Time);
         var starts = new StartQueue(2, Time);
-        var disks = new PodDiskGuard(paths, this, (_, _) => Task.FromResult<string?>(null));
+        var podRuntime = new QueuedRuntime(new PodRuntime(Runtime), starts);
+        var guards = Guards(paths, node);
         var killer = new ContainerKiller(Runtime, hooks, this, Time);
+        var subPaths = new QueuedSubPaths(new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance), starts);
         return new PodServices
         {
             Runtime = Runtime,
+            PodRuntime = podRuntime,
+            Guards = guards,
             State = new RuntimeStateReader(Runtime, _ => false),
             Volumes = TestVolumes.Manager(paths, new StoredObjects(), Time, plugin, new EmptyDirType(paths)),
-            Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this, Configs,
-                new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids,
-                new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance), disks, killer),
-            Disks = disks,
-            Starts = starts,
-            Configs = Configs,
-            Finished = Finished,
+            Starter = new ContainerStarter(Images, subPaths, new(new EnvironmentBuilder(this), this, paths, node, guards), podRuntime,
+                new PostStartHooks(hooks, probes, killer, this), guards, ids, this),
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
             Killer = killer,
@@ -256,6 +255,19 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
             Forget = _ => { },
         };
     }
+
+    private IReadOnlyList<IPodGuard> Guards(KubeletPaths paths, NodeEnvironment node) => PodGuards.All(new GuardServices
+    {
+        Paths = paths,
+        ImageContents = ImageFiles,
+        Disks = new PodDiskGuard(paths, this, (_, _) => Task.FromResult<string?>(null)),
+        Configs = Configs,
+        Finished = Finished,
+        Cgroups = this,
+        CgroupRoot = node.Sandbox.CgroupRoot,
+        Time = Time,
+        Log = NullLogger.Instance,
+    });
 
     private BackOff Doubling() => new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), Time);
 }

@@ -1,15 +1,15 @@
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Certificates;
 
 /// <summary>The certificates of a running kubelet, and their renewal if it is enabled.</summary>
-public sealed class NodeCertificates(KubeletParts parts)
+public sealed class NodeCertificates(KubeletSettings settings, KubeClient api, TimeProvider time, ILogger log)
 {
-    private readonly KubeletSettings _settings = parts.Settings;
-    private readonly CertificateFile? _requested = parts.Settings.ServerTlsBootstrap ? NodeIdentity.Serving(parts.Settings) : null;
-    private readonly Func<X509Certificate2> _configured = Configured(parts.Settings, parts.Time);
+    private readonly CertificateFile? _requested = settings.ServerTlsBootstrap ? NodeIdentity.Serving(settings) : null;
+    private readonly Func<X509Certificate2> _configured = Configured(settings, time);
 
     /// <summary>The certificate of the kubelet's port: the requested one as soon as it is issued, otherwise the configured one, or a
     /// self-signed one if none is configured.</summary>
@@ -18,21 +18,21 @@ public sealed class NodeCertificates(KubeletParts parts)
     /// <summary>Renews certificates until cancelled; returns at once if none are to be renewed.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var loops = new LoopGroup(parts.Time);
-        if (_settings.RotateCertificates)
+        var loops = new LoopGroup(time);
+        if (settings.RotateCertificates)
         {
-            var client = NodeIdentity.Client(_settings);
-            loops.Add("client certificate", Rotation(client, CertificateTemplate.Client(_settings.NodeName)).RunAsync);
-            loops.Add("kubeconfig", new KubeconfigReloader(_settings.Kubeconfig, client, parts.Time, parts.Log).RunAsync);
+            var client = NodeIdentity.Client(settings);
+            loops.Add("client certificate", Rotation(client, CertificateTemplate.Client(settings.NodeName)).RunAsync);
+            loops.Add("kubeconfig", new KubeconfigReloader(settings.Kubeconfig, client, time, log).RunAsync);
         }
         if (_requested is not null)
             loops.Add("serving certificate",
-                Rotation(_requested, CertificateTemplate.Serving(_settings.NodeName, _settings.NodeAddresses)).RunAsync);
-        if (_settings.RotateCertificates || _requested is not null) await loops.RunAsync(cancellationToken);
+                Rotation(_requested, CertificateTemplate.Serving(settings.NodeName, settings.NodeAddresses)).RunAsync);
+        if (settings.RotateCertificates || _requested is not null) await loops.RunAsync(cancellationToken);
     }
 
     private CertificateRotation Rotation(CertificateFile file, CertificateTemplate template) =>
-        new(parts.Client, file, template, parts.Time, parts.Log);
+        new(api, file, template, time, log);
 
     private static Func<X509Certificate2> Configured(KubeletSettings settings, TimeProvider time)
     {

@@ -1,6 +1,7 @@
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Protections.PodDisks;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.Types;
@@ -49,7 +50,8 @@ public static class VolumeTypes
         new DiskType(services.Paths),
         new LocalType(NodePressures.IsScarceAt),
         new LoopType(services.Paths),
-        new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time)),
+        new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time),
+            new ProjectedMemory(services.Paths)),
         new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),
             services.Storage, services.Tokens, services.Paths),
         new ImageType(services.Images, services.ImageContents, services.Paths),

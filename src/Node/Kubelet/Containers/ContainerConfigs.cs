@@ -110,7 +110,9 @@ public static class ContainerConfigs
         {
             var expanded = VariableExpansion.Expand(text, name => env.GetValueOrDefault(name));
             size += expanded.Length;
-            if (size > limit) throw new ContainerConfigException($"the container's command is larger than {limit} bytes");
+            if (size > limit)
+                throw new ContainerConfigException(
+                    EnvironmentBuilder.Size.Refuse($"the container's command is larger than {limit} bytes"));
             yield return expanded;
         }
     }

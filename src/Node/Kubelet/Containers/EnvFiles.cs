@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Containers;
@@ -10,6 +11,13 @@ namespace MiniKube.Node.Kubelet.Containers;
 public sealed partial class EnvFiles(Func<string, string?> folderOf)
 {
     private const int MaxFiles = 32, MaxBytes = 1024 * 1024, MaxLines = 10_000;
+
+    public static readonly Limit Size = new("env-files", MaxBytes, "bytes")
+    {
+        Amount = "32 files, 1 MiB and 10,000 lines",
+        Rule = "The files that a container names with fileKeyRef, together. Above it, the container does not start.",
+        InKubernetes = "No limit.",
+    };
 
     private readonly Dictionary<(string Volume, string Path), Dictionary<string, string>> _files = [];
     private long _bytes;
@@ -33,17 +41,20 @@ public sealed partial class EnvFiles(Func<string, string?> folderOf)
             ?? throw new ContainerConfigException($"cannot find the volume \"{selector.VolumeName}\" referenced by FileKeyRef");
         try
         {
-            if (_files.Count == MaxFiles) throw new IOException($"a container can use at most {MaxFiles} env files");
+            if (_files.Count == MaxFiles)
+                throw new IOException(Size.Refuse($"a container can use at most {MaxFiles} env files"));
             using var root = Inode.At(folder);
             using var found = InnerPath.Open(root, selector.Path.TrimStart('/'));
             using var file = found.OpenRead();
             var length = file.Length;
             _bytes += length;
-            if (_bytes > MaxBytes) throw new IOException($"the env files of a container can have at most {MaxBytes} bytes");
+            if (_bytes > MaxBytes)
+                throw new IOException(Size.Refuse($"the env files of a container can have at most {MaxBytes} bytes"));
             var content = new byte[length];
             var read = file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false);
             _lines += content.AsSpan().Count((byte)'\n');
-            if (_lines > MaxLines) throw new IOException($"the env files of a container can have at most {MaxLines} lines");
+            if (_lines > MaxLines)
+                throw new IOException(Size.Refuse($"the env files of a container can have at most {MaxLines} lines"));
             return Encoding.UTF8.GetString(content, 0, read);
         }
         catch (FileNotFoundException)

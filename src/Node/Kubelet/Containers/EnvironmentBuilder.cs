@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Containers;
@@ -10,8 +11,16 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
     /// <summary>Linux gives a process no more, three quarters of 8 MiB, for its arguments and environment.</summary>
     public const int MaxSize = 6 * 1024 * 1024;
 
-    /// <summary>Limits the work of building a pod's environments, which <see cref="ConfigBudget"/> may then refuse.</summary>
+    /// <summary>Limits the work of building a pod's environments, which a guard may then refuse.</summary>
     private const int MaxPodSize = 4 * MaxSize;
+
+    public static readonly Limit Size = new("container-environment", MaxSize, "bytes")
+    {
+        Amount = "24 MiB divided by the pod's containers, and at most 6 MiB",
+        Rule = "The environment of a container, with 64 bytes more for each variable; and separately its command, and its arguments. "
+            + "Above it, the container does not start.",
+        InKubernetes = "Only the kernel's limit applies, which is at most 6 MiB.",
+    };
 
     /// <summary>What a variable takes in addition to its name and value.</summary>
     private const int VariableOverhead = 64;
@@ -115,7 +124,8 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
 
             // Replaced values count as well, because a pod can refer to the same ConfigMap thousands of times.
             _size += SizeOf(name, value);
-            if (_size > limit) throw new ContainerConfigException($"the container's environment is larger than {limit} bytes");
+            if (_size > limit)
+                throw new ContainerConfigException(Size.Refuse($"the container's environment is larger than {limit} bytes"));
             _values[name] = value;
         }
 

@@ -26,7 +26,8 @@ public static class ServiceEnvironment
         {
             size += EnvironmentBuilder.SizeOf(name, value);
             if (size > limit)
-                throw new ContainerConfigException($"the variables of Services exceed {limit} bytes; set enableServiceLinks to false");
+                throw new ContainerConfigException(
+                    EnvironmentBuilder.Size.Refuse($"the variables of Services exceed {limit} bytes; set enableServiceLinks to false"));
             env[name] = value;
         }
         return env;

@@ -1,9 +1,15 @@
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Protections.PodDisks;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Eviction;
+
+/// <summary>Evicts pods because of what is in their persistent volumes.</summary>
+public interface IVolumeEvictions
+{
+    /// <summary>Called in each round, before any other eviction.</summary>
+    Task EvictAsync(bool isDiskScarce, CancellationToken cancellationToken);
+}
 
 /// <summary>Ends pods that exceed their limits of local storage, and one pod after another while the node is short of memory, disk
 /// space, files or process ids. On a full disk, dead containers are removed first, then unused images.</summary>
@@ -11,7 +17,7 @@ namespace MiniKube.Node.Kubelet.Eviction;
 /// <param name="freeDisk">Removes unused images. True if there were any.</param>
 /// <param name="volumes">Null if no volume is limited to the size of its claim.</param>
 public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<NodePressures> pressures,
-    Func<CancellationToken, Task<bool>> freeDisk, TimeProvider time, ILogger log, OverfullVolumes? volumes = null)
+    Func<CancellationToken, Task<bool>> freeDisk, TimeProvider time, ILogger log, IVolumeEvictions? volumes = null)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 

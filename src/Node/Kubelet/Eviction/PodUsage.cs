@@ -1,6 +1,5 @@
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes;
@@ -33,10 +32,8 @@ public sealed record PodUsage(
 /// <summary>Measures what pods use: writable layers by the runtime, everything else by the kernel.</summary>
 /// <param name="findLayer">Returns the folder of a container's writable layer, given its ID, or null.</param>
 public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroups, string cgroupRoot, KubeletPaths paths, ILogger log,
-    Func<string, CancellationToken, Task<string?>> findLayer, TimeProvider time)
+    Func<string, CancellationToken, Task<string?>> findLayer, IDiskWalks<PodUsage> diskWalks)
 {
-    private readonly BackgroundWalks<PodUsage> _walks = new(time, log);
-
     /// <param name="hasDisks">Whether to measure disk space, too. If that takes long, the previous result is returned.</param>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task<IReadOnlyList<PodUsage>> ReadAsync(IReadOnlyList<Pod> pods, bool hasDisks, CancellationToken cancellationToken)
@@ -60,17 +57,17 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             walks.Add((pod.Namespace, pod.Uid, token => WithDisks(usage, [.. stats[pod.Uid]], unmeasured, now.Processes, token)));
         }
         if (!hasDisks) return usages;
-        var latest = await _walks.MeasureAsync(walks, cancellationToken);
+        var latest = await diskWalks.MeasureAsync(walks, cancellationToken);
         return [.. usages.Select(u => latest.TryGetValue(u.Pod.Uid, out var disks)
             ? disks with { Pod = u.Pod, Memory = u.Memory, Tasks = u.Tasks }
             : u with { IsUnmeasured = true })];
     }
 
     /// <summary>Stops measuring the disks of all other pods, and forgets their results.</summary>
-    public void KeepOnly(IEnumerable<Pod> pods) => _walks.KeepOnly(pods.Select(p => p.Uid));
+    public void KeepOnly(IEnumerable<Pod> pods) => diskWalks.KeepOnly(pods.Select(p => p.Uid));
 
     /// <summary>Stops measuring disks, and forgets the results.</summary>
-    public void Reset() => _walks.Reset();
+    public void Reset() => diskWalks.Reset();
 
     /// <summary>Measures the logs of a pod, by container name.</summary>
     /// <exception cref="IOException">They were removed meanwhile.</exception>

@@ -12,3 +12,10 @@ public interface IImagePulls
     /// <summary>False if the image may come from a pull whose credentials have not been recorded yet.</summary>
     Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken);
 }
+
+/// <summary>Decides when a pull may begin, like the tokens of Kubernetes' parallel image puller.</summary>
+public interface IPullSlots
+{
+    /// <returns>Frees the slot when disposed.</returns>
+    Task<IDisposable> EnterAsync(string ns, CancellationToken cancellationToken);
+}

@@ -24,7 +24,7 @@ public sealed partial record ImageName(string Registry, string Repository, strin
         var first = slash < 0 ? "" : rest[..slash];
         var hasRegistry = first.Contains('.') || first.Contains(':') || first == "localhost";
         var (registry, repository) = hasRegistry ? (first, rest[(slash + 1)..]) : (Hub, rest);
-        if (registry == CriRuntime.FixedNameRegistry) return null; // such a name could lead to a private image, and has no access record
+        if (registry == FixedName.Registry) return null; // such a name could lead to a private image, and has no access record
         // The runtime knows an image by one name, however it is written. Access to it is recorded by that name, too.
         if (registry == "index." + Hub) registry = Hub;
         if (registry == Hub && !repository.Contains('/')) repository = "library/" + repository;

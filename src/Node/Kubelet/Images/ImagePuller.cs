@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Images;
@@ -23,7 +22,7 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 
 /// <summary>Sees to it that a container's image is on the node, by its pull policy, with back-off between failures.</summary>
 public sealed class ImagePuller(
-    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, PullSlots slots,
+    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, IPullSlots slots,
     ImageAccess access, IImagePulls pulls)
 {
     private sealed record Failure(DateTimeOffset At, string Message);
@@ -149,7 +148,7 @@ public sealed class ImagePuller(
         var references = (pod.Spec?.ImagePullSecrets ?? []).DistinctBy(s => s.Name).ToList();
         if (references.Count > PullSecrets.MaxSecrets)
             events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
-                $"Only the first {PullSecrets.MaxSecrets} image pull secrets are used.");
+                PullSecrets.Count.Refuse($"Only the first {PullSecrets.MaxSecrets} image pull secrets are used."));
         foreach (var reference in references.Take(PullSecrets.MaxSecrets))
         {
             try
@@ -167,8 +166,8 @@ public sealed class ImagePuller(
         var bytes = 0;
         var used = secrets.TakeWhile(secret => (bytes += PullSecrets.ContentOf(secret).Length) <= PullSecrets.MaxBytes).ToList();
         if (used.Count < secrets.Count)
-            events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
-                $"The image pull secrets exceed {PullSecrets.MaxBytes} bytes; {secrets[used.Count].Name} and those after it are not used.");
+            events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret", PullSecrets.Size.Refuse(
+                $"The image pull secrets exceed {PullSecrets.MaxBytes} bytes; {secrets[used.Count].Name} and those after it are not used."));
         return used;
     }
 

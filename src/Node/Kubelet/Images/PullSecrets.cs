@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Node.Kubelet.Images;
 
@@ -10,6 +11,19 @@ public static class PullSecrets
     public const int MaxBytes = 256 * 1024;
 
     public const int MaxSecrets = 100, MaxCredentials = 32;
+
+    public static readonly Limit Count = new("pull-secrets", MaxSecrets, "secrets")
+    {
+        Rule = "The pull secrets of a pod. The others are not used, and an event reports this. At most 32 credentials are tried for an "
+            + "image.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit Size = new("pull-secret-bytes", MaxBytes, "bytes")
+    {
+        Rule = "The pull secrets of a pod together. Those above it are not used, and an event reports this.",
+        InKubernetes = "No limit.",
+    };
 
     /// <summary>The credentials that fit the image, the most exact registry entry first. Unreadable secrets count as empty.</summary>
     public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets)

@@ -1,5 +1,4 @@
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.PodDisks;
 
 namespace MiniKube.Node.Kubelet.Planning;
 
@@ -26,17 +25,16 @@ public sealed record PodTarget(Pod Pod, bool Removed = false, PodFailure? Failur
         {
             var grace = Math.Min(Pod.GracePeriodSeconds, Failure?.MaxGraceSeconds ?? long.MaxValue);
             if (IsEvicted) return Math.Min(grace, MinimumGrace);
-            return Math.Clamp(grace, MinimumGrace, Removed && !StaticManifest.IsStatic(Pod) ? RemovedGrace : long.MaxValue);
+            return Math.Clamp(grace, MinimumGrace, MaxGraceSeconds);
         }
     }
 
     /// <summary>Even a hurried end leaves processes this many seconds.</summary>
     public const long MinimumGrace = 2;
 
-    /// <summary>The additional time that hooks and sidecars have to stop after a pod's grace period.</summary>
-    public static readonly TimeSpan Overdue = TimeSpan.FromSeconds(8);
+    private long MaxGraceSeconds { get; init; } = long.MaxValue;
 
-    /// <summary>The longest grace period of a pod that was deleted by force, which no quota counts any more. It is normally 30 seconds.
-    /// A pod with its own disk gets only two, because new pods of its namespace wait until that disk is removed.</summary>
-    private long RemovedGrace => PodDiskGuard.LimitOf(Pod) is null ? 30 : MinimumGrace;
+    /// <summary>The target with the grace period that the guards leave to a removed pod.</summary>
+    public PodTarget LimitedBy(IEnumerable<IPodGuard> guards) =>
+        Removed ? this with { MaxGraceSeconds = guards.Select(g => g.MaxGraceSecondsAfterRemoval(Pod)).Append(long.MaxValue).Min() } : this;
 }

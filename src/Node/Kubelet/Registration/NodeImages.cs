@@ -10,5 +10,5 @@ public static class NodeImages
             .Select(i => new ContainerImage { Names = [.. Names(i).Take(5)], SizeBytes = (long)i.Size })];
 
     private static IEnumerable<string> Names(Cri.Image image) =>
-        image.RepoDigests.Where(name => !Runtime.CriRuntime.IsFixedName(name)).Concat(image.RepoTags);
+        image.RepoDigests.Where(name => !Runtime.FixedName.Is(name)).Concat(image.RepoTags);
 }

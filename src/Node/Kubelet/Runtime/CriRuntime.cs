@@ -15,6 +15,7 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(5);
     private readonly Cri.RuntimeService.RuntimeServiceClient _runtime = new(channel);
     private readonly Cri.ImageService.ImageServiceClient _images = new(channel);
+    private readonly Containerd.Images.V1.Images.ImagesClient _names = new(channel);
 
     /// <param name="endpoint"><c>unix:///path</c> or a bare path.</param>
     public static GrpcChannel Connect(string endpoint) =>
@@ -37,7 +38,6 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
 
     public async Task<string> RunPodSandboxAsync(Cri.PodSandboxConfig config, string runtimeHandler, CancellationToken cancellationToken)
     {
-        await EnsureFixedNameAsync(PauseImage, cancellationToken);
         var request = new Cri.RunPodSandboxRequest { Config = config, RuntimeHandler = runtimeHandler };
         return (await StartAsync(t => _runtime.RunPodSandboxAsync(request, Options(t, CallTimeout * 2)), cancellationToken)).PodSandboxId;
     }
@@ -102,7 +102,6 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     public async Task<string> CreateContainerAsync(string sandboxId, Cri.ContainerConfig config, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken)
     {
-        await EnsureFixedNameAsync(config.Image.Image, cancellationToken);
         var request = new Cri.CreateContainerRequest { PodSandboxId = sandboxId, Config = config, SandboxConfig = sandbox };
         return (await Call(_runtime.CreateContainerAsync(request, Options(cancellationToken)), cancellationToken)).ContainerId;
     }
@@ -153,7 +152,7 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
         {
             var request = new Cri.ContainerStatusRequest { ContainerId = id };
             var status = (await Call(_runtime.ContainerStatusAsync(request, Options(cancellationToken)), cancellationToken)).Status;
-            status.ImageRef = OriginalName(status.ImageRef);
+            status.ImageRef = FixedName.Original(status.ImageRef);
             return status;
         }
         catch (RuntimeException e) when (e.IsNotFound) { return null; }
@@ -171,6 +170,10 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
 
     private CallOptions Options(CancellationToken cancellationToken, TimeSpan? timeout = null) =>
         new(deadline: (time.GetUtcNow() + (timeout ?? CallTimeout)).UtcDateTime, cancellationToken: cancellationToken);
+
+    /// <summary>For calls to containerd's own API.</summary>
+    internal CallOptions NameOptions(CancellationToken cancellationToken) =>
+        Options(cancellationToken).WithHeaders([ContainerdNamespace.Header]);
 
     internal static async Task<T> Call<T>(AsyncUnaryCall<T> call, CancellationToken cancellationToken)
     {

@@ -1,16 +1,11 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
-using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Finds the container that a request's path names.</summary>
-public sealed class ContainerLookup(PodManager pods, IContainerRuntime runtime)
+public sealed class ContainerLookup(PodManager pods, IRuntimeLookup runtime, IConnectionSlots forwarded)
 {
-    private readonly NamespaceShares _forwarded = new(2000, "forwarded connections");
-    private readonly RuntimeLookup _runtime = new(runtime);
-
     /// <exception cref="RequestException">There is no such pod or container, or it does not run.</exception>
     public async Task<(Pod Pod, Container Spec, Cri.ContainerStatus Status)> FindAsync(HttpContext http, bool previous,
         CancellationToken cancellationToken)
@@ -23,7 +18,7 @@ public sealed class ContainerLookup(PodManager pods, IContainerRuntime runtime)
             .FirstOrDefault(s => s.Name == name);
         // The previous container is the one in lastState. During a back-off, that is the newest one.
         var skipsNewest = previous && !(reported?.LastState?.Terminated?.ContainerID is { } last && last == reported.ContainerID);
-        if (await _runtime.FindContainerAsync(pod.Namespace, pod.Uid, name, skipsNewest, cancellationToken) is { } status)
+        if (await runtime.FindContainerAsync(pod.Namespace, pod.Uid, name, skipsNewest, cancellationToken) is { } status)
             return (pod, spec, status);
         if (previous) throw new RequestException(400, $"previous terminated container \"{name}\" in pod \"{pod.Name}\" not found");
         var waiting = reported?.State?.Waiting;
@@ -33,7 +28,7 @@ public sealed class ContainerLookup(PodManager pods, IContainerRuntime runtime)
     }
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
-    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), _runtime, _forwarded);
+    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), runtime, forwarded);
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
     public Pod FindPod(HttpContext http)

@@ -6,22 +6,16 @@ using Microsoft.AspNetCore.Routing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
-using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>The paths of the kubelet's port.</summary>
 public sealed class KubeletEndpoints(
     PodManager pods, HealthChecks health, MetricRegistry metrics, ContainerLogs logs, Sessions sessions, PortForwarding forwarding,
-    InputTurns turns, StatsSummary stats, ProbeMetrics probes, KubeletSettings settings)
+    IServerFilters filters, StatsSummary stats, ProbeMetrics probes, KubeletSettings settings)
 {
-    private readonly NamespaceShares _logs = new(2000, "log streams");
-    private readonly NamespaceShares _sessions = new(1000, "exec, attach and port-forward sessions",
-        ". A session counts until its command or container has ended, even if its client has left");
-
     public void Map(IEndpointRouteBuilder app)
     {
         app.MapGet("/healthz", HealthAsync);
@@ -32,7 +26,7 @@ public sealed class KubeletEndpoints(
         app.MapGet("/runningpods/",
             http => WriteJsonAsync(http,
                 ApiJson.Serialize(new PodList { ApiVersion = "v1", Kind = "PodList", Metadata = new ListMeta(), Items = pods.List() })));
-        app.MapGet("/containerLogs/{ns}/{pod}/{container}", _logs.Limit(logs.ServeAsync));
+        app.MapGet("/containerLogs/{ns}/{pod}/{container}", filters.ForLogs(logs.ServeAsync));
         foreach (var pattern in new[] { "/{ns}/{pod}/{container}", "/{ns}/{pod}/{uid}/{container}" })
         {
             app.MapMethods("/exec" + pattern, ["GET", "POST"], Session(http => sessions.ServeAsync(http, SessionKind.Exec)));
@@ -53,11 +47,7 @@ public sealed class KubeletEndpoints(
             Encoding.UTF8.GetBytes(new JsonObject { ["kubeletconfig"] = KubeletConfiguration.Of(settings) }.ToJsonString())));
     }
 
-    private RequestDelegate Session(RequestDelegate serve) => _sessions.Limit(http =>
-    {
-        turns.Limit(http, (string)http.Request.RouteValues["ns"]!);
-        return serve(http);
-    });
+    private RequestDelegate Session(RequestDelegate serve) => filters.ForSessions(serve);
 
     private async Task HealthAsync(HttpContext http) => await HealthHandler.TryHandleAsync(http, health);
 

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -13,13 +14,10 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>The kubelet's port: HTTPS, for authorized users with a client certificate of the cluster's CA or a token.</summary>
 public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints endpoints, Func<X509Certificate2> certificate,
-    AccessReviews reviews, ILoggerFactory logs, TimeProvider time)
+    AccessReviews reviews, IServerFilters filters, ILoggerFactory logs, TimeProvider time)
 {
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(1);
     private const long MaxBody = 1024 * 1024;
-
-    /// <summary>Pods can connect to this port without a certificate. An API server has a connection for each session and log.</summary>
-    private const int MaxConnections = 5000;
 
     private readonly Func<X509Certificate2Collection>? _trust = Trust(settings, time);
 
@@ -29,6 +27,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logs);
+        builder.Services.LeaveSignalsToProcess();
         builder.Services.AddRoutingCore();
         builder.Services.Configure<Microsoft.Extensions.Hosting.HostOptions>(o => o.ShutdownTimeout = ShutdownGrace);
         builder.WebHost.UseKestrelForUntrustedClients().ConfigureKestrel(Configure);
@@ -54,7 +53,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
         {
             // WebSockets of kubectl's kind upgrade an HTTP/1.1 connection.
             listen.Protocols = HttpProtocols.Http1;
-            listen.Use(new ConnectionShares(MaxConnections).Limit);
+            listen.Use(filters.ForConnections);
             listen.UseTls(certificate, null, ClientCertificates.Requested);
         });
     }

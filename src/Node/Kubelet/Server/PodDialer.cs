@@ -1,14 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Node.Kubelet.Probes;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Connects to the ports of one pod. As in Kubernetes, it connects to localhost inside the pod, where debuggers and admin ports
 /// listen. The runtime is asked for the sandbox each time, because the pod may have ended or got a new one.</summary>
-public sealed class PodDialer(Pod pod, RuntimeLookup runtime, NamespaceShares connections)
+public sealed class PodDialer(Pod pod, IRuntimeLookup runtime, IConnectionSlots connections)
 {
     // Not the whole pod: each session could keep another version of a large one.
     private readonly (string Namespace, string Name, string Uid) _pod = (pod.Namespace, pod.Name, pod.Uid);

@@ -1,14 +1,11 @@
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Stats;
 
 public sealed partial class SummaryReader
 {
-    private readonly BackgroundWalks<PodStorage> _walks = new(parts.Time, parts.Log);
-
     private static DateTimeOffset At(long unixNanoseconds) => DateTimeOffset.FromUnixTimeMilliseconds(unixNanoseconds / 1_000_000);
 
     /// <summary>The pods that have a running sandbox.</summary>
@@ -40,8 +37,8 @@ public sealed partial class SummaryReader
     private Task<IReadOnlyDictionary<string, PodStorage>> MeasureStorageAsync(List<RunningPod> running, CancellationToken cancellationToken)
     {
         var records = volumes().ToLookup(record => record.PodUid, StringComparer.Ordinal);
-        _walks.KeepOnly(running.Select(r => r.Pod.Uid));
-        return _walks.MeasureAsync([.. running.Select(r => (r.Pod.Namespace, r.Pod.Uid, Walk(r.Pod)))], cancellationToken);
+        parts.Walks.KeepOnly(running.Select(r => r.Pod.Uid));
+        return parts.Walks.MeasureAsync([.. running.Select(r => (r.Pod.Namespace, r.Pod.Uid, Walk(r.Pod)))], cancellationToken);
 
         Func<CancellationToken, PodStorage> Walk(Pod pod) => token => PodStorage.Measure(pod, records[pod.Uid], parts.Paths, Now, token);
     }

@@ -1,14 +1,21 @@
 using System.Net.Sockets;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes.State;
 
 namespace MiniKube.Node.Kubelet.Stats;
 
+/// <summary>What the summary is read from.</summary>
+public sealed record SummarySources(
+    KubeletSettings Settings, KubeletPaths Paths, IContainerRuntime Runtime, PodCgroups Cgroups, NodeRoomReader Room, long MemoryBytes,
+    IDiskWalks<PodStorage> Walks, TimeProvider Time);
+
 /// <summary>Measures the node, its pods and their containers for <c>/stats/summary</c>. Thread-safe: requests take turns.</summary>
 /// <param name="volumes">Lists the volumes of all pods.</param>
-public sealed partial class SummaryReader(KubeletParts parts, Func<IReadOnlyList<Pod>> pods, Func<IReadOnlyList<VolumeRecord>> volumes)
+public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyList<Pod>> pods, Func<IReadOnlyList<VolumeRecord>> volumes)
 {
     private const int SocketLevel = 1, PeerCredentials = 17; // SOL_SOCKET, SO_PEERCRED
 
@@ -53,7 +60,7 @@ public sealed partial class SummaryReader(KubeletParts parts, Func<IReadOnlyList
     private NodeStats NodeStats(int runtime)
     {
         var (root, boot, machine) = (parts.Settings.CgroupRoot, _kernel.BootTime, NodeRoomReader.MemoryInfo());
-        var usage = NodeUsage.Read(parts.Cgroups, root, parts.Node.MemoryBytes);
+        var usage = NodeUsage.Read(parts.Cgroups, root, parts.MemoryBytes);
         var cgroup = _kernel.OfCgroup("/" + root.Trim('/')) ?? new Counters(0, 0, 0, 0, 0, 0);
         // These are the numbers of /metrics/resource.
         var counters = cgroup with

@@ -1,5 +1,3 @@
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
-
 namespace MiniKube.Node.Kubelet.Status;
 
 /// <summary>Builds the whole status of a pod. Pure: facts in, status out; a terminal phase never turns back.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 namespace MiniKube.Node.Kubelet.Status;
 

@@ -17,10 +17,6 @@ public sealed class ObjectWatches<T>(
         : IAsyncDisposable
     where T : class, IKubeObject
 {
-    /// <summary>Lower if other namespaces use watches (see <see cref="NamespaceLimit"/>).
-    /// ConfigMaps and Secrets together leave the kubelet a tenth of a user's watches.</summary>
-    private const int WatchesPerNamespace = ApiLimits.UserStreams * 45 / 100 / 2;
-
     /// <summary>Watched objects up to this size are kept even if their namespace has reached its limit. Other objects count as at least
     /// this much, which limits their number.</summary>
     private const long SmallBytes = 32 * 1024;
@@ -36,7 +32,7 @@ public sealed class ObjectWatches<T>(
     private readonly HashSet<string> _polledNamespaces = new(StringComparer.Ordinal);
 
     /// <summary>The limit for the total size of the objects of one namespace, beyond <see cref="GuaranteedBytes"/>.</summary>
-    public long MaxNamespaceBytes { get; init; } = 64 * 1024 * 1024;
+    public long MaxNamespaceBytes { get; init; } = ObjectLimits.Bytes.Max;
 
     /// <summary>A namespace can use this much regardless of the others.</summary>
     private long GuaranteedBytes => MaxNamespaceBytes / 32;
@@ -189,13 +185,13 @@ public sealed class ObjectWatches<T>(
         $"failed to read {kind} \"{entry.Name}\": {(entry.Problem.Length > 0 ? entry.Problem : "timed out waiting for the condition")}");
 
     private ObjectUnavailableException OverLimit(string name) =>
-        new($"failed to read {kind} \"{name}\": the {kind}s that the namespace uses on this node exceed its share of memory")
+        new(ObjectLimits.Bytes.Refuse(
+            $"failed to read {kind} \"{name}\": the {kind}s that the namespace uses on this node exceed its share of memory"))
         {
             IsOverLimit = true,
         };
 
-    private bool MayWatch(string ns) => NamespaceLimit.Allows(WatchesPerNamespace, ns,
-        _entries.Values.Where(e => e.IsWatched).Select(e => (e.Namespace, 1L)).Append((ns, 1L)));
+    private bool MayWatch(string ns) => ObjectLimits.MayWatch(ns, _entries.Values.Where(e => e.IsWatched).Select(e => e.Namespace));
 
     private bool Fits(Entry entry)
     {

@@ -4,6 +4,13 @@ using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 
+/// <summary>Gives each start of a container the place for its subPaths.</summary>
+public interface ISubPathMounter
+{
+    /// <summary>Dispose the result when the container has started, or has failed to.</summary>
+    Task<SubPathMounts> BeginAsync(Pod pod, Container container, CancellationToken cancellationToken);
+}
+
 /// <summary>The subPaths of one container while it is started. What lies in a volume may be exchanged at any moment by containers that
 /// write to it, so a subPath is opened once, and what was opened is mounted at a place that only the kubelet can write to; that place is
 /// what the runtime is told. A started container has mounts of its own, so these end with the start.</summary>
@@ -11,6 +18,9 @@ public sealed class SubPathMounts(SubPathMonitor monitor, string ns, string fold
 {
     private const int LongestPath = 4096;
     private readonly List<Inode> _opened = [];
+
+    /// <summary>Is disposed after the subPaths have been unmounted.</summary>
+    public IDisposable? Turn { get; init; }
 
     /// <summary>Where the runtime finds the subPath. Folders that do not exist yet are made, with the mode of the volume's own.</summary>
     /// <exception cref="ContainerConfigException">The subPath leads out of the volume, or cannot be opened or mounted.</exception>
@@ -35,6 +45,7 @@ public sealed class SubPathMounts(SubPathMonitor monitor, string ns, string fold
 
     public void Dispose()
     {
+        using var turn = Turn;
         if (_opened.Count == 0) return;
         monitor.Forget(folder);
         foreach (var inode in _opened) inode.Dispose();

@@ -1,6 +1,4 @@
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.PodDisks;
-using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 using MiniKube.Node.Kubelet.Volumes.Types;
@@ -13,11 +11,9 @@ public sealed record PodVolumes(IReadOnlyDictionary<string, MountedVolume> ByNam
 
 /// <summary>Sets a pod's volumes up before its containers start, refreshes them while it runs, and removes them after it.</summary>
 public sealed class VolumeManager(
-    IReadOnlyList<IVolumeType> types, ClaimResolver claims, VolumeRecords records, KubeletPaths paths, TimeProvider time)
+    IVolumeLifecycle lifecycle, ClaimResolver claims, VolumeRecords records, IReadOnlyList<IPodGuard> guards, KubeletPaths paths,
+    TimeProvider time)
 {
-    private readonly VolumeLifecycle _lifecycle = new(types, records);
-    private readonly VolumeTurns _turns = new(time);
-
     /// <exception cref="VolumeException">A volume cannot be set up; the message names it, in the words of a FailedMount event.</exception>
     public async Task<PodVolumes> SetUpAsync(Pod pod, PodFacts facts, CancellationToken cancellationToken)
     {
@@ -26,7 +22,7 @@ public sealed class VolumeManager(
         foreach (var volume in UsedVolumes(pod))
         {
             var context = new VolumeContext(pod, await ResolveAsync(pod, volume, cancellationToken), facts) { Now = time.GetUtcNow() };
-            var result = await _turns.RunAsync(pod.Namespace, () => _lifecycle.SetUpAsync(context, cancellationToken), cancellationToken);
+            var result = await lifecycle.SetUpAsync(context, cancellationToken);
             mounted[volume.Name] = result;
             if (result.RefreshAt is { } at && (refresh is null || at < refresh)) refresh = at;
         }
@@ -42,11 +38,9 @@ public sealed class VolumeManager(
         {
             // A kubelet that was killed may have left these, and they would keep the volumes busy.
             VolumeFolders.Unmount(paths.SubPaths(podUid));
-            // New pods may be waiting for this, so it must not depend on a volume that cannot be unmounted.
-            problems.AddRange(await TryAsync(() => DiskImage.DiscardAsync(paths.Pod(podUid), paths.PodDisk(podUid))));
+            foreach (var guard in guards) problems.AddRange(await TryAsync(() => guard.PreTearDownVolumesAsync(podUid)));
             foreach (var record in records.List().Where(r => r.PodUid == podUid))
-                problems.AddRange(await _turns.RunAsync(record.Namespace,
-                    () => TryAsync(() => _lifecycle.TearDownAsync(record, cancellationToken)), cancellationToken));
+                problems.AddRange(await TryAsync(() => lifecycle.TearDownAsync(record, cancellationToken)));
             if (problems.Count > 0) throw new VolumeException(string.Join("; ", problems));
             VolumeFolders.Remove(paths.Pod(podUid));
             VolumeFolders.Remove(paths.PodInMemory(podUid));

@@ -2,6 +2,8 @@ namespace MiniKube.Kubelet.Tests.Containers;
 
 public sealed class EnvFileTests : IDisposable
 {
+    private const string Explanation = " (MiniKube's limit env-files: 32 files, 1 MiB and 10,000 lines)";
+
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-env-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -28,8 +30,8 @@ public sealed class EnvFileTests : IDisposable
     [InlineData("B='x'", 1, "environment variable key \"A\" not found in file \"env\"")]
     [InlineData("B='x'\nA=secret", 1, "couldn't parse env file \"env\": line 2 must have the form NAME='value'")]
     [InlineData("A='never closed", 1, "line 1 must have the form NAME='value'")]
-    [InlineData("\n", 2_000_000, "can have at most 1048576 bytes")]
-    [InlineData("\n", 10_001, "can have at most 10000 lines")]
+    [InlineData("\n", 2_000_000, "can have at most 1048576 bytes" + Explanation)]
+    [InlineData("\n", 10_001, "can have at most 10000 lines" + Explanation)]
     public void Problems_are_named(string text, int times, string problem)
     {
         File.WriteAllText(Path.Combine(_folder, "env"), string.Concat(Enumerable.Repeat(text, times)));

@@ -120,7 +120,7 @@ public sealed class HostilePodTests : IAsyncLifetime
         var paths = new KubeletPaths(Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString()), "");
         var volumes =
             TestVolumes.Manager(paths,
-                new ProjectedType(paths, new ProjectedSources(objects, null!), new AtomicWriter(TimeProvider.System)));
+                TestVolumes.Projected(paths, new ProjectedSources(objects, null!), TimeProvider.System));
         await Assert.ThrowsAsync<VolumeException>(
             () => volumes.SetUpAsync(pod, new PodFacts([], [], new Dictionary<string, Quantity>()), CancellationToken.None));
         Assert.False(Directory.Exists(paths.Memory));
@@ -138,7 +138,7 @@ public sealed class HostilePodTests : IAsyncLifetime
         var paths = new KubeletPaths(Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString()), "");
         var volumes =
             TestVolumes.Manager(paths,
-                new ProjectedType(paths, new ProjectedSources(new OneSecret([]), null!), new AtomicWriter(TimeProvider.System)));
+                TestVolumes.Projected(paths, new ProjectedSources(new OneSecret([]), null!), TimeProvider.System));
         var refusal =
             await Assert.ThrowsAsync<VolumeException>(
                 () => volumes.SetUpAsync(pod, new PodFacts([], [], new Dictionary<string, Quantity>()), CancellationToken.None));

@@ -22,7 +22,8 @@ public sealed class SlowWalkTests : IAsyncLifetime, IPodCgroups
         _paths = services.Paths;
         _pods = new PodManager(services, new PodCheckpoint(_paths, NullLogger.Instance), () => null);
         var usages = new PodUsageReader(_world.Runtime, this, "/", _paths, NullLogger.Instance,
-            (_, _) => Task.FromResult<string?>(null), _world.Time);
+            (_, _) => Task.FromResult<string?>(null),
+            new BackgroundWalks<PodUsage>(_world.Time, NullLogger.Instance));
         _eviction = new EvictionLoop(_pods, usages, () => _pressures, _ => Task.FromResult(false), _world.Time, NullLogger.Instance);
     }
 

@@ -16,7 +16,7 @@ public sealed class ContainerLookupTests : IAsyncLifetime
         var runtime = DispatchProxy.Create<IContainerRuntime, WatchedRuntime>();
         _runtime = (WatchedRuntime)runtime;
         _runtime.Inner = _pods.World.Runtime;
-        _lookup = new ContainerLookup(_pods.Manager, runtime);
+        _lookup = _pods.Lookup(runtime);
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

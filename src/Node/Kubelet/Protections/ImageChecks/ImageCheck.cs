@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Types.Image;
@@ -9,9 +10,17 @@ namespace MiniKube.Node.Kubelet.Protections.ImageChecks;
 /// <summary>To create a container, containerd reads files of its image without checking them. With a device or a huge file as /etc/passwd
 /// or /etc/group, a pod could use up the memory of the node. From a checkpoint, it takes the annotations of the container and the name of
 /// another image. Each image is checked before its first use. Thread-safe.</summary>
-public sealed class ImageCheck(IImageContents contents, KubeletPaths paths)
+public sealed class ImageCheck(IImageContents contents, KubeletPaths paths) : IPodGuard
 {
     public const int MaxBytes = 4 * 1024 * 1024;
+
+    public static readonly Limit UserFiles = new("image-user-files", MaxBytes, "bytes")
+    {
+        Rule = "The files /etc/passwd and /etc/group of an image, which containerd reads into memory. They must be regular files, or "
+            + "direct links to such files. Otherwise the container does not start.",
+        InKubernetes = "No limit.",
+    };
+
     private const int MaxLinks = 16;
 
     /// <summary>The first file that containerd 2.1 and later read from an image whose manifest says that it is a checkpoint.</summary>
@@ -22,6 +31,11 @@ public sealed class ImageCheck(IImageContents contents, KubeletPaths paths)
 
     private readonly ConcurrentDictionary<string, bool> _accepted = new(StringComparer.Ordinal);
     private readonly KeyedLocks _locks = new();
+
+    async Task IPodGuard.PreConfigureContainerAsync(Pod pod, string container, string image, CancellationToken cancellationToken)
+    {
+        if (await ProblemAsync(pod.Uid, image, cancellationToken) is { } problem) throw new ContainerConfigException(problem);
+    }
 
     /// <param name="image">The ID of an image that is on the node.</param>
     /// <returns>Why no container may be created from the image, or null.</returns>
@@ -57,7 +71,7 @@ public sealed class ImageCheck(IImageContents contents, KubeletPaths paths)
                 if (!File.Exists(file)) continue;
                 using var inode = Inode.At(file);
                 if (inode.Kind != InodeKind.File || new FileInfo(file).Length > MaxBytes)
-                    throw new IOException($"/etc/{name} must be a regular file of at most {MaxBytes} bytes");
+                    throw new IOException(UserFiles.Refuse($"/etc/{name} must be a regular file of at most {MaxBytes} bytes"));
             }
         }
         finally

@@ -1,11 +1,12 @@
 using Google.Protobuf;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 
 /// <summary>Limits the size of container configurations. The runtime keeps several copies of each in memory, even after the pod has
 /// terminated. Configurations from before the kubelet last started are not counted. Thread-safe.</summary>
-public sealed class ConfigBudget
+public sealed class ConfigBudget : IPodGuard
 {
     private const long Guaranteed = 512 * 1024;
     private const long PerPod = 8 * 1024 * 1024;
@@ -14,13 +15,29 @@ public sealed class ConfigBudget
     /// <summary>The fixed overhead of each sandbox and container of a terminated pod.</summary>
     private const long RecordBytes = 8 * 1024;
 
+    public static readonly Limit OfPod = new("pod-config-bytes", PerPod, "bytes")
+    {
+        Rule = "The configurations of a pod's containers: environments, arguments and mounts. Above it, the container does not start.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit OfNamespace = new("namespace-config-bytes", 4 * PerPod, "bytes")
+    {
+        Amount = "1/512 of the node's memory, and at least 32 MiB",
+        Rule = "The container configurations of a namespace on a node. The first 512 KiB of each pod do not count, and half of what "
+            + "other namespaces use does. Above it, the container does not start.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly BudgetLimits Limits =
+        new("the configuration of the pod's containers (environments, arguments and mounts)", OfPod, OfNamespace);
+
     private readonly PodBudget _running;
 
     public ConfigBudget(long nodeMemoryBytes)
     {
-        PerNamespace = Math.Max(4 * PerPod, nodeMemoryBytes / NodeMemoryDivisor);
-        _running = new PodBudget("the configuration of the pod's containers (environments, arguments and mounts)", Guaranteed, PerPod,
-            PerNamespace);
+        PerNamespace = Math.Max(OfNamespace.Max, nodeMemoryBytes / NodeMemoryDivisor);
+        _running = new PodBudget(Limits, Guaranteed, PerPod, PerNamespace);
     }
 
     public long PerNamespace { get; }
@@ -30,6 +47,8 @@ public sealed class ConfigBudget
     {
         if (_running.Reserve(pod, config.Metadata.Name, SizeOf(config)) is { } problem) throw new ContainerConfigException(problem);
     }
+
+    void IPodGuard.PreCreateContainer(Pod pod, Cri.ContainerConfig config) => Reserve(pod, config);
 
     /// <summary>Stops counting a pod that has terminated.</summary>
     /// <returns>The bytes that the runtime keeps until the pod's containers are removed.</returns>

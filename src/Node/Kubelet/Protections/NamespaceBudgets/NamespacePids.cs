@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
@@ -8,6 +9,33 @@ namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgroups, string cgroupRoot, PidLimits limits,
     IEventRecorder events, TimeProvider time)
 {
+    public static readonly Limit OfNode = new("node-pids", 2048, "processes and threads")
+    {
+        Amount = "a quarter of kernel.pid_max, and at most 90% of kernel.threads-max",
+        Rule = "The processes and threads of all pods of a node. A process can hold three IDs. The amount is divided by "
+            + "--nodes-on-machine, but is at least 2,048, so with a pid_max of 32768 the pods of more than four nodes can still use up "
+            + "the IDs. At the limit, fork fails in all pods. Above 85%, the kubelet evicts pods, by priority, and then from the "
+            + "namespace with the most processes.",
+        InKubernetes = "No limit, unless process IDs are reserved for the system.",
+    };
+
+    public static readonly Limit OfNamespace = new("namespace-pids", 1024, "processes and threads")
+    {
+        Amount = "two thirds of node-pids, and at least pod-pids",
+        Rule = "The processes and threads of a namespace on a node. At the limit, fork fails, and the event NamespacePidLimit names the "
+            + "pod with the most; kubectl exec can still add a process. If several namespaces together use 85% of the node's limit, it "
+            + "is lowered for an hour, or until the kubelet restarts: to the level at which they would use two thirds, but not below a "
+            + "sixteenth.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit OfPod = new("pod-pids", 1024, "processes and threads")
+    {
+        Amount = "a sixteenth of node-pids, and at least 1,024",
+        Rule = "The processes and threads of a pod (--pod-max-pids). At the limit, fork fails.",
+        InKubernetes = "No limit by default.",
+    };
+
     private const double NearlyFull = 0.95;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
@@ -31,7 +59,11 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
         var used = (total < _limit * NearlyFull ? [] : pods()).Select(p => p.Namespace).Distinct()
             .ToDictionary(ns => ns, ns => Tasks(CgroupPath.ForNamespace(cgroupRoot, ns)));
         if (total > limits.AllPods * PidLimits.UnderPressure)
+        {
+            OfNode.Reached();
             SetLimit(Math.Min(_limit, limits.FairShare(used.Values)), time.GetTimestamp());
+        }
+
         var full = used.Where(ns => ns.Value >= _limit * NearlyFull).Select(ns => ns.Key).ToHashSet();
         foreach (var ns in full.Except(_warned)) Warn(ns);
         _warned = full;
@@ -47,9 +79,9 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
     private void Warn(string ns)
     {
         if (pods().Where(p => p.Namespace == ns).MaxBy(p => Tasks(CgroupPath.ForPod(cgroupRoot, p))) is not { } pod) return;
-        events.Event(pod, "Warning", "NamespacePidLimit",
+        events.Event(pod, "Warning", "NamespacePidLimit", OfNamespace.Refuse(
             $"Namespace {ns} is at or near its limit of {_limit} processes and threads on this node. This pod has the most."
-            + (_limit < limits.OneNamespace ? " The limit was lowered for an hour, because the node ran short of process IDs." : ""));
+            + (_limit < limits.OneNamespace ? " The limit was lowered for an hour, because the node ran short of process IDs." : "")));
     }
 
     private long Tasks(string cgroup) => cgroups.Measure(cgroup).Tasks;

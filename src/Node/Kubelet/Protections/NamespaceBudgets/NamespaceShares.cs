@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Server;
 
 namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
@@ -7,14 +7,14 @@ namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 /// <summary>Limits what users keep open in the kubelet, which cannot go on when it runs out of files. The limit is divided among the
 /// namespaces of the pods, so that a tenant cannot lock out the others. Thread-safe.</summary>
 /// <param name="what">The plural name of what is limited, for error messages.</param>
-public sealed class NamespaceShares(int most, string what, string advice = "")
+public sealed class NamespaceShares(Limit limit, string what, string advice = "", long? max = null) : IConnectionSlots
 {
-    private readonly FairShares<string> _shares = new(most);
+    private readonly SharedBudget<string> _shares = new(limit, Share.OfWhatIsFree(), max);
 
     /// <summary>Takes one slot of the namespace's share. Dispose the result to release it.</summary>
     /// <exception cref="RequestException">429.</exception>
-    public IDisposable Enter(string ns) => _shares.TryTake(ns) ?? throw new RequestException(429,
-        $"too many {what} on this node: namespace \"{ns}\" has used its share of the limit of {most}{advice}");
+    public IDisposable Enter(string ns) => _shares.TryTake(ns) ?? throw new RequestException(429, limit.Explain(
+        $"too many {what} on this node: namespace \"{ns}\" has used its share of the limit of {_shares.Max}{advice}"));
 
     /// <summary>Applies the limit to a handler. Its route must have the parameter <c>{ns}</c>.</summary>
     public RequestDelegate Limit(RequestDelegate serve) => async http =>

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Threading.Channels;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes;
 
@@ -10,7 +11,16 @@ namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 /// so the paths are measured through file descriptors, for which the kernel stops at 4 KiB. Thread-safe.</summary>
 public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogger log)
 {
-    private const int PerNamespace = 1024 * 1024, Guaranteed = 8 * 1024;
+    public static readonly Limit Paths = new("subpath-bytes", 1024 * 1024, "bytes")
+    {
+        Rule = "The subPaths of a namespace's starting containers on a node, as paths of at most 4 KiB each, which is about 2,000 "
+            + "subPaths. Half of what other namespaces use counts, but 8 KiB are always accepted. Further containers wait. If a subPath "
+            + "is moved into a much deeper folder during a start, these starts fail, and the namespace cannot use subPaths on the node "
+            + "for 5 minutes.",
+        InKubernetes = "No limit.",
+    };
+
+    private const int Guaranteed = 8 * 1024;
 
     /// <summary>Extra bytes reserved for each path, to allow renames and to limit the number of open file descriptors.</summary>
     private const int Margin = 384;
@@ -21,9 +31,12 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
     private readonly Lock _gate = new();
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
     private readonly List<Source> _sources = [];
+    private readonly SharedBudget<string> _budget =
+        new(Paths, (held, total, amount, max) => held + amount <= Guaranteed || Share.HalfOfOthers(held, total, amount, max));
     private readonly List<(string Namespace, long Since)> _suspended = [];
 
-    public SubPathMounts Begin(Pod pod, string container) => new(this, pod.Namespace, paths.SubPaths(pod.Uid, container), container, log);
+    public SubPathMounts Begin(Pod pod, string container, IDisposable? turn = null) =>
+        new(this, pod.Namespace, paths.SubPaths(pod.Uid, container), container, log) { Turn = turn };
 
     /// <summary>Unmounts subPaths left over from before the kubelet restarted. Must be called before any container starts.</summary>
     public void DetachLeftovers()
@@ -53,7 +66,7 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
             while (_sources.Find(HasGrown) is { Namespace: var ns } moved)
             {
                 foreach (var folder in _sources.Where(s => s.Namespace == ns).Select(s => s.Folder).Distinct()) Posix.Unmount(folder);
-                _sources.RemoveAll(s => s.Namespace == ns);
+                Release(s => s.Namespace == ns);
                 _suspended.Add((ns, time.GetTimestamp()));
                 log.CleanedUp("subPath mounts whose paths are too long", moved.Folder);
             }
@@ -69,12 +82,12 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
         {
             _suspended.RemoveAll(s => time.GetElapsedTime(s.Since) >= Suspension);
             if (_suspended.Exists(s => s.Namespace == ns))
-                throw new ContainerConfigException(
-                    "the namespace cannot use subPaths on this node for a few minutes, because one was moved into a deep folder");
+                throw new ContainerConfigException(Paths.Refuse(
+                    "the namespace cannot use subPaths on this node for a few minutes, because one was moved into a deep folder"));
             var source = new Source(ns, folder, inode, LengthOf(inode) + Margin);
-            var usage = _sources.Append(source).Select(s => (s.Namespace, s.Reserved));
-            if (usage.Where(u => u.Namespace == ns).Sum(u => u.Reserved) > Guaranteed && !NamespaceLimit.Allows(PerNamespace, ns, usage))
-                throw new ContainerConfigException("the namespace's starting containers have too many subPaths, or they are too long");
+            if (!_budget.TryAdd(ns, source.Reserved))
+                throw new ContainerConfigException(
+                    Paths.Explain("the namespace's starting containers have too many subPaths, or they are too long"));
             _sources.Add(source);
             _due.Writer.TryWrite(true);
         }
@@ -83,7 +96,13 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
     internal void Forget(string folder)
     {
         Check(folder);
-        lock (_gate) _sources.RemoveAll(s => s.Folder == folder);
+        lock (_gate) Release(s => s.Folder == folder);
+    }
+
+    private void Release(Predicate<Source> includes)
+    {
+        foreach (var source in _sources.FindAll(includes)) _budget.Add(source.Namespace, -source.Reserved);
+        _sources.RemoveAll(includes);
     }
 
     /// <summary>The size in the mount table, where an escaped character takes four bytes. LinkTarget is null above 4 KiB.</summary>

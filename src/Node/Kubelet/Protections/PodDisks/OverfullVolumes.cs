@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using MiniKube.Machinery.Limits;
+using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Protections.Turns;
@@ -11,7 +13,16 @@ namespace MiniKube.Node.Kubelet.Protections.PodDisks;
 /// <summary>Ends the pods that have written more to a local volume than its claim requests. The volume is a folder on the disk of the node, so
 /// nothing else keeps them from filling it. Until the claim is expanded, no other pod gets the volume.</summary>
 public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, IStorageObjects objects, TimeProvider time, ILogger log)
+    : IVolumeEvictions
 {
+    public static readonly Limit Size = new("local-volume-size", 0, "bytes")
+    {
+        Amount = "the size of its claim",
+        Rule = "What pods write to a local volume that is a folder, while less than a fifth of its disk and less than 20 GiB are free. "
+            + "Above it, its pods are evicted, and no other pod gets the volume until the claim is expanded.",
+        InKubernetes = "The size of a local volume is not enforced.",
+    };
+
     private readonly BackgroundWalks<StrongBox<long>> _walks = new(time, log);
 
     /// <param name="isDiskScarce">If false, no volume is measured, and earlier measurements are forgotten.</param>
@@ -24,7 +35,8 @@ public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, ISto
         {
             var (source, used) = (users.First().Source, sizes.GetValueOrDefault(users.Key)?.Value ?? 0);
             if (used <= source.FolderLimit || used <= await LimitAsync(source, cancellationToken)) continue;
-            var failure = new PodFailure(PodFailure.Evicted, $"Usage of volume \"{source.SpecName}\" exceeds the size of its claim. ");
+            var failure = new PodFailure(PodFailure.Evicted,
+                Size.Refuse($"Usage of volume \"{source.SpecName}\" exceeds the size of its claim."));
             foreach (var pod in pods.List().Where(p => !p.IsTerminal && users.Any(u => u.PodUid == p.Uid))) pods.Evict(pod, failure);
         }
     }

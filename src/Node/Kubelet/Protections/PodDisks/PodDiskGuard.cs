@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes;
@@ -9,7 +10,24 @@ namespace MiniKube.Node.Kubelet.Protections.PodDisks;
 /// a file system of its own. That is removed with the pod's folder.</summary>
 /// <param name="findLayer">Returns the upper folder of a container's overlay, given its ID; null with another snapshotter.</param>
 public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func<string, CancellationToken, Task<string?>> findLayer)
+    : IPodGuard
 {
+    public static readonly Limit Size = new("pod-disk", 16 << 20, "bytes")
+    {
+        Amount = "the pod's limit, plus an eighth and 16 MiB",
+        Rule = "If all containers of a pod have a limit for ephemeral storage, their writable layers and emptyDir volumes are on a file "
+            + "system of this size, with an inode for each 4 KiB. A pod that exceeds its limit is evicted, but a fast writer gets "
+            + "ENOSPC first.",
+        InKubernetes = "The limit is enforced only by eviction.",
+    };
+
+    public static readonly Limit Leftovers = new("disks-of-deleted-pods", 256, "disks")
+    {
+        Rule = "The disks of a namespace's finished pods that are still open or mounted on a node. Above it, its new pods with limits "
+            + "for ephemeral storage wait. They also wait until the disk of a pod that was deleted by force has been removed.",
+        InKubernetes = "Pods have no disks of their own.",
+    };
+
     private const string Resource = "ephemeral-storage";
     private const long SpareBytes = 16 << 20;
 
@@ -36,6 +54,21 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
             ? Amount.Units(PodResources.Limits(spec), Resource)
             : null;
 
+    Task IPodGuard.PreSetUpVolumesAsync(Pod pod) => SetUpAsync(pod);
+
+    /// <summary>Removes the layer of the previous instance, which may have filled the pod's disk.</summary>
+    Task IPodGuard.PreConfigureContainerAsync(Pod pod, string container, string image, CancellationToken cancellationToken)
+    {
+        FolderRemoval.Remove(paths.Layer(pod.Uid, container));
+        return Task.CompletedTask;
+    }
+
+    Task IPodGuard.PreStartContainerAsync(Pod pod, string container, string id, CancellationToken cancellationToken) =>
+        MoveLayerAsync(pod, container, id, cancellationToken);
+
+    /// <summary>New pods may be waiting for this, so it must not depend on a volume that cannot be unmounted.</summary>
+    Task IPodGuard.PreTearDownVolumesAsync(string podUid) => DiskImage.DiscardAsync(paths.Pod(podUid), paths.PodDisk(podUid));
+
     /// <summary>Mounts the pod's disk, if it gets one. Must be called before anything is written to the pod's folder. Idempotent.</summary>
     /// <exception cref="VolumeException">It cannot be mounted now, and the pod must wait.</exception>
     public async Task SetUpAsync(Pod pod)
@@ -52,7 +85,9 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
         }
         catch (IOException e)
         {
-            throw new VolumeException($"cannot mount the pod's ephemeral storage: {e.Message}", e);
+            var problem = $"cannot mount the pod's ephemeral storage: {e.Message}";
+            var isLimit = e.Message.Contains("too many finished pods", StringComparison.Ordinal);
+            throw new VolumeException(isLimit ? Leftovers.Refuse(problem) : problem, e);
         }
     }
 
@@ -71,7 +106,7 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
     {
         // No quota counts these pods, so a tenant could get many disks by creating pods and deleting them by force.
         if (RemovedPods().FirstOrDefault(p => p.Namespace == pod.Namespace && DiskImage.Exists(paths.Pod(p.Uid))) is { } removed)
-            throw new VolumeException($"waiting for the deleted pod {removed.Name} to release its ephemeral storage");
+            throw new VolumeException(Leftovers.Refuse($"waiting for the deleted pod {removed.Name} to release its ephemeral storage"));
         // Inodes take a sixteenth. The rest lets the pod exceed its limit, so that it is evicted as in Kubernetes.
         var image = new DiskImage(paths.Pod(pod.Uid), limit + (limit / 8) + SpareBytes, pod.Namespace);
         if (DiskImage.Exists(image.Folder) && !await image.TryRepairAsync(paths.PodDisk(pod.Uid)))

@@ -2,7 +2,7 @@ namespace MiniKube.Node.Kubelet.Protections.Turns;
 
 /// <summary>Measures the folders of each namespace on a separate thread, and keeps the latest results. Pods decide how long their walks
 /// take, so neither evictions nor the walks of other namespaces may wait for them. For one caller at a time.</summary>
-public sealed class BackgroundWalks<T>(TimeProvider time, ILogger log) where T : class
+public sealed class BackgroundWalks<T>(TimeProvider time, ILogger log) : IDiskWalks<T> where T : class
 {
     /// <summary>The delay between the measurements of a namespace, as a multiple of their duration. It limits CPU usage.</summary>
     private const int PauseFactor = 4;

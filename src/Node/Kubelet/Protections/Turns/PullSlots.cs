@@ -1,10 +1,20 @@
+using MiniKube.Machinery.Limits;
+using MiniKube.Node.Kubelet.Images;
+
 namespace MiniKube.Node.Kubelet.Protections.Turns;
 
 /// <summary>Limits concurrent pulls. Each namespace has a slot of its own, so that registries that never respond do not hold up the
 /// pods of other tenants. Its other pulls need a shared slot. Thread-safe.</summary>
-public sealed class PullSlots
+public sealed class PullSlots : IPullSlots
 {
     private const int PerNamespace = 3, Shared = 6;
+
+    public static readonly Limit Pulls = new("image-pulls", PerNamespace, "pulls")
+    {
+        Rule = "The images of one namespace that a node pulls at the same time. Each namespace has one slot of its own, and all share 6 "
+            + "more. The others wait, and the namespace with the fewest pulls goes first.",
+        InKubernetes = "One pull at a time by default, for the whole node.",
+    };
     private readonly Lock _gate = new();
     private readonly List<Slot> _waiting = [], _running = [];
 
@@ -16,6 +26,7 @@ public sealed class PullSlots
         {
             _waiting.Add(slot);
             Grant();
+            if (!slot.Granted.Task.IsCompleted) Pulls.Reached();
         }
         try
         {

@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Node.Kubelet.Protections.Turns;
 
@@ -12,31 +12,74 @@ public sealed class StartQueue(int width, TimeProvider time)
     /// <summary>A start that takes longer goes on, but makes room for the next one.</summary>
     public static TimeSpan LongestTurn { get; } = TimeSpan.FromSeconds(10);
 
-    private const int SubPathWidth = 8;
+    public static readonly Limit Sandboxes = new("sandbox-starts", 2, "sandboxes")
+    {
+        Amount = "as many as the node has CPUs, and at least 2",
+        Rule = "The sandboxes of one namespace that a node starts at the same time. All namespaces together get three times as many. The "
+            + "others wait. A start that takes over 10 seconds stops counting.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit Containers = new("container-starts", 2, "containers")
+    {
+        Amount = "as many as the node has CPUs, and at least 2",
+        Rule = "The containers of one namespace that a node starts at the same time. All namespaces together get three times as many. "
+            + "The others wait. A start that takes over 10 seconds stops counting.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit Commands = new("probe-command-starts", 2, "commands")
+    {
+        Amount = "as many as the node has CPUs, and at least 2",
+        Rule = "The commands of exec probes and hooks of one namespace that a node prepares at the same time. All namespaces together "
+            + "get three times as many. The others wait. One that takes over a second stops counting.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit SubPaths = new("subpath-container-starts", 8, "containers")
+    {
+        Rule = "The containers with subPaths of one namespace that a node starts at the same time. The others wait. A start that takes "
+            + "over 10 seconds stops counting.",
+        InKubernetes = "No limit.",
+    };
+
     private static readonly TimeSpan LongestCommandTurn = TimeSpan.FromSeconds(1);
-    private readonly LimitedTurns _sandboxes = new(width, LongestTurn, time, inTotal: 3 * width);
-    private readonly LimitedTurns _containers = new(width, LongestTurn, time, inTotal: 3 * width);
-    private readonly LimitedTurns _commands = new(width, LongestCommandTurn, time, inTotal: 3 * width);
-    private readonly LimitedTurns _subPaths = new(SubPathWidth, LongestTurn, time);
+
+    private readonly KeyedConcurrency _sandboxes = new(Sandboxes, width, inTotal: 3 * width);
+    private readonly KeyedConcurrency _containers = new(Containers, width, inTotal: 3 * width);
+    private readonly KeyedConcurrency _commands = new(Commands, width, inTotal: 3 * width);
+    private readonly KeyedConcurrency _subPaths = new(SubPaths);
 
     public async Task<string> SandboxAsync(Pod pod, Func<Task<string>> start, CancellationToken cancellationToken)
     {
         var id = "";
-        await _sandboxes.RunAsync(pod.Namespace, async () => id = await start(), cancellationToken);
+        await _sandboxes.RunAsync(pod.Namespace, async () => id = await start(), LongestTurn, time, cancellationToken);
         return id;
     }
 
     /// <summary>Containers do not wait behind sandboxes: a pod that has begun to start is finished first.</summary>
     public Task ContainerAsync(Pod pod, Func<Task> start, CancellationToken cancellationToken) =>
-        _containers.RunAsync(pod.Namespace, start, cancellationToken);
+        _containers.RunAsync(pod.Namespace, start, LongestTurn, time, cancellationToken);
 
     /// <summary>Queues a container before its subPaths are mounted, because mounted subPaths count toward a limit.</summary>
-    public Task SubPathsAsync(Pod pod, Container container, Func<Task> mountAndStart, CancellationToken cancellationToken) =>
+    /// <returns>Ends the turn when it is disposed. Null if the container has no subPaths.</returns>
+    public async Task<IDisposable?> EnterSubPathsAsync(Pod pod, Container container, CancellationToken cancellationToken) =>
         container.VolumeMounts?.Any(m => m is { SubPath.Length: > 0 } or { SubPathExpr.Length: > 0 }) == true
-            ? _subPaths.RunAsync(pod.Namespace, mountAndStart, cancellationToken)
-            : mountAndStart();
+            ? new ExpiringTurn(await _subPaths.EnterAsync(pod.Namespace, cancellationToken), time)
+            : null;
 
     /// <summary>Preparing a command takes several copies of its container's environment.</summary>
     public Task CommandAsync(Pod pod, Func<Task> prepare, CancellationToken cancellationToken) =>
-        _commands.RunAsync(pod.Namespace, prepare, cancellationToken);
+        _commands.RunAsync(pod.Namespace, prepare, LongestCommandTurn, time, cancellationToken);
+
+    private sealed class ExpiringTurn(IDisposable turn, TimeProvider time) : IDisposable
+    {
+        private readonly ITimer _expiry = time.CreateTimer(_ => turn.Dispose(), null, LongestTurn, Timeout.InfiniteTimeSpan);
+
+        public void Dispose()
+        {
+            _expiry.Dispose();
+            turn.Dispose();
+        }
+    }
 }

@@ -13,6 +13,12 @@ using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
 
 namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
+/// <summary>The leases that the pulls of one kubelet use. All others have been abandoned. Thread-safe.</summary>
+public sealed class LeasesInUse
+{
+    internal ConcurrentDictionary<string, bool> Ids { get; } = new(StringComparer.Ordinal);
+}
+
 /// <summary>Adds content and snapshots to containerd. When the lease ends, containerd removes those that no image refers to.</summary>
 public sealed class ContainerdLease : IAsyncDisposable
 {
@@ -21,26 +27,24 @@ public sealed class ContainerdLease : IAsyncDisposable
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The leases that this process uses.</summary>
-    private static readonly ConcurrentDictionary<string, bool> InUse = new(StringComparer.Ordinal);
-
     private readonly string _id = NewName();
     private readonly GrpcChannel _channel;
     private readonly Leases.LeasesClient _leases;
     private readonly Snapshots.SnapshotsClient _snapshots;
+    private readonly LeasesInUse _inUse;
     private readonly bool _waitForCleanup;
 
-    private ContainerdLease(GrpcChannel channel, bool waitForCleanup) =>
-        (_channel, _leases, _snapshots, _waitForCleanup) = (channel, new(channel), new(channel), waitForCleanup);
+    private ContainerdLease(GrpcChannel channel, LeasesInUse inUse, bool waitForCleanup) =>
+        (_channel, _leases, _snapshots, _inUse, _waitForCleanup) = (channel, new(channel), new(channel), inUse, waitForCleanup);
 
     /// <param name="waitForCleanup">Whether ending the lease runs a full garbage collection, which frees the disk space.</param>
-    public static async Task<ContainerdLease> BeginAsync(GrpcChannel channel, TimeProvider time, bool waitForCleanup,
+    public static async Task<ContainerdLease> BeginAsync(GrpcChannel channel, LeasesInUse inUse, TimeProvider time, bool waitForCleanup,
         CancellationToken cancellationToken)
     {
-        var lease = new ContainerdLease(channel, waitForCleanup);
+        var lease = new ContainerdLease(channel, inUse, waitForCleanup);
         var request = new CreateRequest { Id = lease._id };
         request.Labels["containerd.io/gc.expire"] = (time.GetUtcNow() + Lifetime).ToString("O", null);
-        InUse[lease._id] = true;
+        inUse.Ids[lease._id] = true;
         try
         {
             await lease._leases.CreateAsync(request, lease.Options(cancellationToken));
@@ -48,7 +52,7 @@ public sealed class ContainerdLease : IAsyncDisposable
         }
         catch
         {
-            InUse.TryRemove(lease._id, out _);
+            inUse.Ids.TryRemove(lease._id, out _);
             throw;
         }
     }
@@ -57,7 +61,8 @@ public sealed class ContainerdLease : IAsyncDisposable
     public async Task EndAbandonedAsync(CancellationToken cancellationToken)
     {
         var all = await _leases.ListAsync(new() { Filters = { "id~=^pull-" } }, Options(cancellationToken));
-        foreach (var lease in all.Leases.Where(lease => !InUse.ContainsKey(lease.Id))) await EndAsync(lease.Id, waitForCleanup: true);
+        foreach (var lease in all.Leases.Where(lease => !_inUse.Ids.ContainsKey(lease.Id)))
+            await EndAsync(lease.Id, waitForCleanup: true);
     }
 
     /// <summary>Keeps a layer's snapshot. Returns where it has been downloaded from, or null if the node does not have it.</summary>
@@ -139,7 +144,7 @@ public sealed class ContainerdLease : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await EndAsync(_id, _waitForCleanup);
-        InUse.TryRemove(_id, out _);
+        _inUse.Ids.TryRemove(_id, out _);
     }
 
     private async Task EndAsync(string id, bool waitForCleanup)

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
@@ -10,6 +11,18 @@ public readonly struct ImageJson(JsonElement element)
 
     /// <summary>Limits memory use in containerd, which allocates hundreds of bytes even for an empty JSON object.</summary>
     public const int MaxTokens = 20_000;
+
+    public static readonly Limit Size = new("image-manifest-bytes", MaxBytes, "bytes")
+    {
+        Rule = "A manifest, configuration or token that a registry sends, with --registry-config-dir. Above it, the pull fails.",
+        InKubernetes = "The runtime's limit applies.",
+    };
+
+    public static readonly Limit Tokens = new("image-manifest-tokens", MaxTokens, "JSON tokens")
+    {
+        Rule = "The manifest or the configuration of an image, with --registry-config-dir. Above it, the pull fails.",
+        InKubernetes = "No limit.",
+    };
 
     public string? Text => element.ValueKind == JsonValueKind.String ? element.GetString() : null;
 
@@ -40,7 +53,8 @@ public readonly struct ImageJson(JsonElement element)
         var reader = new Utf8JsonReader(json);
         for (var tokens = 1; reader.Read(); tokens++)
         {
-            if (tokens > MaxTokens) throw new InvalidDataException($"a manifest or configuration must have at most {MaxTokens} tokens");
+            if (tokens > MaxTokens)
+                throw new InvalidDataException(Tokens.Refuse($"a manifest or configuration must have at most {MaxTokens} tokens"));
         }
         return new ImageJson(JsonElement.Parse(json));
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Volumes.Types.Image;
 
@@ -22,6 +23,12 @@ public sealed record ImageManifest(byte[] Config, IReadOnlyList<Layer> Layers)
 
     public const string AcceptedTypes = "application/vnd.docker.distribution.manifest.v2+json, "
         + $"application/vnd.docker.distribution.manifest.list.v2+json, {MediaType}, application/vnd.oci.image.index.v1+json, */*";
+
+    public static readonly Limit LayerCount = new("image-layers", ContainerdSnapshots.MaxLayers, "layers")
+    {
+        Rule = "The layers of an image. With more, the pull fails, or the container does not start.",
+        InKubernetes = "The limit of the runtime's snapshotter applies.",
+    };
 
     public string Id { get; } = Digests.Of(Config);
 
@@ -46,7 +53,7 @@ public sealed record ImageManifest(byte[] Config, IReadOnlyList<Layer> Layers)
         var (entries, diffIds) = (manifest["layers"].Items, ImageJson.Parse(config)["rootfs"]["diff_ids"].Items);
         if (entries.Length != diffIds.Length) throw new InvalidDataException("mismatched image rootfs and manifest layers");
         if (entries.Length is 0 or > ContainerdSnapshots.MaxLayers)
-            throw new InvalidDataException($"an image must have between 1 and {ContainerdSnapshots.MaxLayers} layers");
+            throw new InvalidDataException(LayerCount.Refuse($"an image must have between 1 and {LayerCount.Max} layers"));
         var layers = new List<Layer>();
         foreach (var (entry, diffId) in entries.Zip(diffIds))
         {

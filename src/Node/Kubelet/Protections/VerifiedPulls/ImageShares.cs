@@ -3,6 +3,7 @@ using System.Globalization;
 using Containerd.Snapshots.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Runtime;
@@ -19,11 +20,28 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
 {
     public const long MaxMemory = 32 << 20;
 
+    public static readonly Limit Records = new("image-record-memory", MaxMemory, "bytes")
+    {
+        Rule = "The estimated memory that containerd needs for the names and configurations of a namespace's images, with "
+            + "--registry-config-dir. That is about 250 typical images. Half of what other namespaces use counts, but 2 MiB are always "
+            + "accepted. Above it, unused images are removed: first its own, then, unless it exceeds the limit alone, those of others. "
+            + "If that is not enough, the pull fails.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit DiskReserve = new("image-disk-reserve", 8L << 30, "bytes")
+    {
+        Amount = "512 MiB, plus half the size of the namespace's layers, up to 8 GiB",
+        Rule = "The disk space above the eviction threshold that a pull must leave free, with --registry-config-dir; also up to 500,000 "
+            + "files. A layer is charged to the namespace that pulled it first. If there is no unused image to remove, the pull fails.",
+        InKubernetes = "A pull can fill the disk, and cause evictions.",
+    };
+
     /// <summary>Estimated bytes of memory for a name or a layer.</summary>
     public const int RecordCost = 8 * 1024;
 
     private const string OwnerLabel = "mk.namespace", BytesLabel = "mk.bytes", FilesLabel = "mk.files";
-    private static readonly DiskUsage MaxReserve = new(8L << 30, 500_000);
+    private static readonly DiskUsage MaxReserve = new(DiskReserve.Max, 500_000);
     private static readonly Metadata Headers = [ContainerdNamespace.Header];
     private readonly ConcurrentDictionary<LayerCheck, string> _downloads = new();
 
@@ -59,7 +77,8 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
         if (await unused.MakeRoomAsync(() => hasRoom(reserve), cancellationToken)) return;
         // The reserve shrinks when the namespace's own images are removed.
         if (!hasRoom(await ReserveOfAsync(owner, cancellationToken)))
-            throw new IOException("no space left on device: the rest of the node's disk is reserved for pods and for other namespaces");
+            throw new IOException(
+                DiskReserve.Refuse("no space left on device: the rest of the node's disk is reserved for pods and for other namespaces"));
     }
 
     private async Task<DiskUsage> ReserveOfAsync(string owner, CancellationToken cancellationToken)
@@ -80,11 +99,13 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
         {
             var records = await new Names.Images.ImagesClient(channel)
                 .ListAsync(new() { Filters = { $"labels.\"{OwnerLabel}\"" } }, Headers, cancellationToken: cancellationToken);
-            var all = records.Images.Where(record => !Runtime.CriRuntime.IsFixedName(record.Name))
+            var all = records.Images.Where(record => !FixedName.Is(record.Name))
                 .ToDictionary(r => r.Name, r => (Owner: r.Labels[OwnerLabel], Bytes: RecordCost + Number(r.Labels[BytesLabel])));
             var own = all.Values.Where(r => r.Owner == owner).Sum(r => r.Bytes);
             if (own < GuaranteedMemory || NamespaceLimit.Allows(maxMemory, owner, all.Values)) return;
-            if (!canRemove) throw new IOException("the namespace has too many images on this node, or their configurations are too large");
+            if (!canRemove)
+                throw new IOException(
+                    Records.Refuse("the namespace has too many images on this node, or their configurations are too large"));
             var ownNames = all.Where(r => r.Value.Owner == owner).Select(r => r.Key).ToHashSet(StringComparer.Ordinal);
             var fitsWithoutOthers = own <= maxMemory;
             // Check again even if nothing is removed here, because a concurrent pull may have freed the memory.

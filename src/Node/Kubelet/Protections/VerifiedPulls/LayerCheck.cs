@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Formats.Tar;
 using System.Globalization;
+using MiniKube.Machinery.Limits;
 using static System.Formats.Tar.TarEntryType;
 
 namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
@@ -11,6 +12,19 @@ public sealed class LayerCheck
 {
     public const long MaxBytes = 128L << 30;
     public const int MaxEntries = 500_000;
+
+    public static readonly Limit Unpacked = new("image-layer-bytes", MaxBytes, "bytes")
+    {
+        Rule = "The unpacked size of a layer, with --registry-config-dir. Above it, the pull fails.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit Entries = new("image-layer-files", MaxEntries, "files")
+    {
+        Rule = "The files of a layer, with --registry-config-dir; fewer if they have long names or many attributes. An extended header "
+            + "can have 64 KiB. Above it, the pull fails.",
+        InKubernetes = "No limit.",
+    };
 
     private const int BlockSize = 512, DiskBlockSize = 4096, TypeOffset = 156, SizeOffset = 124, SizeLength = 12;
     private const int MaxExtensionBytes = 64 * 1024;
@@ -47,7 +61,7 @@ public sealed class LayerCheck
     /// <exception cref="InvalidDataException">The layer must not be unpacked.</exception>
     public void Add(ReadOnlySpan<byte> chunk)
     {
-        if ((Size += chunk.Length) > MaxBytes) throw Refusal($"it exceeds {MaxBytes >> 30} GiB");
+        if ((Size += chunk.Length) > MaxBytes) throw Refusal(Unpacked.Refuse($"it exceeds {MaxBytes >> 30} GiB"));
         for (var start = 0; start < chunk.Length && !_hasEnded; start += BlockSize)
         {
             var block = chunk[start..Math.Min(start + BlockSize, chunk.Length)];
@@ -78,7 +92,8 @@ public sealed class LayerCheck
         else BeginEntry(type, header);
         if (type is not (LongPath or LongLink)) _records.Clear();
         if (type is not (ExtendedAttributes or LongLink)) _longName.Clear();
-        if (_cost > MaxCost) throw Refusal($"it has more than {MaxEntries} files, or their names and attributes are too large");
+        if (_cost > MaxCost)
+            throw Refusal(Entries.Refuse($"it has more than {MaxEntries} files, or their names and attributes are too large"));
     }
 
     private void BeginEntry(TarEntryType type, ReadOnlySpan<byte> header)

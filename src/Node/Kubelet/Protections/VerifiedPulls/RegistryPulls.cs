@@ -3,6 +3,7 @@ using System.Text.Json;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Runtime;
 
@@ -20,13 +21,15 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     /// <summary>The source of a layer that was downloaded without credentials.</summary>
     private const string Public = "public";
 
-    private static readonly int CpusPerNamespace = Math.Max(1, Environment.ProcessorCount / 4);
     private static readonly TimeSpan RoomCheckInterval = TimeSpan.FromMilliseconds(200);
     private readonly CriRuntime _runtime = new(channel, time);
+    private readonly ImageNames _names = new(channel, time);
     private readonly KeyedLocks _byImage = new();
-    private readonly KeyedLocks _downloading = new(CpusPerNamespace);
+    private readonly KeyedConcurrency _downloading = new(DownloadTurn.Threads);
 
     public PullMemory Memory { get; init; } = new();
+
+    public LeasesInUse Leases { get; init; } = new();
 
     /// <summary>An image gets its names only after its access has been recorded.</summary>
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
@@ -47,7 +50,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
             var id = known?.Id ?? await AddAsync(owner, repository, digest, cancellationToken);
             var isPublic = repository.IsAnonymous || await IsPublicAsync(pull, digest, cancellationToken);
             access.Pulled(pull.Pod, pull.Name, id, isPublic ? null : pull.Credentials);
-            return await _runtime.NameImageAsync(known is null ? id : exactName, names, ImageShares.Labels(owner), cancellationToken);
+            return await _names.NameImageAsync(known is null ? id : exactName, names, ImageShares.Labels(owner), cancellationToken);
         }
         catch (Exception e)
         {
@@ -79,10 +82,10 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     private async Task<string> AddAsync(string owner, Repository repository, string digest, CancellationToken cancellationToken)
     {
         var manifest = await repository.ManifestAsync(digest, cancellationToken);
-        await using var lease = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: true, cancellationToken);
+        await using var lease = await ContainerdLease.BeginAsync(channel, Leases, time, waitForCleanup: true, cancellationToken);
         await lease.EndAbandonedAsync(cancellationToken);
         await WhileThereIsRoomAsync(owner, token => AddLayersAsync(owner, repository, manifest.Layers, lease, token), cancellationToken);
-        await _runtime.AddImageAsync(manifest.Id, await lease.WriteManifestAsync(manifest, cancellationToken),
+        await _names.AddImageAsync(manifest.Id, await lease.WriteManifestAsync(manifest, cancellationToken),
             ImageShares.Labels(owner, manifest.Cost));
         return manifest.Id;
     }
@@ -115,7 +118,8 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
             await shares.CountAsync(owner, check, async () =>
             {
                 // The archive has its own lease, so that containerd can garbage collect it once it has been unpacked.
-                await using var download = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: false, cancellationToken);
+                await using var download =
+                    await ContainerdLease.BeginAsync(channel, Leases, time, waitForCleanup: false, cancellationToken);
                 var size = await download.WriteAsync(archive, [], cancellationToken);
                 await parentAdded.WaitAsync(cancellationToken);
                 await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);

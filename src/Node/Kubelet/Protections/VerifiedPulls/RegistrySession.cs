@@ -75,7 +75,8 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
         {
-            throw new InvalidDataException($"a manifest, configuration or token must be at most {ImageJson.MaxBytes} bytes");
+            throw new InvalidDataException(
+                ImageJson.Size.Refuse($"a manifest, configuration or token must be at most {ImageJson.MaxBytes} bytes"));
         }
     }
 

@@ -5,8 +5,18 @@ using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 
 namespace MiniKube.Node.Kubelet.Volumes.State;
 
+/// <summary>Sets up and tears down one volume at a time, like Kubernetes' operation executor.</summary>
+public interface IVolumeLifecycle
+{
+    /// <inheritdoc cref="VolumeLifecycle.SetUpAsync"/>
+    Task<MountedVolume> SetUpAsync(VolumeContext context, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="VolumeLifecycle.TearDownAsync"/>
+    Task TearDownAsync(VolumeRecord left, CancellationToken cancellationToken);
+}
+
 /// <summary>Makes the steps that <see cref="VolumePlanner"/> plans, and records before each that it may have left something.</summary>
-public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeRecords records)
+public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeRecords records) : IVolumeLifecycle
 {
     /// <summary>By device: whether one is staged or unstaged depends on all pods that use it.</summary>
     private readonly KeyedLocks _locks = new();

@@ -14,7 +14,7 @@ public sealed class ConfigBudgetTests : IAsyncLifetime
     [Fact]
     public void A_full_namespace_leaves_room_for_small_pods_restarts_and_other_namespaces()
     {
-        var budget = new PodBudget("it", guaranteed: 1, perPod: 10, perNamespace: 9);
+        var budget = new PodBudget(ConfigBudget.Limits, guaranteed: 1, perPod: 10, perNamespace: 9);
         Assert.Null(budget.Reserve(Named("a"), "main", 10));
         Assert.NotNull(budget.Reserve(Named("b"), "main", 2));
         Assert.Null(budget.Reserve(Named("b"), "main", 1));
@@ -68,7 +68,7 @@ public sealed class ConfigBudgetTests : IAsyncLifetime
     [Fact]
     public void Many_namespaces_get_at_most_twice_the_limit_and_small_pods_still_start()
     {
-        var budget = new PodBudget("it", guaranteed: 1, perPod: 100, perNamespace: 100);
+        var budget = new PodBudget(ConfigBudget.Limits, guaranteed: 1, perPod: 100, perNamespace: 100);
         Assert.Null(budget.Reserve(Named("large"), "main", 91));
         Assert.Equal(10, Enumerable.Range(0, 50).Count(i => budget.Reserve(In($"{i}"), "main", 11) is null));
         Assert.Null(budget.Reserve(Named("small"), "main", 1));

@@ -15,9 +15,10 @@ public sealed class HostileSessionTests
     [Fact]
     public void A_namespace_gets_only_its_share()
     {
-        var shares = new NamespaceShares(4, "sessions");
+        var shares = new NamespaceShares(ServerLimits.Sessions, "sessions", max: 4);
         shares.Enter("a");
-        Assert.Equal("too many sessions on this node: namespace \"a\" has used its share of the limit of 4",
+        Assert.Equal("too many sessions on this node: namespace \"a\" has used its share of the limit of 4"
+            + " (MiniKube's limit node-sessions: 1,000 sessions)",
             Assert.Throws<RequestException>(() => shares.Enter("a")).Message);
         shares.Enter("b");
     }
@@ -26,7 +27,7 @@ public sealed class HostileSessionTests
     public async Task A_request_counts_while_it_is_served()
     {
         var ends = new TaskCompletionSource();
-        var serve = new NamespaceShares(4, "sessions").Limit(_ => ends.Task);
+        var serve = new NamespaceShares(ServerLimits.Sessions, "sessions", max: 4).Limit(_ => ends.Task);
         var first = StatusAsync();
         Assert.Equal(429, await StatusAsync().WaitAsync(TimeSpan.FromMinutes(5)));
         ends.SetResult();
@@ -85,6 +86,6 @@ public sealed class HostileSessionTests
     {
         var pod = new Pod { Metadata = new ObjectMeta { Namespace = "a", Name = "p", Uid = "uid" } };
         version = new WeakReference(pod);
-        return new PodDialer(pod, new RuntimeLookup(_runtime), new NamespaceShares(4, "connections"));
+        return new PodDialer(pod, new RuntimeLookup(_runtime), new NamespaceShares(ServerLimits.Forwarded, "connections", max: 4));
     }
 }

@@ -35,7 +35,7 @@ public sealed class NamespaceMemoryTests : IDisposable
         world.Start(Limited("100Mi"));
         await world.HearAsync("Warning FailedCreatePodSandBox: Failed to create pod sandbox: rpc error: code = ResourceExhausted desc = "
             + "the namespace exceeds the memory limits of its pods on this node, "
-            + "because ended pods have left shared memory or files on a tmpfs");
+            + LeftoverMemory.Memory.Explain("because ended pods have left shared memory or files on a tmpfs"));
         Assert.Empty(world.Cgroups);
 
         world.NamespaceMemory = _ => new(100 * MiB, 100 * MiB);
@@ -70,7 +70,8 @@ public sealed class NamespaceMemoryTests : IDisposable
         await using var world = new WorkerWorld { Usage = new CgroupUsage(50 * MiB, 0, []) };
         world.NamespaceMemory = path => path == "/kubepods/ns-shop" ? new(500 * MiB, 0) : default;
         var reader = new PodUsageReader(world.Runtime, world, "/", new KubeletPaths(_cgroups, ""), NullLogger.Instance,
-            (_, _) => Task.FromResult<string?>(null), world.Time);
+            (_, _) => Task.FromResult<string?>(null),
+            new BackgroundWalks<PodUsage>(world.Time, NullLogger.Instance));
         Pod[] pods = [Pod() with { Metadata = new ObjectMeta { Namespace = "other", Name = "web", Uid = "u-2" } }, Limited("100Mi")];
 
         var usages = await reader.ReadAsync(pods, hasDisks: false, default);

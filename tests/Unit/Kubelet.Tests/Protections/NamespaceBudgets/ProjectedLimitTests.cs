@@ -10,7 +10,7 @@ public sealed class ProjectedLimitTests
     public async Task No_further_volumes_are_written_for_a_pod_that_has_to_end()
     {
         var paths = new KubeletPaths(Directory.CreateTempSubdirectory().FullName, "");
-        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, null!, new AtomicWriter(TimeProvider.System)));
+        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, null!, TimeProvider.System));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => volumes.SetUpAsync(Showing("p", 0, 0), Facts, new(canceled: true)));
         FolderRemoval.Remove(paths.Root);
     }
@@ -29,10 +29,8 @@ public sealed class ProjectedLimitTests
     public async Task What_is_written_counts_for_the_pod_and_its_namespace_until_it_is_removed()
     {
         var paths = new KubeletPaths(Directory.CreateTempSubdirectory().FullName, "");
-        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, null!, new AtomicWriter(TimeProvider.System))
-        {
-            Budget = new PodBudget("it", guaranteed: 0, perPod: 100_000, perNamespace: 130_000),
-        });
+        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, null!, TimeProvider.System,
+            new PodBudget(ProjectedMemory.Limits, guaranteed: 0, perPod: 100_000, perNamespace: 130_000)));
         await volumes.SetUpAsync(Showing("p", a: 0, b: 60_000), Facts, default);
 
         var refreshed = await volumes.SetUpAsync(Showing("p", a: 60_000, b: 1), Facts, default);
@@ -52,7 +50,7 @@ public sealed class ProjectedLimitTests
     public async Task A_volume_with_a_refused_or_deleted_object_keeps_its_files_and_renews_its_token(bool isDeleted, string warning)
     {
         var (paths, api) = (new KubeletPaths(Directory.CreateTempSubdirectory().FullName, ""), new RefusingSources(isDeleted));
-        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, new(api, api), new AtomicWriter(TimeProvider.System)));
+        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, new(api, api), TimeProvider.System));
         VolumeProjection[] sources = [new() { ConfigMap = new() { Name = "m" } }, new() { ServiceAccountToken = new() { Path = "t" } }];
         var pod = Pod().Mounting(new Volume { Name = "v", Projected = new() { Sources = sources } });
         await volumes.SetUpAsync(pod, Facts, default);
@@ -92,7 +90,7 @@ public sealed class ProjectedLimitTests
     public async Task A_volume_keeps_its_token_after_the_service_account_is_deleted()
     {
         var (paths, tokens) = (new KubeletPaths(Directory.CreateTempSubdirectory().FullName, ""), new SingleToken());
-        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, new(null!, tokens), new AtomicWriter(TimeProvider.System)));
+        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, new(null!, tokens), TimeProvider.System));
         var token = new VolumeProjection { ServiceAccountToken = new() { Path = "t" } };
         var pod = Pod().Mounting(new Volume { Name = "v", Projected = new() { Sources = [token] } });
         await volumes.SetUpAsync(pod, Facts, default);

@@ -140,10 +140,8 @@ public sealed class ProjectedMemoryTests : IDisposable, IReferencedObjects, ITok
 
     private VolumeManager Restart()
     {
-        var volumes = TestVolumes.Manager(_paths, new ProjectedType(_paths, new(this, this), new AtomicWriter(TimeProvider.System))
-        {
-            Budget = new PodBudget("it", guaranteed: MiB / 2, perPod: 5 * MiB, perNamespace: 8 * MiB),
-        });
+        var volumes = TestVolumes.Manager(_paths, TestVolumes.Projected(_paths, new(this, this), TimeProvider.System,
+            new PodBudget(ProjectedMemory.Limits, guaranteed: MiB / 2, perPod: 5 * MiB, perNamespace: 8 * MiB)));
         volumes.Prepare();
         return volumes;
     }

@@ -144,7 +144,7 @@ public sealed class PodDiskTests : IAsyncLifetime
     {
         var pod = Small.Mounting(new Volume { Name = "memory", EmptyDir = new() { Medium = "Memory" } });
         var records = new VolumeRecords(Paths, NullLogger.Instance);
-        var volumes = new VolumeManager([new EmptyDirType(Paths)], new(new StoredObjects(), () => null), records, Paths, _world.Time);
+        var volumes = TestVolumes.Manager(Paths, new StoredObjects(), records, _world.Time, new EmptyDirType(Paths));
         await Disks.SetUpAsync(pod);
         await volumes.SetUpAsync(pod, _world.Services().Node.Facts(pod, []), default);
         Assert.Single(records.List());
@@ -201,7 +201,7 @@ public sealed class PodDiskTests : IAsyncLifetime
         Finish(Another("next"), 1);
         await UntilAsync(() => !File.Exists(log));
         await _world.HearAsync("Warning LogsRemoved: Removed the pod's logs and containers: "
-            + "the finished pods of its namespace exceed this node's limit for logs");
+            + "the finished pods of its namespace exceed this node's limit for logs (MiniKube's limit finished-pod-logs: 1 GiB)");
     }
 
     [Fact]
@@ -219,7 +219,7 @@ public sealed class PodDiskTests : IAsyncLifetime
 
     [Fact]
     public void A_pod_that_was_deleted_by_force_gives_up_its_disk_soon() =>
-        Assert.Equal(PodTarget.MinimumGrace, new PodTarget(Small, Removed: true).GraceSeconds);
+        Assert.Equal(PodTarget.MinimumGrace, new PodTarget(Small, Removed: true).LimitedBy(_world.Services().Guards).GraceSeconds);
 
     private static Pod Another(string uid) => Small with { Metadata = Small.Metadata! with { Uid = uid } };
 
@@ -242,7 +242,7 @@ public sealed class PodDiskTests : IAsyncLifetime
     private async Task<string?> OverLimitAsync()
     {
         var reader = new PodUsageReader(_world.Runtime, _world, "/", Paths, NullLogger.Instance, (_, _) => Task.FromResult<string?>(Upper),
-            _world.Time);
+            new BackgroundWalks<PodUsage>(_world.Time, NullLogger.Instance));
         return EvictionPlan.OverLimit(Assert.Single(await reader.ReadAsync([Small], hasDisks: true, default)))?.Message;
     }
 

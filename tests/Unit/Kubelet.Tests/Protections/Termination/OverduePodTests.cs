@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Protections.Termination;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests.Protections.Termination;
@@ -48,7 +49,7 @@ public sealed class OverduePodTests : IAsyncLifetime
         _world.Time.Advance(30);
         var cgroupsInTime = _world.Cgroups.Count;
         _world.Worker.Update(new PodTarget(pod, Removed: true));
-        _world.Time.Advance(PodTarget.Overdue.TotalSeconds);
+        _world.Time.Advance(OverduePods.Overdue.Max);
         var cgroupsWhenOverdue = _world.Cgroups.Count;
         blocked.SetResult();
         Assert.Equal((1, 0), (cgroupsInTime, cgroupsWhenOverdue));

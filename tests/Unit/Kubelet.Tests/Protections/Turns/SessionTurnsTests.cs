@@ -29,9 +29,9 @@ public sealed class SessionTurnsTests : IAsyncLifetime
         builder.Services.AddRoutingCore();
         _app = builder.Build();
         var (runtime, time) = (_pods.World.Runtime, _pods.World.Time);
-        var lookup = new ContainerLookup(_pods.Manager, runtime);
+        var lookup = _pods.Lookup(runtime);
         new KubeletEndpoints(_pods.Manager, null!, null!, new(lookup, runtime, null!, time), new(lookup, runtime, time, null!), new(lookup),
-            new InputTurns(_turns), null!, null!, null!).Map(_app);
+            new ServerLimits(new InputTurns(_turns)), null!, null!, null!).Map(_app);
     }
 
     public async Task DisposeAsync()

@@ -57,6 +57,23 @@ public sealed class StartQueueTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => next);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_ninth_container_with_subPaths_waits_until_another_has_started_or_hangs(bool hangs)
+    {
+        var container = Samples.Container("app") with { VolumeMounts = [new() { Name = "v", SubPath = "a" }] };
+        var turns = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => _queue.EnterSubPathsAsync(Pod, container, default)));
+        var ninth = _queue.EnterSubPathsAsync(Pod, container, default);
+        Assert.Null(await _queue.EnterSubPathsAsync(Pod, Samples.Container("plain"), default));
+        Assert.False(ninth.IsCompleted);
+
+        if (hangs) _time.Advance(StartQueue.LongestTurn.TotalSeconds);
+        else turns[0]!.Dispose();
+
+        Assert.NotNull(await ninth);
+    }
+
     private static Pod In(string name) => Pod with { Metadata = Pod.Metadata! with { Namespace = name } };
 
     private Task<string> Quick(Pod pod) => _queue.SandboxAsync(pod, () => Task.FromResult("quick"), default);

@@ -13,7 +13,7 @@ public sealed class VolumeTurnTests : IVolumeType, IDisposable
     public VolumeTurnTests()
     {
         var paths = new KubeletPaths(_folder, _folder);
-        _volumes = new([this], new(new StoredObjects(), () => null), new(paths, NullLogger.Instance), paths, new TestTime());
+        _volumes = TestVolumes.Manager(paths, new StoredObjects(), new TestTime(), this);
     }
 
     string IVolumeType.Name => "test";

@@ -1,7 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Pipelines;
 using System.Text;
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
 namespace MiniKube.Kubelet.Tests.Protections.VerifiedPulls;
@@ -33,7 +33,7 @@ public sealed class LayerCheckTests
     public Task A_download_releases_its_thread_even_if_data_is_available() => Task.Factory.StartNew(async () =>
     {
         using var body = new MemoryStream(Sparse);
-        await using var layer = new LayerBody(body, body.Length, new DownloadTurn(new(), "a"));
+        await using var layer = new LayerBody(body, body.Length, new DownloadTurn(new(DownloadTurn.Threads), "a"));
         var opening = LayerDownload.DecompressAsync(layer, default);
         Assert.False(opening.IsCompleted);
         await using var archive = await opening;
@@ -42,7 +42,7 @@ public sealed class LayerCheckTests
     [Fact]
     public async Task A_download_holds_the_turn_of_its_namespace_except_while_it_waits_for_the_registry()
     {
-        var (turns, registry, buffer) = (new KeyedLocks(), new Pipe(), new byte[1]);
+        var (turns, registry, buffer) = (new KeyedConcurrency(DownloadTurn.Threads, perKey: 1), new Pipe(), new byte[1]);
         await using (var layer = new LayerBody(registry.Reader.AsStream(), 2, new DownloadTurn(turns, "a")))
         {
             await registry.Writer.WriteAsync(buffer);

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Grpc.Core;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
 using PluginRegistration.V1;
 using RegistrationClient = PluginRegistration.V1.Registration.RegistrationClient;
@@ -16,6 +17,13 @@ public sealed class PluginRegistrations(
 {
     /// <summary>The drivers of a node, and the sockets that are asked at once.</summary>
     public const int MostDrivers = 32;
+
+    public static readonly Limit Drivers = new("csi-drivers-per-node", MostDrivers, "drivers")
+    {
+        Rule = "The CSI drivers of a node. Further ones are refused, and so is a response of a driver that exceeds 16 KiB, or takes over "
+            + "10 seconds while it registers and 2 minutes afterwards.",
+        InKubernetes = "No limit.",
+    };
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
@@ -150,7 +158,8 @@ public sealed class PluginRegistrations(
     {
         lock (_gate)
         {
-            var problem = drivers.List().Count(d => d.Name != driver.Name) >= MostDrivers ? $"the node has {MostDrivers} CSI drivers"
+            var problem = drivers.List().Count(d => d.Name != driver.Name) >= MostDrivers
+                ? Drivers.Refuse($"the node has {MostDrivers} CSI drivers")
                 : _registered.Values.Any(r => r.Driver?.Name == driver.Name && r.Created > created) ? "the driver has a newer socket"
                 : null;
             if (problem is not null)

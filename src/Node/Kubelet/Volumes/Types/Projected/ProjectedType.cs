@@ -1,26 +1,34 @@
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 
+/// <summary>The memory in which the volumes with files from the API are kept.</summary>
+public interface IProjectedStorage
+{
+    /// <summary>Called whenever a file is added to a new version of a volume, with its size so far.</summary>
+    /// <exception cref="VolumeException">It is too large for any pod.</exception>
+    void CheckSize(long bytes);
+
+    /// <summary>Called before a new version of a volume is written to its folder.</summary>
+    /// <exception cref="VolumeException">There is no room for it.</exception>
+    void MakeRoom(VolumeContext context, string folder, long bytes);
+
+    /// <summary>Removes a volume.</summary>
+    void Release(string podUid, string volume);
+}
+
 /// <summary>configMap, secret, downwardAPI and projected: files that come from the API and follow it. The first three are projections of a
 /// single source.</summary>
-public sealed partial class ProjectedType(KubeletPaths paths, ProjectedSources sources, AtomicWriter writer) : IVolumeType
+public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, AtomicWriter writer, IProjectedStorage storage)
+    : IVolumeType
 {
-    /// <summary>An object holds 1 MiB, but a pod can project it thousands of times, and these files are in memory.</summary>
-    private const long MaxPodBytes = 128 * 1024 * 1024;
-
-    private const string Subject = "the content of the pod's volumes";
-
     /// <summary>Shorter than the two minutes that the shortest-lived token has left when it is due for renewal.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>No event reports that somebody has deleted or edited the files on the node.</summary>
     private static readonly TimeSpan RepairInterval = TimeSpan.FromMinutes(5);
-
-    public PodBudget Budget { get; init; } = new(Subject, guaranteed: 2 * 1024 * 1024, MaxPodBytes, perNamespace: 2 * MaxPodBytes);
 
     public string Name => "kubernetes.io/projected";
 
@@ -49,10 +57,10 @@ public sealed partial class ProjectedType(KubeletPaths paths, ProjectedSources s
         var projection = Projection(context.Source.Volume)!;
         try
         {
-            var content = new Content { RefreshAt = context.Now + RepairInterval };
+            var content = new Content(storage) { RefreshAt = context.Now + RepairInterval };
             foreach (var source in projection.Sources ?? [])
                 await ProjectAsync(context, source, projection.DefaultMode, content, cancellationToken);
-            MakeRoom(context, mounted.HostPath, content.Bytes);
+            storage.MakeRoom(context, mounted.HostPath, content.Bytes);
             writer.Write(mounted.HostPath, content.Files, context.FsGroup);
             return mounted with { RefreshAt = content.RefreshAt };
         }
@@ -79,11 +87,11 @@ public sealed partial class ProjectedType(KubeletPaths paths, ProjectedSources s
     public Task UnpublishAsync(VolumeRecord record, CancellationToken cancellationToken)
     {
         VolumeFolders.Remove(SharedFolder(record.PodUid, record.Source.Volume));
-        Release(record.PodUid, record.Name);
+        storage.Release(record.PodUid, record.Name);
         return Task.CompletedTask;
     }
 
-    private sealed class Content
+    private sealed class Content(IProjectedStorage storage)
     {
         /// <summary>What a file or folder takes, even if it is empty.</summary>
         private static readonly long EntryBytes = Environment.SystemPageSize;
@@ -102,7 +110,7 @@ public sealed partial class ProjectedType(KubeletPaths paths, ProjectedSources s
             foreach (var (path, file) in more)
             {
                 Bytes += file.Content.Length + (EntryBytes * (1 + path.Count(c => c == '/')));
-                if (Bytes > MaxPodBytes) throw new VolumeException($"{Subject} is larger than {MaxPodBytes} bytes");
+                storage.CheckSize(Bytes);
                 Files[path] = file;
             }
         }

@@ -1,8 +1,9 @@
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Status;
 
-namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+namespace MiniKube.Node.Kubelet.Status;
 
 /// <summary>Keeps a status within the room that <see cref="ApiLimits.PodBytes"/> leaves. A pod chooses much of its text, and if the store
 /// refused it, the pod would keep its phase and its address in the API after it has ended.</summary>
@@ -10,7 +11,20 @@ internal static class StatusSize
 {
     private const int MaxBytes = ApiLimits.PodStatusBytes;
 
-    public static PodStatus Limit(PodStatus status) => ApiJson.Serialize(status).Length <= MaxBytes ? status : status with
+    public static readonly Limit Size = new("pod-status-bytes", MaxBytes, "bytes")
+    {
+        Rule = "The status of a pod, as a kubelet reports it. Above it, messages, images and mounts are left out.",
+        InKubernetes = "The status is not stored if the pod becomes too large.",
+    };
+
+    public static PodStatus Limit(PodStatus status)
+    {
+        if (ApiJson.Serialize(status).Length <= MaxBytes) return status;
+        Size.Reached();
+        return Shortened(status);
+    }
+
+    private static PodStatus Shortened(PodStatus status) => status with
     {
         Message = status.Message?[..Math.Min(status.Message.Length, 1024)],
         Conditions = status.Conditions?.Select(c => c with { Message = null }).ToList(),

@@ -1,11 +1,18 @@
+using Grpc.Core;
+using Grpc.Net.Client;
+using MiniKube.Node.Kubelet.Runtime;
+using static MiniKube.Node.Kubelet.Runtime.CriRuntime;
 using Names = Containerd.Images.V1;
 
-namespace MiniKube.Node.Kubelet.Runtime;
+namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
-// Registers the images that the kubelet has downloaded itself. containerd's CRI plugin learns of each name through an event.
-public sealed partial class CriRuntime
+/// <summary>Gives images their names with containerd's own API. Its CRI plugin learns of each name through an event.</summary>
+public sealed class ImageNames(GrpcChannel channel, TimeProvider time)
 {
-    private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(30), NamePollInterval = TimeSpan.FromMilliseconds(20);
+
+    private readonly CriRuntime _runtime = new(channel, time);
+    private readonly Names.Images.ImagesClient _names = new(channel);
 
     /// <summary>Registers an image by its ID. No pod can use it until it has a name.</summary>
     public async Task AddImageAsync(string id, Names.ContentDescriptor manifest, Dictionary<string, string> labels)
@@ -43,17 +50,16 @@ public sealed partial class CriRuntime
     }
 
     /// <returns>Null after a timeout.</returns>
-    private async Task<Cri.Image?> WaitForImageAsync(string name, Func<Cri.Image, bool> isReady, CancellationToken cancellationToken)
+    public async Task<Cri.Image?> WaitForImageAsync(string name, Func<Cri.Image, bool> isReady, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         while (true)
         {
-            if (await ImageStatusAsync(name, cancellationToken) is { } image && isReady(image)) return image;
+            if (await _runtime.ImageStatusAsync(name, cancellationToken) is { } image && isReady(image)) return image;
             if (time.GetElapsedTime(started) > ListingTimeout) return null;
             await Task.Delay(NamePollInterval, cancellationToken);
         }
     }
 
-    private Grpc.Core.CallOptions NameOptions(CancellationToken cancellationToken) =>
-        Options(cancellationToken).WithHeaders([ContainerdNamespace.Header]);
+    private CallOptions NameOptions(CancellationToken cancellationToken) => _runtime.NameOptions(cancellationToken);
 }

@@ -1,0 +1,85 @@
+using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Node.Kubelet.Certificates;
+using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+using MiniKube.Node.Kubelet.Protections.Turns;
+using MiniKube.Node.Kubelet.Registration;
+using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Server;
+using MiniKube.Node.Kubelet.StaticPods;
+using MiniKube.Node.Kubelet.Stats;
+using MiniKube.Node.Kubelet.Volumes.Claims;
+using MiniKube.Node.Kubelet.Volumes.Types.Csi;
+
+namespace MiniKube.Node.Kubelet.Composition;
+
+/// <summary>Builds the loops that look after the node and its pods, and the server.</summary>
+internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
+{
+    private KubeletSettings Settings => parts.Settings;
+
+    public PluginRegistrations Plugins() => new(parts.Paths, pods.Drivers,
+        new CsiNodeObject(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode).WriteAsync, parts.Time, parts.Log);
+
+    public NodeLease Lease() => new(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode, parts.Time, parts.Log);
+
+    public RuntimeEventLoop RuntimeEvents() =>
+        new(new ContainerdEvents(parts.Channel, parts.Time), parts.Runtime, pods.Manager, parts.Time, parts.Log);
+
+    public Task RunStaticPodsAsync(CancellationToken cancellationToken)
+    {
+        var mirrors =
+            new MirrorPods(pods.Manifests, pods.Source, pods.Manager, parts.Client, () => pods.Agent.ExistingNode, parts.Time, parts.Log);
+        if (pods.Manifests is not { } source) return mirrors.RunAsync(cancellationToken);
+        return new LoopGroup(parts.Time).Add("manifests", source.RunAsync).Add("mirror pods", mirrors.RunAsync).RunAsync(cancellationToken);
+    }
+
+    public CleanupLoop Cleanup() => new(
+        new OrphanCollector(pods.Manager, parts.Runtime, pods.Volumes, parts.Cgroups, parts.Paths, Settings.CgroupRoot,
+            pods.Manifests?.Applied ?? Task.CompletedTask, parts.Log),
+        new LogRotation(parts.Runtime, Settings.LogMaxBytes, Settings.LogMaxFiles, parts.Time),
+        pods.UnusedImages, pods.Images, Task.WhenAll(pods.Source.Synced, pods.Manifests?.Tried ?? Task.CompletedTask), HasFullDisk,
+        parts.Time, parts.Log);
+
+    public EvictionLoop Eviction() => new(
+        pods.Manager,
+        new PodUsageReader(parts.Runtime, parts.Cgroups, Settings.CgroupRoot, parts.Paths, parts.Log, parts.Snapshots.WritableLayerAsync,
+            new BackgroundWalks<PodUsage>(parts.Time, parts.Log)),
+        Pressures, cancellationToken => pods.UnusedImages.RunOnceAsync(HasFullDisk, cancellationToken), parts.Time, parts.Log,
+        new OverfullVolumes(pods.Manager, pods.Volumes, new StorageObjects(parts.Client), parts.Time, parts.Log));
+
+    public OverfullLogs LogLimits() => new(pods.Manager, parts.Paths, parts.Time);
+
+    public NamespacePids ProcessLimits() =>
+        new(pods.Manager.List, parts.Cgroups, Settings.CgroupRoot, parts.Pids, parts.Events, parts.Time);
+
+    public KubeletServer Server(NodeCertificates certificates)
+    {
+        var limits = new ServerLimits(new InputTurns());
+        var lookup = new ContainerLookup(pods.Manager, new LookupTurns(new RuntimeLookup(parts.Runtime)), limits.ForwardedConnections);
+        var endpoints = new KubeletEndpoints(
+            pods.Manager, parts.Health, parts.Metrics,
+            new ContainerLogs(lookup, parts.Runtime, new LogReader(new KeyedLocks(), parts.Time), parts.Time),
+            new Sessions(lookup, parts.Runtime, parts.Time, parts.Log), new PortForwarding(lookup),
+            limits, Stats(), pods.Services.ProbeMetrics, Settings);
+        var reviews = new AccessReviews(parts.Client, Settings.NodeName, parts.Time);
+        return new KubeletServer(Settings, endpoints, certificates.Serving, reviews, limits, parts.Logs, parts.Time);
+    }
+
+    private StatsSummary Stats()
+    {
+        var sources = new SummarySources(Settings, parts.Paths, parts.Runtime, parts.Cgroups, parts.Room, parts.Node.MemoryBytes,
+            new BackgroundWalks<PodStorage>(parts.Time, parts.Log), parts.Time);
+        return new StatsSummary(new SummaryReader(sources, pods.Manager.List, pods.Volumes.Records), parts.Runtime,
+            () => NodeUsage.Read(parts.Cgroups, Settings.CgroupRoot, parts.Node.MemoryBytes), parts.Time);
+    }
+
+    private NodePressures Pressures() => NodePressures.Judge(parts.Room.Read(), Settings.Thresholds);
+
+    private bool HasFullDisk() => Pressures().HasFullDisk;
+}

@@ -1,0 +1,192 @@
+using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Probes;
+using MiniKube.Node.Kubelet.Protections.Commands;
+using MiniKube.Node.Kubelet.Protections.ImageChecks;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Protections.Turns;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
+using MiniKube.Node.Kubelet.Registration;
+using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.StaticPods;
+using MiniKube.Node.Kubelet.Status;
+using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Claims;
+using MiniKube.Node.Kubelet.Volumes.State;
+using MiniKube.Node.Kubelet.Volumes.Types.Csi;
+using MiniKube.Node.Kubelet.Volumes.Types.Projected;
+
+namespace MiniKube.Node.Kubelet.Composition;
+
+/// <summary>Everything that runs pods and reports on them, joined with its protections.</summary>
+internal sealed class PodParts : IAsyncDisposable
+{
+    private readonly KubeletParts _parts;
+    private readonly ReferencedObjects _objects;
+    private readonly TokenSource _tokens;
+    private readonly HttpProber _http = new();
+
+    public PodParts(KubeletParts parts)
+    {
+        _parts = parts;
+        _objects = new ReferencedObjects(parts.Client, ServerSeen, parts.Time, parts.Log, uids => Manager!.RefreshVolumes(uids));
+        _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
+        Checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
+        Status = new StatusManager(parts.Client, parts.Time, parts.Log, (pod, status) => Manager!.SaveStatus(pod, status));
+        UnusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
+        Images = NewImagePuller();
+        var guards = NewGuards();
+        Volumes = NewVolumeManager(guards);
+        SubPaths = new SubPathMonitor(parts.Paths, parts.Time, parts.Log);
+        Cni = new CniConfigFile(parts.Settings.CniConfFile);
+        Services = NewServices(guards);
+        Agent = new NodeAgent(parts.Client, parts.Settings, parts.Facts, parts.Room, parts.Runtime, parts.Runtime, Volumes.InUse,
+            parts.Events, parts.Time, parts.Log);
+        Manager = new PodManager(Services, Checkpoint, () => Agent.Node);
+        Source = new ApiPodSource(parts.Informers, parts.Settings.NodeName, Manager, Checkpoint, parts.Time, parts.Log);
+        if (parts.Settings.StaticPodPath is { Length: > 0 } folder)
+            Manifests = new StaticPodSource(folder, parts.Settings.NodeName, Manager, parts.Runtime, parts.Time, parts.Log);
+    }
+
+    public ApiPodSource Source { get; }
+
+    public StaticPodSource? Manifests { get; }
+
+    public PodCheckpoint Checkpoint { get; }
+
+    public PodManager Manager { get; }
+
+    public PodServices Services { get; }
+
+    public StatusManager Status { get; }
+
+    public NodeAgent Agent { get; }
+
+    public ImagePuller Images { get; }
+
+    public ImageCollector UnusedImages { get; }
+
+    public VolumeManager Volumes { get; }
+
+    public SubPathMonitor SubPaths { get; }
+
+    public CniConfigFile Cni { get; }
+
+    public CsiDrivers Drivers { get; } = new();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _objects.DisposeAsync();
+        _http.Dispose();
+    }
+
+    private bool ServerSeen() => Source?.Synced.IsCompletedSuccessfully == true;
+
+    private BackOff Doubling() => new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), _parts.Time);
+
+    private ImagePuller NewImagePuller()
+    {
+        var access = new ImageAccess(_parts.Paths.ImageAccess);
+        IImagePulls pulls = _parts.Settings.RegistryConfigDir is { } folder
+            ? new RegistryPulls(_parts.Channel, access, folder, new ImageShares(_parts.Channel, UnusedImages, HasRoom), _parts.Time)
+            : new RuntimePulls(_parts.Runtime, access);
+        return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, new PullSlots(), access, pulls);
+
+        bool HasRoom(DiskUsage reserve) => NodePressures.HasRoomForImages(_parts.Room.Read(), _parts.Settings.Thresholds, reserve);
+    }
+
+    private IReadOnlyList<IPodGuard> NewGuards()
+    {
+        var configs = new ConfigBudget(_parts.Node.MemoryBytes);
+        return PodGuards.All(new GuardServices
+        {
+            Paths = _parts.Paths,
+            ImageContents = _parts.Snapshots,
+            Disks = new(_parts.Paths, _parts.Events, _parts.Snapshots.WritableLayerAsync) { RemovedPods = () => Manager.ListRemoved() },
+            Configs = configs,
+            Finished = new FinishedPods(configs.PerNamespace),
+            Cgroups = _parts.Cgroups,
+            CgroupRoot = _parts.Settings.CgroupRoot,
+            Time = _parts.Time,
+            Log = _parts.Log,
+        });
+    }
+
+    private VolumeManager NewVolumeManager(IReadOnlyList<IPodGuard> guards)
+    {
+        var storage = new StorageObjects(_parts.Client);
+        var types = VolumeTypes.All(new VolumeServices
+        {
+            Paths = _parts.Paths,
+            Objects = _objects,
+            Tokens = _tokens,
+            Storage = storage,
+            Drivers = Drivers,
+            Images = Images,
+            ImageContents = _parts.Snapshots,
+            NodeName = _parts.Settings.NodeName,
+            IsReportedInUse = volume => Agent.HasReported(volume),
+            Time = _parts.Time,
+        });
+        var records = new VolumeRecords(_parts.Paths, _parts.Log, () => Agent?.Wake());
+        var lifecycle = new VolumeTurns(new VolumeLifecycle(types, records), _parts.Time);
+        return new VolumeManager(lifecycle, new ClaimResolver(storage, () => Agent?.Node), records, guards, _parts.Paths, _parts.Time);
+    }
+
+    private PodServices NewServices(IReadOnlyList<IPodGuard> guards)
+    {
+        var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
+        var (probes, ids) = (new ProbeResults(), new RuntimeIdIndex());
+        var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time);
+        var podRuntime = new QueuedRuntime(new FixedImageNames(new PodRuntime(runtime), _parts.Channel, time), starts);
+        var probers = NewProbers(starts);
+        var hooks = new HookRunner(probers, time);
+        var killer = new ContainerKiller(runtime, hooks, events, time);
+        return new PodServices
+        {
+            Runtime = runtime,
+            PodRuntime = podRuntime,
+            Guards = guards,
+            State = new RuntimeStateReader(runtime, Cni.IsStale),
+            Volumes = Volumes,
+            Starter = new ContainerStarter(Images, new QueuedSubPaths(SubPaths, starts), NewConfigGenerator(guards), podRuntime,
+                new PostStartHooks(hooks, probes, killer, events), guards, ids, events),
+            Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
+            UserNamespaces = new UserNamespaces(runtime, _parts.Paths, _parts.Settings.UserNamespaceIds, Random.Shared),
+            Killer = killer,
+            Cgroups = _parts.Cgroups,
+            Prober = probers,
+            Probes = probes,
+            CrashBackOff = Doubling(),
+            Status = Status,
+            Events = events,
+            Node = _parts.Node,
+            Paths = _parts.Paths,
+            Time = time,
+            Log = _parts.Log,
+            Ids = ids,
+            Exits = new ExitReports(time),
+            Release = _objects.ForgetPod,
+            Forget = ForgetPod,
+        };
+    }
+
+    private Probers NewProbers(StartQueue starts)
+    {
+        var commands = new ContainerdCommands(_parts.Channel, _parts.Runtime, starts, _parts.Paths.PodInMemory, _parts.Time);
+        return new Probers(_http, new TcpProber(), new ExecProber(commands), new GrpcProber(_parts.Time));
+    }
+
+    private ContainerConfigGenerator NewConfigGenerator(IReadOnlyList<IPodGuard> guards) =>
+        new(new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _parts.Paths, _parts.Node, guards);
+
+    private void ForgetPod(string uid)
+    {
+        Images.ForgetPod(uid);
+        _tokens.ForgetPod(uid);
+    }
+}
