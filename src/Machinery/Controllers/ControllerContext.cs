@@ -5,6 +5,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Controllers.Protections;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -28,6 +29,8 @@ public sealed class ControllerContext(InformerFactory informers, Func<string, Ku
     public TimeProvider Time => time;
 
     public ILoggerFactory Logs => logs;
+
+    public IControllerPolicy Policy { get; init; } = new ProtectivePolicy();
 
     /// <summary>The informer of a kind in all namespaces, indexed by owner. Its first list is current, because a new leader must see
     /// what the previous one wrote. Otherwise it could, for example, give the same CIDR to a second node.</summary>

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Controllers.Protections;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Machinery.Controllers;
@@ -21,6 +22,10 @@ public sealed record ControllerFlags
     [Flag("secure-port", "The port on which to serve health and metrics. If 0, they are not served.")]
     public int SecurePort { get; init; } = 10257;
 
+    [Flag("protections",
+        "Apply the limits that MiniKube adds to Kubernetes. Turn them off only in a cluster whose users and extensions you trust, such as one for tests.")]
+    public bool Protections { get; init; } = true;
+
     [FlagGroup]
     public SecureServingFlags Serving { get; init; } = new();
 
@@ -29,6 +34,9 @@ public sealed record ControllerFlags
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    /// <summary>The policy that <c>--protections</c> selects.</summary>
+    public IControllerPolicy Policy => Protections ? new ProtectivePolicy() : new KubernetesPolicy();
 
     /// <summary>The first error in the flags, or null.</summary>
     /// <param name="known">The names of all controllers of the process.</param>

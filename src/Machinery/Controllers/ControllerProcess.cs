@@ -42,7 +42,8 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
         // The controllers share another connection, so that their writes do not wait behind the lists of informers.
         await using var shared = Connect(Options("controllers", elector, limited: false));
         await using var context = new ControllerContext(informers, controller => shared.Share(Options(controller, elector, limited: true)),
-            _metrics, TimeProvider.System, logs);
+            _metrics, TimeProvider.System, logs)
+        { Policy = flags.Policy };
         await context.RunAsync(controllers.Where(c => flags.IsEnabled(c.Name)), cancellationToken);
     }
 
@@ -50,16 +51,14 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
         flags.Kubeconfig.Length > 0 ? KubeClient.FromKubeConfig(flags.Kubeconfig, options) : KubeClient.InCluster(options);
 
     /// <param name="elector">If not null, the client writes only while this elector leads.</param>
-    private KubeClientOptions Options(string user, LeaderElector? elector, bool limited) => new()
+    private KubeClientOptions Options(string user, LeaderElector? elector, bool limited) => flags.Policy.Configure(new()
     {
         UserAgent = $"{name}/{user}",
         Qps = limited ? flags.KubeApiQps : 0,
         Burst = flags.KubeApiBurst,
-        MaxResponseBytes = 16 * 1024 * 1024, // aggregated API servers can send any amount
-        MaxResponseValues = ApiLimits.ObjectValues,
         WriteRight = elector is null ? null : () => elector.WriteRight,
         LoggerFactory = logs,
-    };
+    });
 
     private LeaderElectionOptions ElectionOptions() => new()
     {

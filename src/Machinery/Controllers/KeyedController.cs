@@ -13,16 +13,12 @@ namespace MiniKube.Machinery.Controllers;
 /// <summary>A controller whose informers put the keys of objects on a queue, and whose workers reconcile one key at a time.
 /// A reconcile that throws is retried with growing delay.</summary>
 /// <param name="name">The source of the controller's events, and part of its client's user agent.</param>
-/// <param name="workers">How many workers the namespaces share; see <see cref="ReconcileLoop.RunAsync"/>.</param>
+/// <param name="workers">How many keys are reconciled at the same time; see <see cref="ReconcileLoop.RunAsync"/>.</param>
 /// <param name="retries">The delays after a reconcile has failed; null for the default.</param>
 public abstract class KeyedController(ControllerContext context, string name, int workers = 5, RetryBackoff? retries = null) : IController
 {
     /// <summary>Marks the key of a pod among keys of another kind. Its upper-case letter tells it from a namespace.</summary>
     protected const string PodPrefix = "Pod/";
-
-    /// <summary>Slows down a controller whose writes a webhook keeps undoing. Changes that arrive during the wait are handled together,
-    /// so a busy object is delayed by at most one interval.</summary>
-    private static readonly KeyRate Rate = new(Burst: 100, Interval: TimeSpan.FromMilliseconds(100));
 
     private readonly List<Func<CancellationToken, Task>> _synced = [];
     private WorkQueue<string>? _queue;
@@ -34,9 +30,8 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     protected ILogger Log { get; } = context.Logs.CreateLogger(name);
 
-    /// <summary>Namespaces take turns, so that one with many objects does not delay the others.</summary>
     protected WorkQueue<string> Queue => _queue ?? LazyInitializer.EnsureInitialized(
-        ref _queue, () => new WorkQueue<string>(context.Time, retries, groupOf: NamespaceOf, Rate));
+        ref _queue, () => new WorkQueue<string>(context.Policy.NewQueueOrder(NamespaceOf, context.Time), context.Time, retries));
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 
@@ -55,7 +50,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
     /// <summary>Compares the desired state with the actual state and acts on the difference.</summary>
     protected abstract Task ReconcileAsync(string key, CancellationToken cancellationToken);
 
-    /// <summary>Empty if the key does not belong to a namespace. It must not use the queue.</summary>
+    /// <summary>For the order of the queue. Empty if the key does not belong to a namespace. It must not use the queue.</summary>
     protected virtual string NamespaceOf(string key)
     {
         var rest = key.AsSpan(key.StartsWith(PodPrefix, StringComparison.Ordinal) ? PodPrefix.Length : 0);
@@ -88,7 +83,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
         where TOwner : class, IKubeObject
         where T : class, IKubeObject =>
         new(Client, Events, Watch<TOwner>(), Watch<T>(), selectorOf, finalizer, new Expectations(context.Time),
-            new CreationBackoff(context.Time), Queue);
+            context.Policy.NewCreationPolicy(context.Time), Queue);
 
     /// <summary>Enqueues every object that is added, changed or deleted, and all of them on a <see cref="Resync{T}"/>.</summary>
     protected void EnqueueOnChange<T>(SharedInformer<T> informer)

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Client.WorkQueues.Orders;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Client.Tests;
 
@@ -11,7 +13,7 @@ public sealed class WorkQueueTests
     [Fact]
     public async Task Removed_keys_can_be_added_again_and_the_others_keep_their_order()
     {
-        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1]);
+        var queue = ByFirstLetter();
         foreach (var key in (string[])["a1", "a2", "b1", "c2", "a3"]) queue.Add(key);
 
         queue.RemoveWhere(key => key[1] == '2');
@@ -41,7 +43,8 @@ public sealed class WorkQueueTests
     public async Task A_key_that_exceeds_its_rate_waits_without_delaying_others_and_regains_its_burst()
     {
         var time = new FakeTimeProvider();
-        var queue = new WorkQueue<string>(time, rate: new KeyRate(Burst: 3, TimeSpan.FromSeconds(1)));
+        var rate = new KeyedRate<string>(null, burst: 3, TimeSpan.FromSeconds(1), time);
+        var queue = new WorkQueue<string>(new RateLimitedOrder<string>(new ArrivalOrder<string>(), rate, time), time);
         queue.Add("a");
         Assert.Equal(3, await LoopAsync());
         queue.Add("a");
@@ -68,7 +71,7 @@ public sealed class WorkQueueTests
     [Fact]
     public async Task Groups_take_turns_and_keep_their_own_order()
     {
-        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1]);
+        var queue = ByFirstLetter();
         foreach (var key in "a1 a2 a3 b1 c1 b2".Split(' ')) queue.Add(key);
         var taken = new List<string>();
         while (queue.Count > 0) taken.Add(await queue.GetAsync(None));
@@ -78,7 +81,8 @@ public sealed class WorkQueueTests
     [Fact]
     public async Task Beyond_the_shared_workers_a_group_has_one()
     {
-        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1]) { Workers = 2 };
+        var queue = ByFirstLetter();
+        queue.Workers = 2;
         foreach (var key in "a1 a2 a3".Split(' ')) queue.Add(key);
         Assert.Equal(("a1", "a2"), (await queue.GetAsync(None), await queue.GetAsync(None)));
         var next = queue.GetAsync(None).AsTask();
@@ -97,7 +101,7 @@ public sealed class WorkQueueTests
     public async Task Workers_are_added_in_steps_while_work_hangs(int workers, int atOnce, int most)
     {
         var time = new FakeTimeProvider();
-        var queue = new WorkQueue<int>(time, groupOf: key => $"{key}") { Workers = workers };
+        var queue = new WorkQueue<int>(new KeysInTurns<int>(key => $"{key}", time), time) { Workers = workers };
         for (var i = 0; i < 300; i++) queue.Add(i);
         Assert.Equal(atOnce, await TakeAllAsync());
 
@@ -236,6 +240,47 @@ public sealed class WorkQueueTests
         Assert.False(time.IsSet);
         queue.AddAfter("weekly", TimeSpan.FromDays(7));
         Assert.True(time.IsSet);
+    }
+
+    [Theory]
+    [InlineData(2, "a1 a2", "b1")]
+    [InlineData(ReconcileLoop.OnePerGroup, "a1", "a2")]
+    public async Task By_default_keys_run_in_the_order_of_arrival_on_a_fixed_number_of_workers(int workers, string first, string then)
+    {
+        var queue = new WorkQueue<string>(new FakeTimeProvider()) { Workers = workers };
+        foreach (var key in "a1 removed a2 b1".Split(' ')) queue.Add(key);
+        queue.RemoveWhere(key => key == "removed");
+        foreach (var key in first.Split(' ')) Assert.Equal(key, await queue.GetAsync(None));
+
+        var next = queue.GetAsync(None).AsTask();
+        Assert.False(next.IsCompleted);
+        queue.Done("a1");
+        Assert.Equal(then, await next);
+    }
+
+    [Fact]
+    public async Task The_obsolete_constructor_still_applies_turns_and_a_rate()
+    {
+        var time = new FakeTimeProvider();
+#pragma warning disable CS0618
+        var queue = new WorkQueue<string>(time, groupOf: key => key[..1], rate: new KeyRate(Burst: 1, TimeSpan.FromSeconds(1)));
+        foreach (var key in "a1 a2 b1".Split(' ')) queue.Add(key);
+        Assert.Equal(2, queue.CountOf("a"));
+#pragma warning restore CS0618
+        foreach (var key in "a1 b1 a2".Split(' ')) Assert.Equal(key, await queue.GetAsync(None));
+
+        queue.Done("a1");
+        queue.Add("a1");
+        var next = queue.GetAsync(None).AsTask();
+        Assert.False(next.IsCompleted);
+        time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal("a1", await next);
+    }
+
+    private static WorkQueue<string> ByFirstLetter()
+    {
+        var time = new FakeTimeProvider();
+        return new WorkQueue<string>(new KeysInTurns<string>(key => key[..1], time), time);
     }
 
     private static int RetriedAfter(WorkQueue<string> queue, FakeTimeProvider time)

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Controllers.Protections;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -74,5 +75,6 @@ public sealed class DeploymentWriterTests
         Assert.NotNull(await sets.FindAsync("default", "web", default));
     }
 
-    private static DeploymentWriter Writer(KubeClient client) => new(client, new NoEvents(), new(TimeProvider.System));
+    private static DeploymentWriter Writer(KubeClient client) =>
+        new(client, new NoEvents(), new ProtectivePolicy().NewCreationPolicy(TimeProvider.System));
 }

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Controllers.Protections;
 
 namespace MiniKube.Controllers.Tests;
 

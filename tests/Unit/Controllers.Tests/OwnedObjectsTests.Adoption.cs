@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers.Ownership;
+using CreationBackoff = MiniKube.Machinery.Controllers.Protections.CreationBackoff;
 
 namespace MiniKube.Controllers.Tests;
 

@@ -15,6 +15,7 @@ using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Controllers.Pods;
 using MiniKube.Machinery.Hosting.Metrics;
+using CreationBackoff = MiniKube.Machinery.Controllers.Protections.CreationBackoff;
 
 namespace MiniKube.Controllers.Tests;
 

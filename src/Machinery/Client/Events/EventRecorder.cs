@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Client.WorkQueues.Orders;
 using CoreEvent = MiniKube.Machinery.Api.Types.Core.Event;
 
 namespace MiniKube.Machinery.Client.Events;
@@ -31,7 +32,7 @@ public sealed class EventRecorder : IEventRecorder
     {
         (_client, _time, _log) = (client.Resource<CoreEvent>(), time, log);
         _correlator = new EventCorrelator(component, host, time);
-        _namespaces = new WorkQueue<string>(time, groupOf: ns => ns);
+        _namespaces = new WorkQueue<string>(new KeysInTurns<string>(ns => ns, time), time);
     }
 
     public void Event(IKubeObject about, string type, string reason, string message)

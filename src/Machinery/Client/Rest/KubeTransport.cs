@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Client.Rest;
 
@@ -16,7 +17,7 @@ internal sealed class KubeTransport : IDisposable
     private readonly KubeClientOptions _options;
     private readonly RequestIdentity _identity;
     private readonly CredentialSource? _credentials;
-    private readonly RequestRate _rate;
+    private readonly KeyedRate<bool>? _rate;
     private readonly ILogger _log;
 
     public KubeTransport(ClientConfig config, KubeClientOptions options)
@@ -25,7 +26,7 @@ internal sealed class KubeTransport : IDisposable
         Server = config.Server;
         _identity = new RequestIdentity(config, options.TimeProvider);
         _credentials = config.Credentials;
-        _rate = new RequestRate(options.Qps, options.Burst, options.TimeProvider);
+        if (options.Qps > 0) _rate = new(null, options.Burst, TimeSpan.FromSeconds(1 / options.Qps), options.TimeProvider);
         _log = options.LoggerFactory.CreateLogger<KubeTransport>();
         Handler = options.Handler ?? NewHandler(config);
         Invoker = new HttpMessageInvoker(Handler, disposeHandler: options.Handler is null);
@@ -56,7 +57,8 @@ internal sealed class KubeTransport : IDisposable
             if (attempt == 1) timeout.CancelAfter(Timeout.InfiniteTimeSpan);
             // A plugin may wait for the user to log in, so this comes before the timeout starts.
             if (_credentials is not null) await _credentials.GetAsync(refused: null, cancellationToken);
-            if (!request.PathAndQuery.Contains("watch=true", StringComparison.Ordinal)) await _rate.WaitAsync(cancellationToken);
+            if (_rate is not null && !request.PathAndQuery.Contains("watch=true", StringComparison.Ordinal))
+                await _rate.WaitAsync(true, cancellationToken);
             if (attempt == 1) timeout.CancelAfter(_options.Timeout);
             right?.Demand();
             try

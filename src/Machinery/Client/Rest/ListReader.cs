@@ -14,8 +14,6 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 {
     private const int LongestSkipped = 8 * WatchReader.LongestObject;
 
-    private static readonly string TooLong = $"an item of the list is longer than {WatchReader.LongestObject} bytes";
-
     private readonly List<T> _items = [];
     private readonly List<UnreadableObject> _unreadable = [];
     private Position _position;
@@ -77,7 +75,7 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
     private async Task<int> SkipItemAsync(byte[] buffer, Func<Memory<byte>, Task<int>> read)
     {
         var start = buffer.AsSpan(0, 1024).IndexOfAnyExcept(", \t\r\n"u8);
-        if (_position != Position.Items || start < 0 || buffer[start] != '{') throw new JsonException(TooLong);
+        if (_position != Position.Items || start < 0 || buffer[start] != '{') throw new JsonException(TooLong());
         _skipped = ObjectHead.Of(buffer.AsSpan(start));
         var (scanner, rest) = (new JsonObjectScanner(), buffer.AsMemory(start + 1));
         for (var (count, total) = (rest.Length, 0); count > 0 && (total += count) < LongestSkipped; count = await read(rest))
@@ -87,7 +85,7 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
             return DecodeAndRemove(buffer.AsSpan(0, start + 1 + count - end));
         }
 
-        throw new JsonException(TooLong);
+        throw new JsonException(TooLong());
     }
 
     /// <summary>Decodes whatever is complete, moves the rest to the start, and returns its length.</summary>
@@ -145,16 +143,19 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
         return true;
     }
 
+    private static string TooLong() =>
+        ResponseLimits.ObjectBytes.Refuse($"an item of the list is longer than {WatchReader.LongestObject} bytes");
+
     private static ListMeta ReadMetadata(ReadOnlySpan<byte> json) =>
         json.Length > ObjectHead.LongestText || JsonValues.Exceed(json, JsonValues.Few)
-        ? throw new JsonException("the metadata of the list is too large")
+        ? throw new JsonException(ResponseLimits.VersionBytes.Refuse("the metadata of the list is too large"))
         : ApiJson.Deserialize<ListMeta>(json);
 
     private void Add(ReadOnlySpan<byte> json)
     {
         var item = _skipped is null
             ? ObjectHead.TryRead(json, format, out var unreadable)
-            : _skipped.Substitute(format, TooLong, out unreadable);
+            : _skipped.Substitute(format, TooLong(), out unreadable);
         format.Listed?.Invoke(item, _skipped is null ? json.Length : WatchReader.LongestObject);
         _skipped = null;
         if (item is not null && !format.DiscardsItems) _items.Add(item);

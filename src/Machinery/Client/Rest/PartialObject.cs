@@ -96,7 +96,7 @@ public sealed record PartialObject : IKubeObject
                 ("name", JsonTokenType.String) => metadata with { Name = SharedValues.Of(reader.GetString()) },
                 ("uid", JsonTokenType.String) => metadata with { Uid = SharedValues.Of(reader.GetString()) },
                 ("resourceVersion", JsonTokenType.String) when reader.ValueSpan.Length > ObjectHead.LongestText =>
-                    throw new JsonException("the resource version is too long"),
+                    throw new JsonException(ResponseLimits.VersionBytes.Refuse("the resource version is too long")),
                 ("resourceVersion", JsonTokenType.String) => metadata with { ResourceVersion = SharedValues.Of(reader.GetString()) },
                 ("deletionTimestamp", JsonTokenType.String) => metadata with { DeletionTimestamp = TimeIn(reader.GetString()!) },
                 ("ownerReferences", JsonTokenType.StartArray) => metadata with { OwnerReferences = OwnersIn(ReadValue(ref reader, json)) },
@@ -169,6 +169,7 @@ public sealed record PartialObject : IKubeObject
         reader.Skip();
         return reader.BytesConsumed - start <= ApiLimits.ObjectBytes
             ? json[start..(int)reader.BytesConsumed]
-            : throw new JsonException($"the owner references or finalizers are longer than {ApiLimits.ObjectBytes} bytes");
+            : throw new JsonException(
+                ResponseLimits.OwnerBytes.Refuse($"the owner references or finalizers are longer than {ApiLimits.ObjectBytes} bytes"));
     }
 }

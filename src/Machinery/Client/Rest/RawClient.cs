@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.WebSockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Client.Rest;
 
@@ -13,19 +14,23 @@ public sealed class RawClient
     internal const int MaxErrorBytes = 256 * 1024;
 
     /// <summary>Longer than any label selector that fits into a URL.</summary>
-    private const int ShortValueBytes = 32 * 1024;
+    private static readonly int ShortValueBytes = (int)ResponseLimits.ValueBytes.Max;
 
     private readonly KubeTransport _transport;
     private readonly KubeClientOptions _options;
     private readonly ILogger _log;
     private readonly int _maxValueBytes;
-    private readonly LogRate _unreadable = new();
+    private readonly KeyedRate<bool> _messages;
+    private long _unreadable;
 
-    internal RawClient(KubeTransport transport, KubeClientOptions options, int maxValueBytes = int.MaxValue) =>
+    internal RawClient(KubeTransport transport, KubeClientOptions options, int maxValueBytes = int.MaxValue)
+    {
         (_transport, _options, _log, _maxValueBytes) = (transport, options, options.LoggerFactory.CreateLogger<RawClient>(), maxValueBytes);
+        _messages = ResponseLimits.NewLogRate(options.TimeProvider);
+    }
 
     /// <summary>How many objects in lists and watches could not be decoded.</summary>
-    public long UnreadableObjects => _unreadable.Count;
+    public long UnreadableObjects => Interlocked.Read(ref _unreadable);
 
     /// <summary>A client on the same connections that refuses whole responses, including errors, with a JSON value of over 32 KiB.
     /// Text from an untrusted server takes many times its size when it is decoded, escaped and quoted.</summary>
@@ -57,7 +62,7 @@ public sealed class RawClient
                 Headers = headers,
             };
             using var response = await _transport.SendAsync(request, timeout, limit.Token);
-            await response.Content.LoadIntoBufferAsync(_options.MaxResponseBytes, limit.Token);
+            await BufferAsync(response.Content, limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
             LimitValueLength(bytes);
             if (response.IsSuccessStatusCode) LimitValues(pathAndQuery, bytes);
@@ -202,14 +207,27 @@ public sealed class RawClient
 
     internal void Report(string kind, UnreadableObject unreadable)
     {
-        if (_unreadable.Allows(_options.TimeProvider)) ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
+        Interlocked.Increment(ref _unreadable);
+        if (_messages.TryTake(true)) ClientLog.Unreadable(_log, kind, unreadable.Key, unreadable.Reason);
+    }
+
+    private async Task BufferAsync(HttpContent content, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await content.LoadIntoBufferAsync(_options.MaxResponseBytes, cancellationToken);
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw new HttpRequestException(e.HttpRequestError, ResponseLimits.Bytes.Refuse(e.Message), e);
+        }
     }
 
     private void LimitValueLength(byte[] body)
     {
         if (JsonValues.AreShort(body, _maxValueBytes)) return;
         throw new HttpRequestException(HttpRequestError.ConfigurationLimitExceeded,
-            $"the response is not JSON, or has a value of more than {_maxValueBytes} bytes");
+            ResponseLimits.ValueBytes.Refuse($"the response is not JSON, or has a value of more than {_maxValueBytes} bytes"));
     }
 
     /// <summary>Applies only below <c>/apis/</c>. Error responses and discovery are limited elsewhere.</summary>
@@ -218,7 +236,7 @@ public sealed class RawClient
         if (path.StartsWith("/apis/", StringComparison.Ordinal) && JsonValues.Exceed(body, _options.MaxResponseValues))
         {
             throw new HttpRequestException(HttpRequestError.ConfigurationLimitExceeded,
-                $"the response has more than {_options.MaxResponseValues} values");
+                ResponseLimits.Values.Refuse($"the response has more than {_options.MaxResponseValues} values"));
         }
     }
 

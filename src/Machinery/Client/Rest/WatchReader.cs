@@ -41,7 +41,8 @@ internal static class WatchReader
                     if (!line.IsEmpty) yield return Parse(line, format, report);
                 }
 
-                if (buffer.Length > LongestObject) throw new JsonException($"a watch event is longer than {LongestObject} bytes");
+                if (buffer.Length > LongestObject)
+                    throw new JsonException(ResponseLimits.ObjectBytes.Refuse($"a watch event is longer than {LongestObject} bytes"));
 
                 // A line that the end of the stream cuts off is not an event. The watch resumes before it.
                 reader.AdvanceTo(buffer.Start, buffer.End);

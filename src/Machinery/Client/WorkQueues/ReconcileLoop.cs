@@ -7,15 +7,15 @@ namespace MiniKube.Machinery.Client.WorkQueues;
 /// <summary>Runs workers that take keys from a queue and reconcile them.</summary>
 public static class ReconcileLoop
 {
-    /// <summary>No shared workers: each group of keys has only its own.</summary>
+    /// <summary>No shared workers: each group of keys has only its own. An order without groups has one worker.</summary>
     public const int OnePerGroup = 0;
 
     /// <summary>
     /// Runs until cancelled. If a reconcile throws, the error is logged and the key is retried with growing delay. Success resets the
     /// delay. Keys that are still delayed at the end are dropped.
     /// </summary>
-    /// <param name="workers">How many workers all groups of keys share. If they are busy, a group that has none gets one of its own, so
-    /// that groups whose work hangs do not block the others. The exception is 1, which never runs two keys at the same time.</param>
+    /// <param name="workers">How many keys run at the same time. An order with groups of keys may give a group a further worker, unless
+    /// this is 1.</param>
     public static async Task RunAsync<TKey>(WorkQueue<TKey> queue, int workers, Func<TKey, CancellationToken, Task> reconcile, ILogger log,
         CancellationToken cancellationToken)
         where TKey : notnull

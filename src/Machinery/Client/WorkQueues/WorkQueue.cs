@@ -3,37 +3,20 @@ using System.Threading.Channels;
 namespace MiniKube.Machinery.Client.WorkQueues;
 
 /// <summary>Keys that wait to be processed. A key is in the queue at most once and is processed by at most one worker. If it is added while
-/// a worker has it, it returns to the queue after <see cref="Done"/>.</summary>
-public sealed class WorkQueue<TKey>
+/// a worker has it, it returns to the queue after <see cref="Done"/>. An <see cref="IQueueOrder{TKey}"/> decides which key is next.
+/// </summary>
+public sealed partial class WorkQueue<TKey>
     where TKey : notnull
 {
-    private const int MostWorkers = 256;
-
-    /// <summary>Workers are added gradually, so a queue has many only if its work is slow or rate limited.</summary>
-    private const int WorkersPerStep = 5;
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
-
     private readonly Lock _gate = new();
+    private readonly IQueueOrder<TKey> _order;
+
+    // The keys that are in the order, or will be when their worker is done.
     private readonly HashSet<TKey> _waiting = [];
+    private readonly HashSet<TKey> _working = [];
     private readonly Dictionary<TKey, int> _failures = [];
     private readonly DelayedKeys<TKey> _delayed;
     private readonly RetryBackoff _backoff;
-    private readonly Func<TKey, string>? _groupOf;
-    private readonly Func<string, bool> _mayStart;
-    private readonly KeysInTurns<TKey> _order = new();
-    private readonly KeyRateLimiter<TKey>? _limiter;
-
-    // Waiting keys that have exceeded their rate. Unlike a delay, this wait cannot be cancelled.
-    private readonly DelayedKeys<TKey> _throttled;
-
-    // The keys that workers have, with their groups.
-    private readonly Dictionary<TKey, string> _working = [];
-
-    // The keys whose work has started since the last step.
-    private readonly HashSet<TKey> _recent = [];
-
-    // Set only while keys wait for the next step.
-    private readonly DelayedKeys<bool> _nextStep;
 
     // The keys whose delay was cancelled while a worker had them.
     private readonly HashSet<TKey> _cancelled = [];
@@ -42,39 +25,38 @@ public sealed class WorkQueue<TKey>
     private readonly Channel<bool> _wake =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
-    private volatile int _count;
-
-    /// <param name="groupOf">Groups of keys take turns, so that one with much work does not delay the others. It is called with the
-    /// queue's lock held. Null for a single group.</param>
-    /// <param name="rate">How often the same key can run; null for no limit.</param>
-    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null, KeyRate? rate = null)
+    /// <summary>A queue in the order of arrival.</summary>
+    public WorkQueue(TimeProvider time)
+        : this(new ArrivalOrder<TKey>(), time)
     {
-        _mayStart = group => _working.Count < Workers || (Workers != 1 && !_working.ContainsValue(group));
-        _groupOf = groupOf;
-        _backoff = backoff ?? RetryBackoff.Default;
+    }
+
+    /// <inheritdoc cref="WorkQueue{TKey}(TimeProvider)"/>
+    public WorkQueue(TimeProvider time, RetryBackoff? backoff)
+        : this(new ArrivalOrder<TKey>(), time, backoff)
+    {
+    }
+
+    public WorkQueue(IQueueOrder<TKey> order, TimeProvider time, RetryBackoff? backoff = null)
+    {
+        (_order, _backoff) = (order, backoff ?? RetryBackoff.Default);
         _delayed = new DelayedKeys<TKey>(time, Add);
-        _limiter = rate is null ? null : new KeyRateLimiter<TKey>(rate, time);
-        _throttled = new DelayedKeys<TKey>(time, key => { lock (_gate) MakeReady(key); });
-        _nextStep = new DelayedKeys<bool>(time, _ => TakeStep());
+        order.OnReady(Wake);
     }
 
     /// <summary>The number of keys that are ready, without delayed ones.</summary>
-    public int Count => _count;
+    public int Count => _order.Count;
 
     /// <summary>See <see cref="ReconcileLoop.RunAsync"/>.</summary>
-    internal int Workers { get; set; } = MostWorkers;
-
-    /// <summary>The part of <see cref="Count"/> that belongs to one group.</summary>
-    public int CountOf(string group)
-    {
-        lock (_gate) return _order.CountOf(group);
-    }
+    internal int Workers { get; set; } = 256;
 
     public void Add(TKey key)
     {
         lock (_gate)
         {
-            if (_waiting.Add(key) && !_working.ContainsKey(key)) Schedule(key);
+            if (!_waiting.Add(key) || _working.Contains(key)) return;
+            _order.Push(key);
+            Wake();
         }
     }
 
@@ -92,7 +74,7 @@ public sealed class WorkQueue<TKey>
         lock (_gate)
         {
             DropDelay(key);
-            if (_working.ContainsKey(key)) _cancelled.Add(key);
+            if (_working.Contains(key)) _cancelled.Add(key);
         }
     }
 
@@ -105,7 +87,6 @@ public sealed class WorkQueue<TKey>
             {
                 _waiting.Remove(key);
                 _failures.Remove(key);
-                _count--;
             }
         }
     }
@@ -143,16 +124,11 @@ public sealed class WorkQueue<TKey>
         {
             lock (_gate)
             {
-                if (_recent.Count >= Workers + WorkersPerStep)
-                {
-                    if (_count > 0) _nextStep.Add(true, Step);
-                }
-                else if (_working.Count < MostWorkers && _order.Dequeue(_mayStart) is var (key, group))
+                if (_order.TryPop(Workers, _working.Count, out var key))
                 {
                     _waiting.Remove(key);
-                    _working.Add(key, group);
-                    _recent.Add(key);
-                    if (--_count > 0) _wake.Writer.TryWrite(true);
+                    _working.Add(key);
+                    Wake();
                     return key;
                 }
             }
@@ -166,10 +142,10 @@ public sealed class WorkQueue<TKey>
         lock (_gate)
         {
             _working.Remove(key);
-            _recent.Remove(key);
+            _order.Done(key);
             if (_cancelled.Remove(key)) DropDelay(key);
-            if (_waiting.Contains(key)) Schedule(key);
-            if (_count > 0) _wake.Writer.TryWrite(true);
+            if (_waiting.Contains(key)) _order.Push(key);
+            Wake();
         }
     }
 
@@ -190,23 +166,9 @@ public sealed class WorkQueue<TKey>
         _failures.Remove(key);
     }
 
-    private void TakeStep()
+    private void Wake()
     {
-        lock (_gate) _recent.Clear();
-        _wake.Writer.TryWrite(true);
-    }
-
-    private void Schedule(TKey key)
-    {
-        if (_limiter?.Reserve(key) is { Ticks: > 0 } wait) _throttled.Add(key, wait);
-        else MakeReady(key);
-    }
-
-    private void MakeReady(TKey key)
-    {
-        _order.Enqueue(key, _groupOf?.Invoke(key) ?? "");
-        _count++;
-        _wake.Writer.TryWrite(true);
+        if (_order.Count > 0) _wake.Writer.TryWrite(true);
     }
 }
 

@@ -21,21 +21,21 @@ public sealed class OwnedObjects<TOwner, T>
     private readonly Func<TOwner, LabelSelector?> _selectorOf;
     private readonly ClaimWriter<TOwner, T> _claims;
     private readonly Expectations _expectations;
-    private readonly CreationBackoff _backoff;
+    private readonly ICreationPolicy _creation;
     private readonly WorkQueue<string> _queue;
     private readonly string _kind;
 
     internal OwnedObjects(
         KubeClient client, IEventRecorder events, SharedInformer<TOwner> owners, SharedInformer<T> objects,
         Func<TOwner, LabelSelector?> selectorOf, string? finalizer,
-        Expectations expectations, CreationBackoff backoff, WorkQueue<string> queue)
+        Expectations expectations, ICreationPolicy creation, WorkQueue<string> queue)
     {
         (_client, _events, _owners, _objects) = (client.Resource<T>(), events, owners.Lister, objects.Lister);
-        (_selectorOf, _expectations, _backoff, _queue) = (selectorOf, expectations, backoff, queue);
+        (_selectorOf, _expectations, _creation, _queue) = (selectorOf, expectations, creation, queue);
         _claims = new ClaimWriter<TOwner, T>(client, finalizer, AdoptionRefused);
         _kind = _client.Type.Kind.ToLowerInvariant();
         owners.AddHandler(deleted: o => _expectations.Forget(o.Uid));
-        owners.AddHandler(deleted: _backoff.Forget);
+        owners.AddHandler(deleted: _creation.Forget);
         objects.AddHandler(o => Changed(null, o), Changed, Deleted);
     }
 
@@ -58,7 +58,7 @@ public sealed class OwnedObjects<TOwner, T>
         if (!upToDate) _queue.AddAfter(owner.Key, Expectations.CheckPeriod);
         var candidates = _objects.ClaimableBy(owner).Where(o => o.ControllerRef is not null || mayAdopt?.Invoke(o) != false);
         var plan = ClaimPlan<T>.For(owner, Selector.From(_selectorOf(owner)), candidates);
-        foreach (var released in plan.Release) _backoff.Released(owner, released);
+        foreach (var released in plan.Release) _creation.Released(owner, released);
         return (await _claims.ApplyAsync(owner, plan, cancellationToken), upToDate);
     }
 
@@ -79,7 +79,7 @@ public sealed class OwnedObjects<TOwner, T>
     {
         if (objects.Count == 0) return null;
         // Delayed objects go last, because their failure ends the batches.
-        if (nodeOf is not null) objects = [.. objects.OrderBy(o => _backoff.ReasonToWait(owner, nodeOf(o)) is not null)];
+        if (nodeOf is not null) objects = [.. objects.OrderBy(o => _creation.ReasonToWait(owner, nodeOf(o)) is not null)];
         _expectations.ExpectCreations(owner.Uid, objects.Count);
         Exception? failure = null;
         var created = 0;
@@ -118,11 +118,11 @@ public sealed class OwnedObjects<TOwner, T>
         {
             OwnerSelector.RequireMatch(_selectorOf(owner), o);
             var node = nodeOf?.Invoke(o);
-            _backoff.RequireElapsed(owner, node);
+            _creation.RequireElapsed(owner, node);
             var created = await _client.CreateAsync(o, cancellationToken);
-            _backoff.Created(owner, created);
+            _creation.Created(owner, created);
             if (nodeOf?.Invoke(created) != node)
-                _backoff.Failed(owner, $"admission changes the node or the node affinity of new pods for node {node}", node);
+                _creation.Failed(owner, $"admission changes the node or the node affinity of new pods for node {node}", node);
             _events.Event(owner, "Normal", "SuccessfulCreate", $"Created {_kind}: {created.Name}");
             return null;
         }

@@ -23,9 +23,9 @@ public sealed class DeploymentController : KeyedController
         var pods = Watch<Pod>();
         (_deployments, _pods) = (deployments.Lister, pods.Lister);
         _sets = WatchOwned<Deployment, ReplicaSet>(d => d.Spec?.Selector);
-        var backoff = new CreationBackoff(context.Time);
-        deployments.AddHandler(deleted: backoff.Forget);
-        _writer = new DeploymentWriter(Client, Events, backoff);
+        var creation = context.Policy.NewCreationPolicy(context.Time);
+        deployments.AddHandler(deleted: creation.Forget);
+        _writer = new DeploymentWriter(Client, Events, creation);
         EnqueueOnChange(deployments);
         pods.AddHandler(deleted: PodDeleted);
     }

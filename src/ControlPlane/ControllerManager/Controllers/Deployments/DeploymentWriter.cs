@@ -10,7 +10,7 @@ using MiniKube.Machinery.Controllers.Ownership;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 
 /// <summary>Carries out <see cref="DeploymentActions"/>. It stops at the first error, and the next reconcile starts over.</summary>
-internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events, CreationBackoff backoff)
+internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events, ICreationPolicy creation)
 {
     private readonly ResourceClient<ReplicaSet> _sets = client.Resource<ReplicaSet>();
     private readonly ResourceClient<Deployment> _deployments = client.Resource<Deployment>();
@@ -30,7 +30,7 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events,
         try
         {
             OwnerSelector.RequireMatch(deployment.Spec?.Selector, set);
-            backoff.RequireElapsed(deployment);
+            creation.RequireElapsed(deployment);
             await _sets.CreateAsync(set, cancellationToken);
         }
         catch (StatusException e) when (e.IsAlreadyExists)
@@ -43,7 +43,7 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events,
                 CollisionCount = (deployment.Status?.CollisionCount ?? 0) + 1,
             };
             await WriteStatusAsync(deployment, status, cancellationToken);
-            backoff.Failed(deployment, "repeated hash collisions; admission may be changing the template or the labels of replica sets");
+            creation.Failed(deployment, "repeated hash collisions; admission may be changing the template or the labels of replica sets");
             throw;
         }
         catch (StatusException e) when (!e.IsNamespaceTerminating)

@@ -20,7 +20,7 @@ public sealed class EndpointSliceController : KeyedController
     private readonly ILister<EndpointSlice> _slices;
     private readonly ILister<Pod> _pods;
     private readonly ILister<Node> _nodes;
-    private readonly CreationBackoff _backoff;
+    private readonly ICreationPolicy _creation;
     private readonly int _maxPerSlice;
 
     public EndpointSliceController(ControllerContext context, int maxPerSlice)
@@ -35,8 +35,8 @@ public sealed class EndpointSliceController : KeyedController
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
         _maxPerSlice = maxPerSlice;
         // The delay is short, because the Service gets no new endpoints meanwhile.
-        _backoff = new CreationBackoff(context.Time, longest: TimeSpan.FromMinutes(1));
-        services.AddHandler(deleted: _backoff.Forget);
+        _creation = context.Policy.NewCreationPolicy(context.Time, longestDelay: TimeSpan.FromMinutes(1));
+        services.AddHandler(deleted: _creation.Forget);
         EnqueueOnChange(services);
         slices.AddHandler(Enqueue, (old, now) => { Enqueue(old); Enqueue(now); }, Enqueue);
         pods.AddHandler(EnqueueServices, PodUpdated, EnqueueServices);
@@ -85,12 +85,12 @@ public sealed class EndpointSliceController : KeyedController
     private async Task WriteWithBackoffAsync(Service service, EndpointSlicePlan plan, CancellationToken cancellationToken)
     {
         var client = Client.Resource<EndpointSlice>();
-        if (plan.Create.Count > 0) _backoff.RequireElapsed(service);
+        if (plan.Create.Count > 0) _creation.RequireElapsed(service);
         foreach (var slice in plan.Create)
         {
             var stored = await client.CreateAsync(slice, cancellationToken);
             if (!stored.IsControlledBy(service) || !IsManaged(stored) || KeyOfService(stored) != service.Key)
-                _backoff.Failed(service, "admission changes the owner or the labels of new slices");
+                _creation.Failed(service, "admission changes the owner or the labels of new slices");
         }
 
         await WriteAsync(client, plan with { Create = [] }, cancellationToken);

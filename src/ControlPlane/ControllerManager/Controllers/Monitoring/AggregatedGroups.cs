@@ -20,7 +20,7 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     private const int LargestObject = 64 * 1024;
 
     /// <summary>For the log messages about objects whose owners are not kept.</summary>
-    public LogRate Messages { get; } = new();
+    public Machinery.Limits.KeyedRate<bool> Messages { get; } = ResponseLimits.NewLogRate(TimeProvider.System);
 
     /// <summary>Runs one monitor at a time, and returns the thread to the pool after each event or read. Monitors that decode large
     /// responses or wait for a controller's lock would otherwise occupy the threads of all controllers.</summary>

@@ -139,7 +139,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 
     private void LogReduced(string key, string reason)
     {
-        if (_limits!.Messages.Allows(_time))
+        if (_limits!.Messages.TryTake(true))
             _log.ObjectReduced(Resource.GroupResource.ToString(), LongText.Shorten(key, 200), LongText.Shorten(reason, 200));
     }
 

@@ -3,20 +3,31 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Limits;
 
-namespace MiniKube.Machinery.Controllers.Ownership;
+namespace MiniKube.Machinery.Controllers.Protections;
 
 /// <summary>Slows down an owner that keeps creating objects because admission or binding changes them so that they do not count as its
 /// own. Safe for concurrent use.</summary>
 /// <param name="longest">The longest delay. The default is a day, far longer than after failures, because such objects accumulate.</param>
-public sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null)
+internal sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null) : ICreationPolicy
 {
+    private static readonly Limit Delay = new("creation-backoff", 24 * 60 * 60, "seconds")
+    {
+        Amount = "a wait from 1 second, doubling up to a day",
+        Rule = "An owner whose new pods, ReplicaSets or EndpointSlices are changed by admission or binding so that they do not count as its "
+            + "own waits before it creates the next ones, and gets a warning. A change of its spec ends the wait. A DaemonSet waits only "
+            + "for the affected nodes, and a Service at most a minute.",
+        InKubernetes = "The controller creates objects without end, as fast as its rate of requests allows.",
+    };
+
     private const string LabelsChanged = "`selector` does not match the labels of newly created objects";
 
     /// <summary>An object that is created this long after the end of a delay is not a replacement.</summary>
     private static readonly TimeSpan ResetAfter = TimeSpan.FromMinutes(10);
 
-    private readonly RetryBackoff _delays = new(TimeSpan.FromSeconds(1), longest ?? TimeSpan.FromDays(1));
+    private readonly RetryBackoff _delays = new(TimeSpan.FromSeconds(1), longest ?? TimeSpan.FromSeconds(Delay.Max));
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Owner, string? Node), Round> _rounds = [];
 
@@ -50,7 +61,8 @@ public sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null)
     /// <exception cref="StatusException">The owner has to wait.</exception>
     public void RequireElapsed(IKubeObject owner, string? node = null)
     {
-        if ((ReasonToWait(owner, null) ?? ReasonToWait(owner, node)) is { } problem) throw ApiErrors.BadRequest($"back-off: {problem}");
+        if ((ReasonToWait(owner, null) ?? ReasonToWait(owner, node)) is { } problem)
+            throw ApiErrors.BadRequest(Delay.Refuse($"back-off: {problem}"));
     }
 
     /// <summary>The problem that delays objects for the node or, without a node, all objects. Null if there is no delay.</summary>
