@@ -2,12 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>The controller manager keeps pods without some members (<c>KeptPods.cs</c>), so the code that it runs must not read them. If a
-/// controller needs one of them, keep it there.</summary>
+/// <summary>The controller manager keeps pods without some members (<c>PodTrimming.cs</c>), so the code that it runs must not read them.
+/// If a controller needs one of them, keep it there.</summary>
 public sealed partial class DroppedPodMemberTests
 {
     private static readonly string[] Folders =
-        ["src/ControlPlane/ControllerManager/Controllers/", "src/Machinery/Controllers/", "src/Machinery/Api/Rules/"];
+    [
+        "src/ControlPlane/ControllerManager/Controllers/", "src/ControlPlane/ControllerManager/Protections/",
+        "src/Machinery/Controllers/", "src/Machinery/Api/Rules/",
+    ];
 
     // PodContainers only copies the mounts of ephemeral containers.
     [Fact]

@@ -21,9 +21,8 @@ internal static partial class ControllerManagerLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Resource} {Key} is counted, but will not be garbage-collected: {Reason}")]
     public static partial void ObjectReduced(this ILogger log, string resource, string key, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning,
-        Message = "Garbage collector: watching only the first {Most} resources of the aggregated API group {Group}")]
-    public static partial void TooManyResources(this ILogger log, string group, int most);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Garbage collector: {Problem}")]
+    public static partial void TooManyResources(this ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Information,
         Message = "Deleting {Resource} {Name}, whose owners are gone, with propagation {Propagation}")]

@@ -5,12 +5,16 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
+using MiniKube.ControlPlane.ControllerManager.Protections;
+using MiniKube.ControlPlane.ControllerManager.Protections.GarbageCollection;
+using MiniKube.ControlPlane.ControllerManager.Protections.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -40,7 +44,8 @@ public sealed class AggregatedServerTests
     {
         var items = Enumerable.Range(10_000, 200).Select(i => item.Replace("#", $"{i}", StringComparison.Ordinal));
         await using var client = InMemoryApi.Client("test", new Server(inWatch ? List([]) : List(items), string.Join('\n', items)));
-        var (limits, seen, gone) = (new GroupLimits(new MetadataBudget(61_000), new MetadataBudget(61_000)), 0, 0);
+        var limits = new GroupLimits(new MetadataBudget(61_000), new MetadataBudget(61_000), TimeProvider.System, NullLogger.Instance);
+        var (seen, gone) = (0, 0);
         var monitor = new ResourceMonitor(client, Things, limits, [], _ => seen++, _ => gone++, new FakeTimeProvider(),
             NullLogger.Instance, default);
         using var late = new CancellationTokenSource(Patience);
@@ -57,7 +62,8 @@ public sealed class AggregatedServerTests
     {
         const string Item = """{"metadata":{"uid":"u"}}""";
         await using var client = InMemoryApi.Client("test", new Server(List([Item]), $$"""{"type":"ADDED","object":{{Item}} }""" + "\n"));
-        var (limits, calls) = (new GroupLimits(new MetadataBudget(), new MetadataBudget()), Channel.CreateUnbounded<TaskScheduler>());
+        var limits = new GroupLimits(new MetadataBudget(), new MetadataBudget(), TimeProvider.System, NullLogger.Instance);
+        var calls = Channel.CreateUnbounded<TaskScheduler>();
         var monitor = new ResourceMonitor(client, Things, limits, [], _ => calls.Writer.TryWrite(TaskScheduler.Current), _ => { },
             new FakeTimeProvider(), NullLogger.Instance, default);
         using var late = new CancellationTokenSource(Patience);
@@ -84,9 +90,9 @@ public sealed class AggregatedServerTests
         await using var client = InMemoryApi.Client("test",
             new Server(List(Enumerable.Range(0, 2 * Many).Select(i => $$$"""{"metadata":{"uid":"{{{i}}}"}}""")), ""));
         using var stop = new CancellationTokenSource(Patience);
-        var counts = new ObjectCounts(client, _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
+        var counts = new ObjectCounts(client, Composed.MonitorGuard(), _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
         Assert.Null(await counts.CountAsync("things.example.com", "default", stop.Token));
-        var content = await new NamespaceContentDeleter(client).DeleteAsync("default", stop.Token);
+        var content = await new NamespaceContentDeleter(client, new ContentLimits()).DeleteAsync("default", stop.Token);
         Assert.InRange(Assert.Single(content.Remaining).Value, 1, 3 * Many / 2);
         await stop.CancelAsync();
     }
@@ -96,7 +102,7 @@ public sealed class AggregatedServerTests
     {
         await using var client = InMemoryApi.Client("test", new Server(List(["""{"metadata":{"namespace":"default","uid":"u"}}"""]), ""));
         using var stop = new CancellationTokenSource(Patience);
-        var counts = new ObjectCounts(client, _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
+        var counts = new ObjectCounts(client, Composed.MonitorGuard(), _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
         Assert.Equal(0, await counts.CountAsync("things.other.example.com", "default", stop.Token));
         await stop.CancelAsync();
     }
@@ -107,7 +113,7 @@ public sealed class AggregatedServerTests
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
             new KubeClientOptions { Handler = new Server(List(Enumerable.Repeat("{}", 500)), ""), MaxResponseBytes = 1000 });
         await Assert.ThrowsAsync<HttpRequestException>(() => client.Metadata(Things).GetAsync(null, "a", default));
-        Assert.Empty((await new NamespaceContentDeleter(client).DeleteAsync("default", default)).Failures);
+        Assert.Empty((await new NamespaceContentDeleter(client, new ContentLimits()).DeleteAsync("default", default)).Failures);
     }
 
     [Fact]
@@ -119,7 +125,7 @@ public sealed class AggregatedServerTests
         await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
             new MetricRegistry(), time, logs);
         using var stop = new CancellationTokenSource();
-        var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
+        var running = context.RunAsync([new ControllerEntry("garbage-collector", Composed.Collector)], stop.Token);
         await server.Asked.Task.WaitAsync(Patience);
 
         // Nor do users who name such owners in their own objects.
@@ -132,7 +138,7 @@ public sealed class AggregatedServerTests
         await api.UntilAsync(() => api.All("configmaps").Count == 10, "the last ConfigMap is collected");
         await stop.CancelAsync();
         await running;
-        Assert.Equal(GroupLimits.Resources, server.Listed.Distinct().Count());
+        Assert.Equal(AggregatedGroups.MaxResources, server.Listed.Distinct().Count());
         Assert.False(server.HadSeveralWaiting);
     }
 
@@ -181,7 +187,7 @@ public sealed class AggregatedServerTests
     public async Task A_namespace_is_not_empty_if_the_deletion_of_its_objects_is_refused(HttpStatusCode refusal)
     {
         await using var client = InMemoryApi.Client("test", new Server(List(["""{"metadata":{"name":"a"}}"""]), "", refusal));
-        Assert.False((await new NamespaceContentDeleter(client).DeleteAsync("shop", default)).IsGone);
+        Assert.False((await new NamespaceContentDeleter(client, new ContentLimits()).DeleteAsync("shop", default)).IsGone);
     }
 
     [Fact]

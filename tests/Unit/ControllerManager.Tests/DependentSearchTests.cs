@@ -1,9 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
+using MiniKube.ControlPlane.ControllerManager.Protections.GarbageCollection;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
@@ -73,7 +75,8 @@ public sealed class DependentSearchTests
     {
         await using var client = InMemoryApi.Client("test", new Server(answer, items));
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, _time,
+        var groups = Composed.MonitorGuard(_time);
+        var monitors = new ResourceMonitors(client, groups, _ => { }, (_, _) => { }, (_, _) => { }, _ => Task.CompletedTask, _time,
             NullLogger.Instance);
         var monitoring = monitors.RunAsync(stop.Token);
         await monitors.Synced.WaitAsync(stop.Token);
@@ -85,7 +88,7 @@ public sealed class DependentSearchTests
                 new() { Namespace = "default", Name = uid, Uid = uid, DeletionTimestamp = _time.GetUtcNow(), Finalizers = ["orphan"] }));
         }
 
-        var search = new DependentSearch(client, monitors, _graph, _ => finished.TrySetResult(), _time, NullLogger.Instance);
+        var search = new DependentSearch(client, monitors, groups, _graph, _ => finished.TrySetResult(), _time, NullLogger.Instance);
         var searching = search.RunAsync(stop.Token);
         search.Request(_graph.Find("owner")!, TimeSpan.Zero);
         await finished.Task.WaitAsync(stop.Token);

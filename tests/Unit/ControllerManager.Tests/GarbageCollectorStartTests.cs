@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Meta;
@@ -83,7 +84,7 @@ public sealed class GarbageCollectorStartTests
         var informers = new InformerFactory(informerClient, NullLoggerFactory.Instance, _time);
         await using var context = new ControllerContext(informers, _api.Client, new MetricRegistry(), _time, NullLoggerFactory.Instance);
         using var stop = new CancellationTokenSource();
-        var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
+        var running = context.RunAsync([new ControllerEntry("garbage-collector", Composed.Collector)], stop.Token);
         try
         {
             await meanwhile();

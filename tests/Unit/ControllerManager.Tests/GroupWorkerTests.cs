@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Meta;
@@ -185,7 +186,7 @@ public sealed partial class GroupWorkerTests
         await using var context = new ControllerContext(new InformerFactory(client, logs, _time), name => InMemoryApi.Client(name, server),
             new MetricRegistry(), _time, logs);
         using var stop = new CancellationTokenSource();
-        var running = context.RunAsync([new ControllerEntry("test", c => new GarbageCollector(c))], stop.Token);
+        var running = context.RunAsync([new ControllerEntry("test", Composed.Collector)], stop.Token);
         try
         {
             await test();

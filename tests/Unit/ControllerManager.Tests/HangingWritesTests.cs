@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
@@ -19,7 +20,7 @@ public sealed class HangingWritesTests
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     [Fact]
-    public Task Namespaces() => OtherIsWrittenAsync(c => new NamespaceController(c), async (client, name) =>
+    public Task Namespaces() => OtherIsWrittenAsync(Composed.Namespaces, async (client, name) =>
     {
         await client.Resource<Namespace>().CreateAsync(new Namespace { Metadata = new() { Name = name } }, default);
         await client.Resource<Namespace>().DeleteAsync(null, name, null, default);

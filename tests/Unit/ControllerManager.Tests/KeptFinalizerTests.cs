@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
@@ -26,7 +27,7 @@ public sealed class KeptFinalizerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public Task Pods(bool hasJob) => IsRepeatedAsync(c => new JobController(c), async client =>
+    public Task Pods(bool hasJob) => IsRepeatedAsync(Composed.Jobs, async client =>
     {
         var spec = new JobSpec { Completions = 1, Selector = new() { MatchLabels = App }, Template = Template("v1") };
         var job = new Job { Metadata = Kept with { Name = "job" }, Spec = spec };
@@ -52,7 +53,7 @@ public sealed class KeptFinalizerTests
     });
 
     [Fact]
-    public Task Namespaces() => IsRepeatedAsync(c => new NamespaceController(c), async client =>
+    public Task Namespaces() => IsRepeatedAsync(Composed.Namespaces, async client =>
     {
         var kept = new Namespace { Metadata = new() { Name = "kept", Finalizers = ["a/b"] }, Spec = new() { Finalizers = ["kubernetes"] } };
         await client.Resource<Namespace>().CreateAsync(kept, default);
@@ -62,7 +63,7 @@ public sealed class KeptFinalizerTests
     [Theory]
     [InlineData("orphan")]
     [InlineData("foregroundDeletion")]
-    public Task Owners(string finalizer) => IsRepeatedAsync(c => new GarbageCollector(c), async client =>
+    public Task Owners(string finalizer) => IsRepeatedAsync(Composed.Collector, async client =>
     {
         await client.Resource<ConfigMap>().CreateAsync(new() { Metadata = Kept with { Finalizers = [finalizer] } }, default);
         await client.Resource<ConfigMap>().DeleteAsync("default", "kept", null, default);

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
+using MiniKube.ControlPlane.ControllerManager.Protections.Monitoring;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Client.Rest;

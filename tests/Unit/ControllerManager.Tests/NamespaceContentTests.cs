@@ -1,6 +1,7 @@
 using System.Net;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
+using MiniKube.ControlPlane.ControllerManager.Protections;
 
 namespace MiniKube.ControllerManager.Tests;
 
@@ -49,7 +50,7 @@ public sealed class NamespaceContentTests
     {
         using var server = new Server(code, "404 page not found") { Change = ($"\"{before}\"", $"\"{after}\"") };
         await using var client = InMemoryApi.Client("test", server);
-        Assert.Equal(isGone, (await new NamespaceContentDeleter(client).DeleteAsync("shop", default)).IsGone);
+        Assert.Equal(isGone, (await new NamespaceContentDeleter(client, new ContentLimits()).DeleteAsync("shop", default)).IsGone);
     }
 
     [Fact]
@@ -69,7 +70,7 @@ public sealed class NamespaceContentTests
     private static async Task<string> MessageAsync(Server server)
     {
         await using var client = InMemoryApi.Client("test", server);
-        var content = await new NamespaceContentDeleter(client).DeleteAsync("shop", default);
+        var content = await new NamespaceContentDeleter(client, new ContentLimits()).DeleteAsync("shop", default);
         Assert.False(content.IsGone);
         return Assert.Single(NamespaceConditions.For(content, null, Scenario.Now), c => c.Status == "True").Message!;
     }

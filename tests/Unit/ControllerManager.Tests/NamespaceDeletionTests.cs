@@ -1,5 +1,6 @@
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
+using MiniKube.ControlPlane.ControllerManager.Protections;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -22,10 +23,10 @@ public sealed class NamespaceDeletionTests
         await using var client = InMemoryApi.Client("test", server);
         var objects = client.Metadata(BuiltInResources.Of<ConfigMap>());
 
-        var summary = await ContentSummary.ReadAsync(objects, "shop", default);
+        var summary = await ContentSummary.ReadAsync(objects, "shop", new ContentLimits(), default);
 
         Assert.Equal((2000, 2000), (summary.Count, summary.Finalizers["all"]));
-        Assert.Equal((ContentSummary.MostNames, ContentSummary.MostFinalizers), (summary.Names.Count, summary.Finalizers.Count));
+        Assert.Equal((ContentLimits.MostNames, ContentLimits.MostFinalizers), (summary.Names.Count, summary.Finalizers.Count));
         Assert.Empty((await objects.Discarding().ListAsync("shop", null, default)).Items);
     }
 
@@ -34,7 +35,7 @@ public sealed class NamespaceDeletionTests
     {
         using var server = new Server("""{"items":[{"metadata":{"name":"a","deletionTimestamp":"2000-01-01T00:00:00Z"}}]}""");
         await using var client = InMemoryApi.Client("test", server);
-        var deleter = new NamespaceContentDeleter(client);
+        var deleter = new NamespaceContentDeleter(client, new ContentLimits());
 
         var passes = Enumerable.Range(0, 100).Select(i => deleter.DeleteAsync($"n{i}", default)).ToList();
         server.Discovery.SetResult();
@@ -48,7 +49,7 @@ public sealed class NamespaceDeletionTests
     {
         var api = new InMemoryApi();
         await using var client = api.Client("test");
-        var (services, deleter) = (client.Resource<Service>(), new NamespaceContentDeleter(client));
+        var (services, deleter) = (client.Resource<Service>(), new NamespaceContentDeleter(client, new ContentLimits()));
         var metadata = new ObjectMeta { Namespace = "default", Name = "a" };
         await client.Resource<ResourceQuota>().CreateAsync(new() { Metadata = metadata }, default);
         await services.CreateAsync(new() { Metadata = metadata with { Finalizers = ["example.com/keep"] } }, default);

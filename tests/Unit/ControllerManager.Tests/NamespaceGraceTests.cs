@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.Machinery.Api.Types.Core;
@@ -22,7 +23,7 @@ public sealed class NamespaceGraceTests
         await client.Resource<ConfigMap>().CreateAsync(new() { Metadata = new() { Namespace = "shop", Name = "a" } }, default);
         await client.Resource<Namespace>().DeleteAsync(null, "shop", null, default);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        var running = context.RunAsync([new ControllerEntry("test", c => new NamespaceController(c))], stop.Token);
+        var running = context.RunAsync([new ControllerEntry("test", Composed.Namespaces)], stop.Token);
 
         // On a slow machine, more time passes before the content is gone, but never less.
         for (; api.All("configmaps").Count > 0; await Task.Delay(50, stop.Token)) time.Advance(TimeSpan.FromMilliseconds(100));

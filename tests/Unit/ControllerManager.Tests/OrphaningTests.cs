@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Meta;
@@ -125,7 +126,7 @@ public sealed class OrphaningTests
         using var server = new Secrets(_api, answer);
         await using var context = new ControllerContext(new InformerFactory(client, logs, time), Connect, new MetricRegistry(), time, logs);
         using var stop = new CancellationTokenSource();
-        var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
+        var running = context.RunAsync([new ControllerEntry("garbage-collector", Composed.Collector)], stop.Token);
         try
         {
             await _api.UntilAsync(() => _api.All("configmaps").Count == 0, "the deletion of the owner");

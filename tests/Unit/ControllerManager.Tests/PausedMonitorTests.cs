@@ -2,10 +2,12 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
+using MiniKube.ControlPlane.ControllerManager.Protections.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -31,7 +33,7 @@ public sealed class PausedMonitorTests
         using var server = new Things(_api, ("owner", """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"]"""),
             ("marker", OwnedBy("unlisted")), (Things.TooLong, OwnedBy("none")), ("dependent", OwnedBy("owner")));
         await using var client = _api.Client("test");
-        await RunAsync(server, c => new GarbageCollector(c), async () =>
+        await RunAsync(server, Composed.Collector, async () =>
         {
             await server.AskedForUnlisted.Task.WaitAsync(Patience);
             Assert.Empty(server.Patched);
@@ -60,8 +62,8 @@ public sealed class PausedMonitorTests
         var things = new ResourceType { Group = "example.com", Version = "v1", Kind = "Thing", Plural = "things" };
         var (seen, logged) = (new List<PartialObject>(), new ConcurrentQueue<string>());
         using var log = new ListLog(logged);
-        var monitor = new ResourceMonitor(client, things, new GroupLimits(new MetadataBudget(), new MetadataBudget()), [], seen.Add,
-            _ => { }, _time, log, default);
+        var limits = new GroupLimits(new MetadataBudget(), new MetadataBudget(), _time, log);
+        var monitor = new ResourceMonitor(client, things, limits, [], seen.Add, _ => { }, _time, log, default);
 
         await monitor.Synced.WaitAsync(Patience);
         await monitor.StopAsync();
@@ -83,11 +85,29 @@ public sealed class PausedMonitorTests
             Metadata = new ObjectMeta { Namespace = "default", Name = "quota" },
             Spec = new ResourceQuotaSpec { Hard = new Dictionary<string, Quantity> { [Constraint] = Quantity.FromValue(5) } },
         }, default);
-        await RunAsync(server, c => new ResourceQuotaController(c), async () =>
+        await RunAsync(server, Composed.Quotas, async () =>
         {
             await _api.UntilAsync(() => Used() == "0", "the quota has a status");
             await ResumeAsync(server, () => Used() == "1");
         });
+
+        string? Used() => _api.All("resourcequotas").Single()["status"]?["used"]?[Constraint]?.ToString();
+    }
+
+    [Fact]
+    public async Task Without_protections_a_quota_counts_an_object_that_would_pause_the_monitor()
+    {
+        const string Constraint = "count/things.example.com";
+        using var server = new Things(_api, ("a", OwnedBy("none")), (Things.TooLong, OwnedBy("none")));
+        await using var client = _api.Client("test");
+        await client.Resource<ResourceQuota>().CreateAsync(new ResourceQuota
+        {
+            Metadata = new ObjectMeta { Namespace = "default", Name = "quota" },
+            Spec = new ResourceQuotaSpec { Hard = new Dictionary<string, Quantity> { [Constraint] = Quantity.FromValue(5) } },
+        }, default);
+        await RunAsync(server, c => Composed.Create("resourcequota-controller", c, Composed.Options(protections: false)),
+            () => _api.UntilAsync(() => Used() is not null, "the quota has a status"));
+        Assert.Equal("2", Used());
 
         string? Used() => _api.All("resourcequotas").Single()["status"]?["used"]?[Constraint]?.ToString();
     }
@@ -99,7 +119,7 @@ public sealed class PausedMonitorTests
         var owner = await CreateOrphaningAsync(client, "first");
         using var server = new Things(_api,
             ("hanging", $$""" "ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"first","uid":"{{owner.Uid}}"}]"""));
-        await RunAsync(server, c => new GarbageCollector(c), async () =>
+        await RunAsync(server, Composed.Collector, async () =>
         {
             await server.Hangs.Task.WaitAsync(Patience);
             await CreateOrphaningAsync(client, "second");
@@ -122,7 +142,7 @@ public sealed class PausedMonitorTests
         await client.Resource<ConfigMap>().CreateAsync(
             new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = "a", OwnerReferences = [reference] } }, default);
         using var server = new Things(_api, ("owner", """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"]"""));
-        await RunAsync(server, c => new GarbageCollector(c), () => ResumeAsync(server, () => server.Patched.Contains("owner")));
+        await RunAsync(server, Composed.Collector, () => ResumeAsync(server, () => server.Patched.Contains("owner")));
         Assert.Equal([reference], (await client.Resource<ConfigMap>().GetAsync("default", "a", default)).Metadata!.OwnerReferences);
     }
 
@@ -132,7 +152,7 @@ public sealed class PausedMonitorTests
         await using var client = _api.Client("test");
         using var server = new Things(_api);
         await CreateAsync("kept", "v1beta1");
-        await RunAsync(server, c => new GarbageCollector(c), async () =>
+        await RunAsync(server, Composed.Collector, async () =>
         {
             await ResumeAsync(server, () => server.PoolReads > 0);
             await CreateAsync("collected", "v1");

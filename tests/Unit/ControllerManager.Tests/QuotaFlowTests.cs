@@ -47,7 +47,7 @@ public sealed class QuotaFlowTests
         using var stop = new CancellationTokenSource();
         var hard = new Dictionary<string, Quantity> { ["configmaps"] = new("5") };
         for (var i = 0; i < 5; i++) await AddAsync("slow", $"q{i}");
-        var running = context.RunAsync([new ControllerEntry("quota", c => new ResourceQuotaController(c))], stop.Token);
+        var running = context.RunAsync([new ControllerEntry("quota", Composed.Quotas)], stop.Token);
         await webhook.Called;
 
         await AddAsync("default", "q");
@@ -113,7 +113,7 @@ public sealed class QuotaFlowTests
             new ResourceQuota { Metadata = new() { Namespace = "default", Name = "q" }, Spec = new() { Hard = hard } }, default);
         await quotas.UpdateStatusAsync(quota with { Status = new() { Hard = hard, Used = hard } }, default);
         using var stop = new CancellationTokenSource();
-        var running = context.RunAsync([new ControllerEntry("quota", c => new ResourceQuotaController(c))], stop.Token);
+        var running = context.RunAsync([new ControllerEntry("quota", Composed.Quotas)], stop.Token);
 
         await AdvanceUntilAsync(time, () => (string?)api.All("resourcequotas")[0]["status"]!["used"]![Constraint] == "0");
 
@@ -128,7 +128,7 @@ public sealed class QuotaFlowTests
         using var server = new RemovedThings(new InMemoryApi(), time);
         await using var client = InMemoryApi.Client("test", server);
         using var stop = new CancellationTokenSource();
-        var counts = new ObjectCounts(client, _ => { }, after => delay = after, time, NullLogger.Instance);
+        var counts = new ObjectCounts(client, Composed.MonitorGuard(), _ => { }, after => delay = after, time, NullLogger.Instance);
         var running = Task.WhenAll(counts.RunAsync(stop.Token), counts.CountAsync("things.example.com", "default", stop.Token));
 
         await AdvanceUntilAsync(time, () => delay is not null);
@@ -146,7 +146,7 @@ public sealed class QuotaFlowTests
     {
         using var server = new UnavailableGroup(new InMemoryApi());
         await using var client = InMemoryApi.Client("test", server);
-        var counts = new ObjectCounts(client, _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
+        var counts = new ObjectCounts(client, Composed.MonitorGuard(), _ => { }, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
         Assert.Equal(expected, await counts.CountAsync(resource, "default", default));
     }
 

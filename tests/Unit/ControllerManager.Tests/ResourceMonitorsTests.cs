@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Meta;
@@ -20,8 +21,9 @@ public sealed class ResourceMonitorsTests
         await using var client = new InMemoryApi().Client("test");
         await client.Resource<APIService>().CreateAsync(new APIService { Metadata = new ObjectMeta { Name = "v1.example.com" } }, default);
         using var stop = new CancellationTokenSource();
-        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { },
-            (_, _) => Task.FromResult(Interlocked.Increment(ref discoveries)), time, NullLogger.Instance);
+        var monitors = new ResourceMonitors(client, Composed.MonitorGuard(),
+            _ => { }, (_, _) => { }, (_, _) => { },
+            _ => Task.FromResult(Interlocked.Increment(ref discoveries)), time, NullLogger.Instance);
         var running = monitors.RunAsync(stop.Token);
         await monitors.Synced;
 
@@ -42,7 +44,8 @@ public sealed class ResourceMonitorsTests
         var (server, time) = (new FailingDiscovery(new InMemoryApi()), new FakeTimeProvider());
         await using var client = InMemoryApi.Client("test", server);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, time,
+        var monitors = new ResourceMonitors(client, Composed.MonitorGuard(),
+            _ => { }, (_, _) => { }, (_, _) => { }, _ => Task.CompletedTask, time,
             NullLogger.Instance);
         var running = monitors.RunAsync(stop.Token);
         await monitors.Synced;
@@ -66,8 +69,9 @@ public sealed class ResourceMonitorsTests
         await client.Resource<Event>().CreateAsync(new Event { Metadata = new ObjectMeta { Namespace = "default", Name = "e" } }, default);
         using var stop = new CancellationTokenSource();
         var seen = new ConcurrentQueue<string>();
-        var monitors = new ResourceMonitors(client, o => seen.Enqueue(o.Resource.GroupResource.ToString()), (_, _) => { }, (_, _) => { },
-            (_, _) => Task.CompletedTask, new FakeTimeProvider(), NullLogger.Instance);
+        var monitors = new ResourceMonitors(client, Composed.MonitorGuard(),
+            o => seen.Enqueue(o.Resource.GroupResource.ToString()), (_, _) => { }, (_, _) => { },
+            _ => Task.CompletedTask, new FakeTimeProvider(), NullLogger.Instance);
         var running = monitors.RunAsync(stop.Token);
         await monitors.Synced;
 
@@ -85,8 +89,9 @@ public sealed class ResourceMonitorsTests
         await using var client = InMemoryApi.Client("test", server);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var seen = new ConcurrentQueue<(string, bool)>();
-        var monitors = new ResourceMonitors(client, o => seen.Enqueue((o.Resource.Kind, o.Resource.Namespaced)), (_, _) => { },
-            (_, _) => { }, (_, _) => Task.CompletedTask, time, NullLogger.Instance);
+        var monitors = new ResourceMonitors(client, Composed.MonitorGuard(),
+            o => seen.Enqueue((o.Resource.Kind, o.Resource.Namespaced)), (_, _) => { },
+            (_, _) => { }, _ => Task.CompletedTask, time, NullLogger.Instance);
         var running = monitors.RunAsync(stop.Token);
         await monitors.Synced;
 
@@ -104,8 +109,9 @@ public sealed class ResourceMonitorsTests
         await using var client = InMemoryApi.Client("test", server);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var seen = 0;
-        var monitors = new ResourceMonitors(client, _ => Interlocked.Increment(ref seen), (_, _) => { }, (_, _) => { },
-            (_, _) => Task.CompletedTask, time, NullLogger.Instance);
+        var monitors = new ResourceMonitors(client, Composed.MonitorGuard(),
+            _ => Interlocked.Increment(ref seen), (_, _) => { }, (_, _) => { },
+            _ => Task.CompletedTask, time, NullLogger.Instance);
         var running = monitors.RunAsync(stop.Token);
         await monitors.Synced;
 
@@ -125,7 +131,8 @@ public sealed class ResourceMonitorsTests
         var (server, time) = (new LargeObjects(new InMemoryApi(), count: 0), new TimerLog());
         await using var client = InMemoryApi.Client("test", server);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, time,
+        var monitors = new ResourceMonitors(client, Composed.MonitorGuard(),
+            _ => { }, (_, _) => { }, (_, _) => { }, _ => Task.CompletedTask, time,
             NullLogger.Instance);
         var running = monitors.RunAsync(stop.Token);
         await monitors.Synced;
@@ -145,7 +152,8 @@ public sealed class ResourceMonitorsTests
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
             new KubeClientOptions { Handler = server, UserAgent = "test", TimeProvider = new FakeTimeProvider() });
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        var monitors = new ResourceMonitors(client, _ => { }, (_, _) => { }, (_, _) => { }, (_, _) => Task.CompletedTask, time,
+        var monitors = new ResourceMonitors(client, Composed.MonitorGuard(),
+            _ => { }, (_, _) => { }, (_, _) => { }, _ => Task.CompletedTask, time,
             NullLogger.Instance);
         var running = monitors.RunAsync(stop.Token);
         await monitors.Synced;

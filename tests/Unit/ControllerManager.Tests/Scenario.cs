@@ -9,6 +9,8 @@ namespace MiniKube.ControllerManager.Tests;
 /// <summary>Short ways to write down objects.</summary>
 internal static class Scenario
 {
+    private static readonly ObjectReader Reader = KeptPods.Reader;
+
     public static readonly DateTimeOffset Now = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
 
     public static Pod Pod(string name, bool ready = true, string? node = "node-1", string phase = "Running",
@@ -47,7 +49,7 @@ internal static class Scenario
             };
 
     /// <summary>A pod as the controllers get it from their informer.</summary>
-    public static Pod AsKept(Pod pod) => KeptPods.Reader.Read<Pod>(ApiJson.Serialize(pod));
+    public static Pod AsKept(Pod pod) => Reader.Read<Pod>(ApiJson.Serialize(pod));
 
     public static Pod Deleting(this Pod pod) => pod with { Metadata = pod.Metadata! with { DeletionTimestamp = Now } };
 

@@ -6,13 +6,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.CronJobs;
 using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
-using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSliceMirroring;
-using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 using MiniKube.ControlPlane.ControllerManager.Controllers.EphemeralVolumes;
-using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
-using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
-using MiniKube.ControlPlane.ControllerManager.Controllers.LegacyEndpoints;
-using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeTtl;
@@ -20,7 +14,6 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodGc;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ReplicaSets;
-using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 using MiniKube.ControlPlane.ControllerManager.Controllers.RootCertificates;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ServiceAccounts;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ServiceCidrs;
@@ -36,22 +29,25 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers;
 public static class ControllerTable
 {
     public static IReadOnlyList<ControllerEntry> For(ControllerManagerOptions options) =>
+        For(options, new GuardedControllers(options.Process.Protections));
+
+    private static IReadOnlyList<ControllerEntry> For(ControllerManagerOptions options, GuardedControllers guarded) =>
     [
         new("deployment-controller", c => new DeploymentController(c)),
         new("replicaset-controller", c => new ReplicaSetController(c)),
         new("replicationcontroller-controller", c => new ReplicationControllers(c)),
         new("statefulset-controller", c => new StatefulSetController(c)),
         new("daemonset-controller", c => new DaemonSetController(c)),
-        new("job-controller", c => new JobController(c)),
+        new("job-controller", guarded.Jobs),
         new("ttl-after-finished-controller", c => new TtlAfterFinishedController(c)),
         new("cronjob-controller", c => new CronJobController(c)),
         new("horizontal-pod-autoscaler-controller", c => new PodAutoscalerController(c, options.Autoscaler)),
         new("disruption-controller", c => new DisruptionController(c)),
-        new("endpointslice-controller", c => new EndpointSliceController(c, options.MaxEndpointsPerSlice)),
-        new("endpointslice-mirroring-controller", c => new EndpointSliceMirroringController(c)),
+        new("endpointslice-controller", c => guarded.EndpointSlices(c, options.MaxEndpointsPerSlice)),
+        new("endpointslice-mirroring-controller", guarded.MirroredSlices),
         new("service-cidr-controller", c => new ServiceCidrController(c)),
-        new("endpoints-controller", c => new EndpointsController(c)),
-        new("resourcequota-controller", c => new ResourceQuotaController(c)),
+        new("endpoints-controller", guarded.Endpoints),
+        new("resourcequota-controller", guarded.ResourceQuotas),
         new("serviceaccount-controller", c => new ServiceAccountController(c)),
         new("serviceaccount-token-controller", c => new TokenSecretController(c, options.RootCaFile)),
         new("bootstrap-signer-controller", c => new BootstrapSigner(c, options.RootCaFile)),
@@ -64,8 +60,8 @@ public static class ControllerTable
         new("node-lifecycle-controller", c => new NodeLifecycleController(c, options)),
         new("ttl-controller", c => new NodeTtlController(c)),
         new("taint-eviction-controller", c => new TaintEvictionController(c)),
-        new("namespace-controller", c => new NamespaceController(c)),
-        new("garbage-collector-controller", c => options.EnableGarbageCollector ? new GarbageCollector(c) : null),
+        new("namespace-controller", guarded.Namespaces),
+        new("garbage-collector-controller", c => options.EnableGarbageCollector ? guarded.Collector(c) : null),
         new("clusterrole-aggregation-controller", c => new ClusterRoleAggregationController(c)),
         new("persistentvolume-binder-controller", c => new PersistentVolumeBinder(c)),
         new("persistentvolume-attach-detach-controller", c => new AttachDetachController(c)),

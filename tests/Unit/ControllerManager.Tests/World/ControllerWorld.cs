@@ -32,9 +32,10 @@ internal sealed class ControllerWorld : IAsyncDisposable
         var rights = new ControllerRights(Api);
         var informers = new InformerFactory(InMemoryApi.Client("informers", rights), NullLoggerFactory.Instance, TimeProvider.System,
             KeptPods.Reader);
-        _context = new ControllerContext(informers, name => InMemoryApi.Client(name, rights), new MetricRegistry(),
-            time ?? TimeProvider.System, NullLoggerFactory.Instance);
         options ??= new ControllerManagerOptions();
+        _context = new ControllerContext(informers, name => InMemoryApi.Client(name, rights), new MetricRegistry(),
+            time ?? TimeProvider.System, NullLoggerFactory.Instance)
+        { Policy = options.Process.Policy };
         var controllers = ControllerTable.For(options).Where(e => options.Process.IsEnabled(e.Name))
             .Select(e => e with { Create = c => e.Create(c) is { } controller ? new Paused(controller, _resumed.Task) : null });
         _running = _context.RunAsync(controllers, _stop.Token);

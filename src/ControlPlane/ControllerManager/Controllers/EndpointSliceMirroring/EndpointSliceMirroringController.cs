@@ -14,13 +14,14 @@ public sealed class EndpointSliceMirroringController : KeyedController
     private readonly ILister<Endpoints> _endpoints;
     private readonly ILister<Service> _services;
     private readonly ILister<EndpointSlice> _slices;
+    private readonly IEndpointGuard _guard;
 
-    public EndpointSliceMirroringController(ControllerContext context)
+    internal EndpointSliceMirroringController(ControllerContext context, IEndpointGuard guard)
         : base(context, "endpointslicemirroring-controller")
     {
         var (endpoints, services, slices) = (Watch<Endpoints>(), Watch<Service>(), Watch<EndpointSlice>());
         slices.AddIndex(ByEndpoints, s => IsMirror(s) ? [EndpointSliceController.KeyOfService(s)] : []);
-        (_endpoints, _services, _slices) = (endpoints.Lister, services.Lister, slices.Lister);
+        (_endpoints, _services, _slices, _guard) = (endpoints.Lister, services.Lister, slices.Lister, guard);
         EnqueueOnChange(endpoints);
         EnqueueOnChange(services);
         slices.AddHandler(Enqueue, (old, now) => { Enqueue(old); Enqueue(now); }, Enqueue);
@@ -41,7 +42,7 @@ public sealed class EndpointSliceMirroringController : KeyedController
         var write = ForEachAsync([plan with { Update = [], Delete = [] }, plan with { Create = [] }],
             part => EndpointSliceController.WriteAsync(client, part, cancellationToken));
         await StaleEndpoints.RemoveIfRefusedAsync(write, () => ForEachAsync(
-            MirrorPlan.WithoutOldAddresses(_endpoints.Get(key), _slices.ByIndex(ByEndpoints, key)),
+            _guard.CorrectMirrors(_slices.ByIndex(ByEndpoints, key), _endpoints.Get(key)),
             slice => client.UpdateAsync(slice, cancellationToken)));
     }
 

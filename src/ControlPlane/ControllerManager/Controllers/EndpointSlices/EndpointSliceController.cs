@@ -21,9 +21,10 @@ public sealed class EndpointSliceController : KeyedController
     private readonly ILister<Pod> _pods;
     private readonly ILister<Node> _nodes;
     private readonly ICreationPolicy _creation;
+    private readonly IEndpointGuard _guard;
     private readonly int _maxPerSlice;
 
-    public EndpointSliceController(ControllerContext context, int maxPerSlice)
+    internal EndpointSliceController(ControllerContext context, int maxPerSlice, IEndpointGuard guard)
         : base(context, "endpointslice-controller")
     {
         var services = Watch<Service>();
@@ -33,7 +34,7 @@ public sealed class EndpointSliceController : KeyedController
         slices.AddIndex(ByService, s => IsManaged(s) ? [KeyOfService(s)] : []);
         slices.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
-        _maxPerSlice = maxPerSlice;
+        (_maxPerSlice, _guard) = (maxPerSlice, guard);
         // The delay is short, because the Service gets no new endpoints meanwhile.
         _creation = context.Policy.NewCreationPolicy(context.Time, longestDelay: TimeSpan.FromMinutes(1));
         services.AddHandler(deleted: _creation.Forget);
@@ -79,7 +80,7 @@ public sealed class EndpointSliceController : KeyedController
     }
 
     private Task RemoveStaleAsync(string key, CancellationToken cancellationToken) => ForEachAsync(
-        _slices.ByIndex(ByService, key).Select(new StaleEndpoints(_pods).RemoveFrom).OfType<EndpointSlice>(),
+        _guard.Correct(_slices.ByIndex(ByService, key), _pods),
         slice => Client.Resource<EndpointSlice>().UpdateAsync(slice, cancellationToken));
 
     private async Task WriteWithBackoffAsync(Service service, EndpointSlicePlan plan, CancellationToken cancellationToken)

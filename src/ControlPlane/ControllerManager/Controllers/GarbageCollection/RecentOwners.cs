@@ -29,7 +29,7 @@ public readonly record struct OwnerIdentity(string Group, string Kind, string Na
 /// <summary>A set of the last few thousand owners that were added. Safe for concurrent use.</summary>
 public sealed class RecentOwners
 {
-    private const int Size = 5000;
+    public const int Size = 5000;
     private readonly Lock _gate = new();
     private readonly HashSet<OwnerIdentity> _known = [];
     private readonly Queue<OwnerIdentity> _order = new();
@@ -40,13 +40,14 @@ public sealed class RecentOwners
         lock (_gate) return _known.Contains(owner) || _known.Contains(owner with { Namespace = "" });
     }
 
-    public void Add(OwnerIdentity owner)
+    /// <returns>Whether the oldest owner was dropped.</returns>
+    public bool Add(OwnerIdentity owner)
     {
         lock (_gate)
         {
-            if (!_known.Add(owner)) return;
+            if (!_known.Add(owner)) return false;
             _order.Enqueue(owner);
-            if (_order.Count > Size) _known.Remove(_order.Dequeue());
+            return _order.Count > Size && _known.Remove(_order.Dequeue());
         }
     }
 

@@ -19,21 +19,20 @@ public sealed class JobController : KeyedController
 {
     private readonly ILister<Job> _jobs;
     private readonly OwnedObjects<Job, Pod> _pods;
-    private readonly PodEndTimes _ends = new();
+    private readonly PodEndTimes _ends;
 
     /// <summary>By key, the version of a Job that the last write of its status replaced.</summary>
     private readonly ConcurrentDictionary<string, string> _replaced = new(StringComparer.Ordinal);
 
-    public JobController(ControllerContext context)
+    public JobController(ControllerContext context, PodEndTimes ends)
         : base(context, "job-controller", retries: new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1)))
     {
         var jobs = Watch<Job>();
-        _jobs = jobs.Lister;
+        (_jobs, _ends) = (jobs.Lister, ends);
         _pods = WatchOwned<Job, Pod>(j => j.Spec?.Selector, JobPods.TrackingFinalizer);
         EnqueueOnChange(jobs);
         jobs.AddHandler(updated: (_, job) => { if (job.IsBeingDeleted) EnqueueOrphans(job); }, deleted: EnqueueOrphans);
         Watch<Pod>().AddHandler(EnqueueIfOrphan, (_, pod) => EnqueueIfOrphan(pod));
-        Watch<Pod>().AddHandler(pod => _ends.Observe(pod, Now), (_, pod) => _ends.Observe(pod, Now), _ends.Forget);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)

@@ -5,8 +5,8 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 
-/// <summary>Tracks when pods ended. A reported end time is capped at the time the pod was first observed as terminal. Otherwise the
-/// node could extend the back-off of a Job indefinitely. Thread-safe.</summary>
+/// <summary>Tells when pods ended. The time that a pod reports is capped at the time when it was first observed as terminal, if that is
+/// known. Thread-safe.</summary>
 public sealed class PodEndTimes
 {
     private readonly ConcurrentDictionary<string, DateTimeOffset> _firstSeen = new(StringComparer.Ordinal);

@@ -16,18 +16,19 @@ public sealed class EndpointsController : KeyedController
     private readonly ILister<Service> _services;
     private readonly ILister<Endpoints> _endpoints;
     private readonly ILister<Pod> _pods;
+    private readonly IEndpointGuard _guard;
 
     /// <summary>The resource version of each Service deletion that has not been reconciled yet, by key.</summary>
     private readonly ConcurrentDictionary<string, long> _deletions = new(StringComparer.Ordinal);
 
-    public EndpointsController(ControllerContext context)
+    internal EndpointsController(ControllerContext context, IEndpointGuard guard)
         : base(context, "endpoints-controller")
     {
         var services = Watch<Service>();
         var endpoints = Watch<Endpoints>();
         var pods = Watch<Pod>();
         endpoints.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
-        (_services, _endpoints, _pods) = (services.Lister, endpoints.Lister, pods.Lister);
+        (_services, _endpoints, _pods, _guard) = (services.Lister, endpoints.Lister, pods.Lister, guard);
         services.AddDeleteEventHandler(s => _deletions[s.Key] = VersionOf(s));
         EnqueueOnChange(services);
         endpoints.AddHandler(EndpointsWritten, (_, now) => EndpointsWritten(now), e => Queue.Add(e.Key));
@@ -76,7 +77,7 @@ public sealed class EndpointsController : KeyedController
 
     private async Task RemoveStaleAsync(Endpoints? existing, CancellationToken cancellationToken)
     {
-        if (existing is not null && EndpointsPlan.IsGenerated(existing) && new StaleEndpoints(_pods).RemoveFrom(existing) is { } current)
+        if (existing is not null && EndpointsPlan.IsGenerated(existing) && _guard.Correct(existing, _pods) is { } current)
             await Client.Resource<Endpoints>().UpdateAsync(current, cancellationToken);
     }
 

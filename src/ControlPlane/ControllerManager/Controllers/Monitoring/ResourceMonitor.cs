@@ -7,7 +7,7 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
-/// <summary>Reports which objects of one resource exist. It keeps their uids only. If an aggregated API server sends more than its limits
+/// <summary>Reports which objects of one resource exist. It keeps their uids only. If the server sends more than the limits of its group
 /// allow, the monitor pauses. What it has reported stays valid meanwhile.</summary>
 internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 {
@@ -16,7 +16,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     /// <summary>Skips conversion, because a dependent that a webhook delays would be deleted instead of orphaned.</summary>
     private static readonly ReflectorScope Scope = new() { SkipConversion = true };
 
-    private readonly GroupLimits? _limits;
+    private readonly IMetadataLimits? _limits;
     private readonly Action<PartialObject> _seen;
     private readonly Action<string> _gone;
     private readonly Action? _unserved;
@@ -28,18 +28,18 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     /// <summary>The uids, and the bytes that each object has taken from the limits.</summary>
     private readonly Dictionary<string, int> _known;
     private readonly CancellationTokenSource _stop;
+    private readonly Action? _endList;
     private readonly Task _running;
     private Action _pause = () => { };
-    private long _arriving;
     private volatile bool _isPaused;
 
-    /// <param name="limits">Null if the objects are in the store.</param>
+    /// <param name="limits">Null if the group has none.</param>
     /// <param name="known">The result of <see cref="StopAsync"/> of the previous monitor of the resource.</param>
     /// <param name="seen">An object exists, in this state. It can throw <see cref="TooMuchMetadataException"/>.</param>
     /// <param name="gone">The object with this uid was deleted.</param>
     /// <param name="unserved">The server does not serve the resource, or no longer.</param>
     /// <param name="resumed">A pause has ended. <see cref="IsPaused"/> is already false.</param>
-    public ResourceMonitor(KubeClient client, ResourceType resource, GroupLimits? limits, IEnumerable<KeyValuePair<string, int>> known,
+    public ResourceMonitor(KubeClient client, ResourceType resource, IMetadataLimits? limits, IEnumerable<KeyValuePair<string, int>> known,
         Action<PartialObject> seen, Action<string> gone, TimeProvider time, ILogger log, CancellationToken cancellationToken,
         Action? unserved = null, Action? resumed = null)
     {
@@ -48,8 +48,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         Failures = new FailureStreak(time);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var objects = client.Metadata(resource);
-        if (limits is not null)
-            objects = MetadataBudget.Measured(objects.Keeping(Reduce).KeepingUnreadable(o => LogReduced(o.Key, o.Reason)), Arrived);
+        if (limits is not null) (objects, _endList) = limits.Apply(objects);
         _running = RunAsync(objects);
     }
 
@@ -70,20 +69,20 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 
     /// <summary>Stops, and returns the uids of the objects that existed last, with the bytes that each still holds.</summary>
     /// <param name="nextLimits">The limits of the monitor that takes over. The objects stay in memory, so they must still count.</param>
-    public async Task<Dictionary<string, int>> StopAsync(GroupLimits? nextLimits = null)
+    public async Task<Dictionary<string, int>> StopAsync(IMetadataLimits? nextLimits = null)
     {
         await _stop.CancelAsync();
         await _running;
         _stop.Dispose();
-        EndList();
+        _endList?.Invoke();
         if (nextLimits == _limits) return _known;
-        _limits?.Held.Take(-_known.Values.Sum());
+        _limits?.Release(_known.Values.Sum());
         return _known.Keys.ToDictionary(uid => uid, _ => 0, StringComparer.Ordinal);
     }
 
     void IReflectorSink<PartialObject>.Replace(IReadOnlyList<PartialObject> items, IReadOnlyCollection<string> unreadable)
     {
-        EndList();
+        _endList?.Invoke();
         Failures.End();
         var present = items.Select(i => i.Uid).ToHashSet(StringComparer.Ordinal);
         foreach (var uid in _known.Keys.Where(k => !present.Contains(k)).ToList()) Remove(uid);
@@ -104,7 +103,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 
     void IReflectorSink<PartialObject>.Failed(Exception error)
     {
-        EndList();
+        _endList?.Invoke();
         Failures.Fail();
         if (error is TooMuchMetadataException)
         {
@@ -130,48 +129,15 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         }
     }
 
-    private PartialObject Reduce(PartialObject item)
-    {
-        var kept = GroupLimits.Reduce(item);
-        if (!ReferenceEquals(kept, item)) LogReduced(item.Key, "its name, owner references or finalizers are too long");
-        return kept;
-    }
-
-    private void LogReduced(string key, string reason)
-    {
-        if (_limits!.Messages.TryTake(true))
-            _log.ObjectReduced(Resource.GroupResource.ToString(), LongText.Shorten(key, 200), LongText.Shorten(reason, 200));
-    }
-
-    private void Arrived(PartialObject? item, long bytes)
-    {
-        _limits!.Arriving.Take(bytes);
-        _arriving += bytes;
-    }
-
-    private void EndList()
-    {
-        _limits?.Arriving.Take(-_arriving);
-        _arriving = 0;
-    }
-
     private void Add(PartialObject item)
     {
-        var bytes = 0;
-        if (_limits is not null)
-        {
-            if (GroupLimits.HasLongNames(item)) throw new TooMuchMetadataException(GroupLimits.LongNames);
-            bytes = (int)MetadataBudget.SizeOf(item);
-            _limits.Held.Take(bytes - _known.GetValueOrDefault(item.Uid));
-        }
-
-        _known[item.Uid] = bytes;
+        _known[item.Uid] = _limits?.Hold(item, _known.GetValueOrDefault(item.Uid)) ?? 0;
         _seen(item);
     }
 
     private void Remove(string uid)
     {
-        if (_known.Remove(uid, out var bytes)) _limits?.Held.Take(-bytes);
+        if (_known.Remove(uid, out var bytes)) _limits?.Release(bytes);
         _gone(uid);
     }
 }

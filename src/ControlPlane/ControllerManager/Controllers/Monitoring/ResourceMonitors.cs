@@ -18,9 +18,10 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 /// <param name="seen">An object exists, in this state.</param>
 /// <param name="gone">The object with this uid was deleted.</param>
 /// <param name="lost">The resource of the object with this uid is no longer served, so its deletion will not be reported.</param>
-/// <param name="aggregated">These groups are aggregated now. Called after each discovery, before new resources are monitored.</param>
-internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> seen, Action<GroupResource, string> gone,
-    Action<GroupResource, string> lost, Func<ICollection<string>, CancellationToken, Task> aggregated, TimeProvider time, ILogger log)
+/// <param name="discovered">Called after each discovery, before new resources are monitored.</param>
+internal sealed class ResourceMonitors(KubeClient client, IMonitorGuard guard, Action<PartialObject> seen,
+    Action<GroupResource, string> gone, Action<GroupResource, string> lost, Func<CancellationToken, Task> discovered, TimeProvider time,
+    ILogger log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
     /// <summary>A definition changes a few times before its resource is served.</summary>
@@ -29,7 +30,6 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private static readonly GroupResource[] Definitions =
         [BuiltInResources.Of<CustomResourceDefinition>().GroupResource, BuiltInResources.Of<APIService>().GroupResource];
     private readonly ApiDiscovery _discovery = new(client);
-    private readonly AggregatedGroups _aggregated = new(client);
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<GroupResource, ResourceMonitor> _monitors = [];
     private readonly Channel<bool> _changes =
@@ -56,10 +56,6 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         .Select(version => (Group: version.Split('/')[0], Outage: _staleVersions.GetValueOrDefault(version)?.Duration ?? TimeSpan.Zero))
         .Where(version => !IsMetrics(version.Group));
 
-    /// <summary>An aggregated server can add a resource without a change of its APIService. Kubernetes always looks every 30 seconds.
-    /// </summary>
-    private TimeSpan Refresh => _aggregated.Names.All(IsMetrics) ? TimeSpan.FromMinutes(5) : TimeSpan.FromSeconds(30);
-
     /// <summary>How long the monitor of a resource has been failing, or its version has been stale. The watch of a frozen server does not
     /// fail.</summary>
     public TimeSpan OutageOf(ResourceType resource) => new[]
@@ -67,8 +63,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         _monitors.GetValueOrDefault(resource.GroupResource)?.Failures, _staleVersions.GetValueOrDefault(resource.ApiVersion),
     }.Max(failures => failures?.Duration ?? TimeSpan.Zero);
 
-    /// <summary>Null if the group is not aggregated.</summary>
-    public GroupLimits? LimitsOf(string group) => _aggregated.LimitsOf(group);
+    public static bool IsMetrics(string group) => $".{group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -85,7 +80,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
                     pending.Clear();
                 }
 
-                await WaitAsync(isRead && Resources.Failed.Count == 0 ? Refresh : Retry, cancellationToken);
+                await WaitAsync(isRead && Resources.Failed.Count == 0 ? guard.DiscoveryPeriod : Retry, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -120,7 +115,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         try
         {
             var found = await _discovery.ReadAsync(cancellationToken);
-            await _aggregated.ReadAsync(cancellationToken);
+            await guard.RefreshAsync(client, cancellationToken);
             _staleVersions = found.Failed.Distinct().ToDictionary(v => v, v => _staleVersions.GetValueOrDefault(v) ?? new(time));
             foreach (var failures in _staleVersions.Values) failures.Fail();
             // The resources of a group that could not be described still exist.
@@ -133,7 +128,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
             return false;
         }
 
-        await aggregated(_aggregated.Names, cancellationToken);
+        await discovered(cancellationToken);
         await AdjustAsync(cancellationToken);
         if (!_synced.Task.IsCompleted) await SyncAsync(cancellationToken);
         return true;
@@ -164,10 +159,11 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
 
     private async Task AdjustAsync(CancellationToken cancellationToken)
     {
-        var wanted = Resources.Preferred.Where(IsCollected).GroupBy(r => r.Group).SelectMany(Limited).ToDictionary(r => r.GroupResource);
+        var wanted = Resources.Preferred.Where(IsCollected).GroupBy(r => r.Group).SelectMany(guard.Monitorable)
+            .ToDictionary(r => r.GroupResource);
         // Stop the monitors together, because each needs a turn among the others of its group.
         var stopped = _monitors.Where(m => !wanted.ContainsKey(m.Key) || !IsServed(m.Value.Resource))
-            .ToDictionary(m => m.Key, m => m.Value.StopAsync(wanted.ContainsKey(m.Key) ? _aggregated.LimitsOf(m.Key.Group) : null));
+            .ToDictionary(m => m.Key, m => m.Value.StopAsync(wanted.ContainsKey(m.Key) ? guard.LimitsOf(m.Key.Group) : null));
         await Task.WhenAll(stopped.Values);
         foreach (var name in stopped.Keys.Except(wanted.Keys))
         {
@@ -182,17 +178,10 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         }
     }
 
-    private IEnumerable<ResourceType> Limited(IGrouping<string, ResourceType> group)
-    {
-        if (_aggregated.LimitsOf(group.Key) is null || group.Count() <= GroupLimits.Resources) return group;
-        log.TooManyResources(group.Key, GroupLimits.Resources);
-        return group.Take(GroupLimits.Resources);
-    }
-
     private ResourceMonitor Monitor(ResourceType resource, Dictionary<string, int> known, CancellationToken cancellationToken)
     {
         if (!Definitions.Contains(resource.GroupResource))
-            return new ResourceMonitor(client, resource, _aggregated.LimitsOf(resource.Group), known, seen, Gone, time, log,
+            return new ResourceMonitor(client, resource, guard.LimitsOf(resource.Group), known, seen, Gone, time, log,
                 cancellationToken);
         return new ResourceMonitor(client, resource, null, known, o => Changed(seen, o), uid => Changed(Gone, uid), time, log,
             cancellationToken);
@@ -210,8 +199,6 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// <summary>A definition can be created again with another kind or scope between two discoveries.</summary>
     private bool IsServed(ResourceType resource) => Resources.All.Any(r => r.GroupResource == resource.GroupResource
         && r.Version == resource.Version && r.Kind == resource.Kind && r.Namespaced == resource.Namespaced);
-
-    private static bool IsMetrics(string group) => $".{group}".EndsWith(".metrics.k8s.io", StringComparison.Ordinal);
 
     /// <summary>Events have no owners, and there are many of them.</summary>
     private static bool IsCollected(ResourceType resource) =>

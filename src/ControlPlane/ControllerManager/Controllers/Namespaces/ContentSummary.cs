@@ -4,11 +4,9 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 
-/// <summary>Summarizes the objects of one resource in a namespace. Its size is limited, because each worker holds one.</summary>
-internal sealed class ContentSummary
+/// <summary>Summarizes the objects of one resource in a namespace.</summary>
+internal sealed class ContentSummary(IContentLimits limits)
 {
-    public const int MostFinalizers = 100;
-    public const int MostNames = 500;
     private const int LongestFinalizer = 317;
 
     /// <summary>Without a limit, the server refuses a list that conversion makes too large.</summary>
@@ -20,22 +18,18 @@ internal sealed class ContentSummary
     /// <summary>Whether any object is not being deleted yet.</summary>
     public bool NeedsDeletion { get; private set; }
 
-    /// <summary>Up to <see cref="MostNames"/> objects that are not being deleted yet.</summary>
+    /// <summary>Objects that are not being deleted yet, as many as the limits allow.</summary>
     public List<(string Name, string Uid)> Names { get; } = [];
 
     /// <summary>The number of objects by finalizer.</summary>
     public Dictionary<string, int> Finalizers { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Only the beginning of a very long list is read. The rest is deleted with it, or in a later pass.</summary>
-    public static async Task<ContentSummary> ReadAsync(ResourceClient<PartialObject> objects, string ns,
+    /// <summary>The limits may end a very long list. The rest is deleted with it, or in a later pass.</summary>
+    public static async Task<ContentSummary> ReadAsync(ResourceClient<PartialObject> objects, string ns, IContentLimits limits,
         CancellationToken cancellationToken)
     {
-        var (budget, summary) = (new MetadataBudget(), new ContentSummary());
-        var measured = MetadataBudget.Measured(objects.Discarding(), (item, bytes) =>
-        {
-            budget.Take(bytes);
-            summary.Add(item);
-        });
+        var summary = new ContentSummary(limits);
+        var measured = limits.Observe(objects.Discarding(), summary.Add);
         try
         {
             var page = await measured.ListAsync(ns, new ListOptions { Limit = PageSize }, cancellationToken);
@@ -54,9 +48,9 @@ internal sealed class ContentSummary
         foreach (var (finalizer, count) in Finalizers) AddFinalizer(totals, finalizer, count);
     }
 
-    private static void AddFinalizer(Dictionary<string, int> counts, string finalizer, int added)
+    private void AddFinalizer(Dictionary<string, int> counts, string finalizer, int added)
     {
-        if (counts.TryGetValue(finalizer, out var count) || counts.Count < MostFinalizers) counts[finalizer] = count + added;
+        if (counts.TryGetValue(finalizer, out var count) || limits.KeepsFinalizer(counts.Count)) counts[finalizer] = count + added;
     }
 
     private void Add(PartialObject? item)
@@ -65,8 +59,8 @@ internal sealed class ContentSummary
         NeedsDeletion |= item is not { IsBeingDeleted: true };
         if (item is null) return;
         foreach (var finalizer in item.Finalizers.Where(f => f.Length <= LongestFinalizer)) AddFinalizer(Finalizers, finalizer, 1);
-        if (Names.Count < MostNames
-            && item is { IsBeingDeleted: false, Name.Length: > 0 and <= ApiLimits.NameLength, Uid.Length: <= ApiLimits.NameLength })
+        if (item is { IsBeingDeleted: false, Name.Length: > 0 and <= ApiLimits.NameLength, Uid.Length: <= ApiLimits.NameLength }
+            && limits.KeepsName(Names.Count))
             Names.Add((item.Name, item.Uid));
     }
 }

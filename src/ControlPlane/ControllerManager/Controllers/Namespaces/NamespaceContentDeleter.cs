@@ -8,7 +8,7 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 
 /// <summary>Deletes the objects of all kinds in a namespace.</summary>
-internal sealed class NamespaceContentDeleter(KubeClient client)
+internal sealed class NamespaceContentDeleter(KubeClient client, IContentLimits limits)
 {
     private readonly SharedDiscovery _discovery = new(client);
 
@@ -61,12 +61,12 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         try
         {
             var objects = client.Metadata(resource);
-            var listed = await ContentSummary.ReadAsync(objects, ns, cancellationToken);
+            var listed = await ContentSummary.ReadAsync(objects, ns, limits, cancellationToken);
             hasObjects = listed.Count > 0;
             if (listed.NeedsDeletion)
             {
                 await DeleteAllAsync(objects, ns, listed, cancellationToken);
-                listed = await ContentSummary.ReadAsync(objects, ns, cancellationToken);
+                listed = await ContentSummary.ReadAsync(objects, ns, limits, cancellationToken);
             }
             if (listed.Count > 0) progress.Remaining[$"{resource.Plural}.{resource.Group}"] = listed.Count;
             listed.AddFinalizersTo(progress.Finalizers);

@@ -22,14 +22,14 @@ public sealed class NamespaceController : KeyedController
     private readonly ILister<Namespace> _namespaces;
     private readonly NamespaceContentDeleter _content;
 
-    public NamespaceController(ControllerContext context)
+    internal NamespaceController(ControllerContext context, IContentLimits limits)
         : base(context, Name, workers: 4)
     {
         var namespaces = Watch<Namespace>();
         var pods = Watch<Pod>();
         _namespaces = namespaces.Lister;
         // Each pass sends one request per resource, so it needs a higher rate limit.
-        _content = new NamespaceContentDeleter(context.ClientFor(Name, rateFactor: 10));
+        _content = new NamespaceContentDeleter(context.ClientFor(Name, rateFactor: 10), limits);
         // A webhook can change the conditions in each pass, so they must not cause the next one.
         namespaces.AddHandler(Enqueue, (old, now) => { if (!IsSameDeletion(old, now)) Enqueue(now); });
         namespaces.AddHandler(deleted: ns => Queue.Add(ns.Name));

@@ -24,7 +24,7 @@ internal sealed class CountedResource
     /// <param name="changed">The count in this namespace has changed.</param>
     /// <param name="resumed">A late or paused resource is counted now, so any of its counts may be new.</param>
     /// <param name="unserved">The server no longer serves the resource.</param>
-    public CountedResource(KubeClient client, ResourceType resource, GroupLimits? limits, Action<string> changed, Action resumed,
+    public CountedResource(KubeClient client, ResourceType resource, IMetadataLimits? limits, Action<string> changed, Action resumed,
         Action unserved, TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
         (_changed, _resumed, _time, _started) = (changed, resumed, time, time.GetTimestamp());

@@ -13,13 +13,13 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 /// <param name="changed">The count of some resource in this namespace has changed. Called on the loop of a watch.</param>
 /// <param name="recount">Requests a recount of all quotas after this delay.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing.")]
-internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Action<TimeSpan> recount, TimeProvider time, ILogger log)
+internal sealed class ObjectCounts(KubeClient client, IMonitorGuard guard, Action<string> changed, Action<TimeSpan> recount,
+    TimeProvider time, ILogger log)
 {
     /// <summary>A resource that cannot be counted may be removed, or return, without an event.</summary>
     public static readonly TimeSpan CountAgain = TimeSpan.FromMinutes(1);
 
     private readonly ApiDiscovery _discovery = new(client);
-    private readonly AggregatedGroups _aggregated = new(client);
     private readonly ConcurrentDictionary<string, CountedResource> _resources = new(StringComparer.Ordinal);
     private readonly Channel<string> _unserved = Channel.CreateUnbounded<string>();
     private readonly SemaphoreSlim _starting = new(1);
@@ -79,8 +79,8 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
             r.GroupResource.ToString() == name && !r.Plural.Contains('.', StringComparison.Ordinal) && r.Can("list", "watch"));
         var group = name.Split('.', 2).ElementAtOrDefault(1);
         if (resource is null) return new(null, IsUnavailable: served.Failed.Any(version => version.Split('/')[0] == group));
-        await _aggregated.ReadAsync(cancellationToken);
-        return new(_resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed,
+        await guard.RefreshAsync(client, cancellationToken);
+        return new(_resources[name] = new CountedResource(client, resource, guard.LimitsOf(resource.Group), changed,
             () => recount(TimeSpan.Zero), () => _unserved.Writer.TryWrite(name), time, log, cancellationToken));
     }
 

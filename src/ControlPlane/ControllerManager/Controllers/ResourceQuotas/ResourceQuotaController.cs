@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -13,6 +14,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 /// shrinks.</summary>
 public sealed class ResourceQuotaController : KeyedController
 {
+    internal const string Name = "resourcequota-controller";
     private readonly ILister<ResourceQuota> _quotas;
     private readonly ILister<Pod> _pods;
     private readonly ILister<Service> _services;
@@ -20,8 +22,8 @@ public sealed class ResourceQuotaController : KeyedController
     private readonly ILister<ResourceClaim> _deviceClaims;
     private readonly ObjectCounts _counts;
 
-    public ResourceQuotaController(ControllerContext context)
-        : base(context, "resourcequota-controller", workers: 2)
+    internal ResourceQuotaController(ControllerContext context, IMonitorGuard guard)
+        : base(context, Name, workers: 2)
     {
         var quotas = Watch<ResourceQuota>();
         _quotas = quotas.Lister;
@@ -30,7 +32,7 @@ public sealed class ResourceQuotaController : KeyedController
         _services = WatchUsers<Service>();
         _claims = WatchUsers<PersistentVolumeClaim>();
         _deviceClaims = WatchUsers<ResourceClaim>();
-        _counts = new ObjectCounts(Client, EnqueueQuotas, EnqueueAllQuotas, context.Time, Log);
+        _counts = new ObjectCounts(Client, guard, EnqueueQuotas, EnqueueAllQuotas, context.Time, Log);
     }
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => _counts.RunAsync(cancellationToken);

@@ -2,13 +2,13 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.WorkQueues;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Protections.GarbageCollection;
 
 /// <summary>Thrown when a request must be sent by the worker of another queue.</summary>
-internal sealed class OtherWorkerException(string group, WorkQueue<string> queue)
+internal sealed class OtherWorkerException(string group, GroupQueue queue)
     : HttpRequestException($"the request must wait for the worker of the API group {group}")
 {
-    public WorkQueue<string> Queue => queue;
+    public GroupQueue Queue => queue;
 }
 
 /// <summary>A queue and a worker for each aggregated API group, because its server may never respond. One more worker has the
@@ -19,14 +19,14 @@ internal sealed class GroupWorkers(Func<string, string, CancellationToken, Task>
 {
     private const string AnyGroup = "*";
     private readonly ConcurrentDictionary<string, Worker> _workers = new(StringComparer.Ordinal);
-    private readonly WorkQueue<string> _severalGroups = new(time, groupOf: namespaceOf);
+    private readonly GroupQueue _severalGroups = new(namespaceOf, time);
 
     /// <summary>Runs the worker for keys that involve several groups.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        ReconcileLoop.RunAsync(_severalGroups, 1, (key, token) => reconcile(key, AnyGroup, token), log, cancellationToken);
+        ReconcileLoop.RunAsync(_severalGroups.Keys, 1, (key, token) => reconcile(key, AnyGroup, token), log, cancellationToken);
 
     /// <summary>Null if the group has no worker. Safe for concurrent use.</summary>
-    public WorkQueue<string>? QueueOf(string group) => _workers.GetValueOrDefault(group)?.Queue;
+    public WorkQueue<string>? QueueOf(string group) => _workers.GetValueOrDefault(group)?.Queue.Keys;
 
     public bool Contains(string group) => _workers.ContainsKey(group);
 
@@ -36,7 +36,7 @@ internal sealed class GroupWorkers(Func<string, string, CancellationToken, Task>
     /// <exception cref="OtherWorkerException">The group has a worker, and it is not the caller.</exception>
     public void RequireWorker(string group, string? ownGroup)
     {
-        if (ownGroup != group && ownGroup != AnyGroup && QueueOf(group) is { } queue)
+        if (ownGroup != group && ownGroup != AnyGroup && _workers.GetValueOrDefault(group)?.Queue is { } queue)
             throw new OtherWorkerException(group, ownGroup is null ? queue : _severalGroups);
     }
 
@@ -47,9 +47,9 @@ internal sealed class GroupWorkers(Func<string, string, CancellationToken, Task>
     {
         foreach (var group in groups.Except(_workers.Keys))
         {
-            var queue = new WorkQueue<string>(time, groupOf: namespaceOf);
+            var queue = new GroupQueue(namespaceOf, time);
             var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var running = ReconcileLoop.RunAsync(queue, 1, (key, token) => reconcile(key, group, token), log, stop.Token);
+            var running = ReconcileLoop.RunAsync(queue.Keys, 1, (key, token) => reconcile(key, group, token), log, stop.Token);
             _workers[group] = new Worker(queue, stop, running);
         }
 
@@ -65,5 +65,5 @@ internal sealed class GroupWorkers(Func<string, string, CancellationToken, Task>
         return removed;
     }
 
-    private sealed record Worker(WorkQueue<string> Queue, CancellationTokenSource Stop, Task Running);
+    private sealed record Worker(GroupQueue Queue, CancellationTokenSource Stop, Task Running);
 }

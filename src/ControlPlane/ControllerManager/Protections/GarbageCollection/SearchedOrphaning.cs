@@ -1,50 +1,71 @@
+using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Protections.GarbageCollection;
 
-// An owner keeps its finalizer until every resource was searched and every dependent has lost its reference. A new leader can continue
-// from what is stored in the owner.
-public sealed partial class GarbageCollector
+/// <summary>Unlike in Kubernetes, orphaning does not rely on the graph. An owner keeps its finalizer until every resource was searched and
+/// every dependent has lost its reference. A new leader can continue from what is stored in the owner.</summary>
+internal sealed class SearchedOrphaning(GarbageCollector collector, DependentSearch search, GroupWorkers workers, TimeProvider time,
+    ILogger log)
 {
     /// <summary>After this time, an owner with many dependents lets its worker serve other namespaces.</summary>
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
 
     private readonly ReleasedOwners _released = new();
+    private readonly DateTimeOffset _started = time.GetUtcNow();
 
-    private async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
+    private CollectionWorker Worker => collector.Worker;
+
+    public Task RunAsync(CancellationToken cancellationToken) => search.RunAsync(cancellationToken);
+
+    /// <summary>An owner can be back because the store was restored.</summary>
+    public void Seen(PartialObject now, PartialObject? before)
     {
-        var (owner, found) = (node.Object!, _search.ResultFor(node.Uid));
-        var dependents = DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf)
+        if (before is not { IsBeingDeleted: false } && !now.IsBeingDeleted) _released.Remove(now);
+    }
+
+    public void Stop(string uid) => search.Forget(uid);
+
+    public async Task OrphanDependentsAsync(GraphNode node, MetadataClient client, CancellationToken cancellationToken)
+    {
+        var (owner, found) = (node.Object!, search.ResultFor(node.Uid));
+        var dependents = Worker.DependentsOf(owner).UnionBy(found?.Stored ?? [], KeyOf)
             .Where(d => string.CompareOrdinal(d.Uid, found?.NextUid) >= 0).OrderBy(d => d.Uid, StringComparer.Ordinal).ToList();
         var groups = dependents.Select(d => d.Resource.Group).Concat(found?.Unreported ?? []);
         if (found is null or { NextUid: "" }) await RecordGroupsAsync(owner, groups, client, cancellationToken);
         if (found is null)
         {
-            _search.Request(node, TimeSpan.Zero);
+            search.Request(node, TimeSpan.Zero);
             return;
         }
 
         if (!await OrphanAllAsync(dependents, node, found, client, cancellationToken)) return;
-        if (await LatestAsync(owner, client, cancellationToken) is not { } latest
+        if (await Worker.LatestAsync(owner, client, cancellationToken) is not { } latest
             || !latest.Finalizers.Contains(OwnershipGraph.OrphanFinalizer)) return;
         if (await MustWaitAsync(node, found, client, cancellationToken)
-            || DependentsOf(owner).ExceptBy(dependents.Select(KeyOf), KeyOf).Any())
+            || Worker.DependentsOf(owner).ExceptBy(dependents.Select(KeyOf), KeyOf).Any())
         {
             SearchAgain(node);
             return;
         }
 
-        if (found.Unlisted.Count > 0) _released.Add(owner);
+        if (found.Unlisted.Count > 0)
+        {
+            DependentSearch.WaitForGroup.Reached();
+            _released.Add(owner);
+        }
+
         await client.RemoveFinalizerAsync(latest, OwnershipGraph.OrphanFinalizer, cancellationToken);
-        _search.Forget(node.Uid);
+        search.Forget(node.Uid);
     }
 
     /// <summary>Orphans a dependent that was not found before its owner was released. Its other owners are checked after its next event.
     /// </summary>
     /// <returns>False if it has no such owner.</returns>
-    private async Task<bool> OrphanLateAsync(PartialObject dependent, MetadataClient client, CancellationToken cancellationToken)
+    public async Task<bool> OrphanLateAsync(PartialObject dependent, MetadataClient client, CancellationToken cancellationToken)
     {
         var kept = dependent.Owners.Where(o => !_released.Contains(o, dependent.Namespace)).ToList();
         if (kept.Count == dependent.Owners.Count) return false;
@@ -56,24 +77,24 @@ public sealed partial class GarbageCollector
     private async Task<bool> OrphanAllAsync(List<PartialObject> dependents, GraphNode node, SearchResult found, MetadataClient client,
         CancellationToken cancellationToken)
     {
-        var start = _time.GetTimestamp();
+        var start = time.GetTimestamp();
         foreach (var known in dependents)
         {
-            if (known.Uid != dependents[0].Uid && _time.GetElapsedTime(start) >= LongestTurn)
+            if (known.Uid != dependents[0].Uid && time.GetElapsedTime(start) >= LongestTurn)
             {
                 found.NextUid = known.Uid;
-                EnqueueOrphaning(node.Uid);
+                collector.EnqueueOrphaning(node.Uid);
                 return false;
             }
 
             try
             {
-                await OrphanAsync(known, node, client, cancellationToken);
+                await Worker.RemoveReferencesAsync(known, (reference, ns) => Names(reference, ns, node), client, cancellationToken);
             }
             catch (StatusException e) when (e.IsNotFound)
             {
                 // The resource may have been removed since the search.
-                Log.DependentsNotListed(known.Resource.GroupResource.ToString(), e.Message);
+                log.DependentsNotListed(known.Resource.GroupResource.ToString(), e.Message);
                 SearchAgain(node);
                 return false;
             }
@@ -85,9 +106,9 @@ public sealed partial class GarbageCollector
     /// <summary>The delay grows with the time that the owner has waited.</summary>
     private void SearchAgain(GraphNode node)
     {
-        _search.Forget(node.Uid);
-        var waited = _time.GetUtcNow() - StartOfWait(node.Object!);
-        _search.Request(node, TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 4, 1, 60)));
+        search.Forget(node.Uid);
+        var waited = time.GetUtcNow() - StartOfWait(node.Object!);
+        search.Request(node, TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 4, 1, 60)));
     }
 
     private async Task<bool> MustWaitAsync(GraphNode node, SearchResult found, MetadataClient client, CancellationToken cancellationToken)
@@ -107,8 +128,8 @@ public sealed partial class GarbageCollector
     private async Task RecordGroupsAsync(PartialObject owner, IEnumerable<string> groups, MetadataClient client,
         CancellationToken cancellationToken)
     {
-        var keys = groups.Distinct().Where(g => g != owner.Resource.Group && _groups.Contains(g)).Select(AnnotationOf).ToList();
-        if (keys.Count > 0 && await LatestAsync(owner, client, cancellationToken) is { } latest)
+        var keys = groups.Distinct().Where(g => g != owner.Resource.Group && workers.Contains(g)).Select(AnnotationOf).ToList();
+        if (keys.Count > 0 && await Worker.LatestAsync(owner, client, cancellationToken) is { } latest)
             await client.TryAnnotateAsync(latest, keys, cancellationToken);
     }
 
@@ -119,17 +140,7 @@ public sealed partial class GarbageCollector
 
     private static string AnnotationOf(string group) => $"{group}/has-dependents";
 
-    /// <summary>Skips objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the
-    /// deletion.</summary>
-    private IEnumerable<PartialObject> DependentsOf(PartialObject owner) => _graph.DependentsOf(owner.Uid).Select(d => d.Object)
-        .OfType<PartialObject>().Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace);
-
-    private async Task OrphanAsync(PartialObject dependent, GraphNode owner, MetadataClient client, CancellationToken cancellationToken)
-    {
-        if (await LatestAsync(dependent, client, cancellationToken) is not { } latest) return;
-        // The uid alone is not enough for an aggregated owner, because its server can claim that of another object.
-        var kept = latest.Owners
-            .Where(o => owner.IsAggregated ? !OwnerIdentity.Of(owner.Object!).IsNamedBy(o, latest.Namespace) : o.Uid != owner.Uid).ToList();
-        if (kept.Count < latest.Owners.Count) await client.KeepOwnersAsync(latest, kept, cancellationToken);
-    }
+    /// <summary>The uid alone is not enough for an aggregated owner, because its server can claim that of another object.</summary>
+    private static bool Names(OwnerReference reference, string ns, GraphNode owner) =>
+        owner.IsAggregated ? OwnerIdentity.Of(owner.Object!).IsNamedBy(reference, ns) : reference.Uid == owner.Uid;
 }

@@ -1,18 +1,31 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Limits;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Protections.GarbageCollection;
 
 /// <summary>The owners whose orphaning has ended although a group could not be searched. A new leader does not know them. Kinds are
 /// compared in lower case, which references may use. Safe for concurrent use.</summary>
 internal sealed class ReleasedOwners
 {
+    private static readonly Limit Remembered = new("remembered-orphaning-owners", RecentOwners.Size, "owners")
+    {
+        Amount = "5,000 namespaced and 5,000 cluster-scoped owners",
+        Rule = "The owners whose orphaning deletion ended while an API group could not be listed. Dependents of them that the garbage "
+            + "collector sees later are still orphaned. Beyond the limit, or after a change of the leader, they are deleted.",
+        InKubernetes = "Dependents that are seen after their owner is gone are deleted.",
+    };
+
     private readonly RecentOwners _namespaced = new();
 
     /// <summary>Separate, so that tenants cannot push them out.</summary>
     private readonly RecentOwners _clusterScoped = new();
 
-    public void Add(PartialObject owner) => SetOf(owner).Add(IdentityOf(owner));
+    public void Add(PartialObject owner)
+    {
+        if (SetOf(owner).Add(IdentityOf(owner))) Remembered.Reached();
+    }
 
     /// <summary>For an owner that is back because the store was restored.</summary>
     public void Remove(PartialObject owner) => SetOf(owner).Remove(IdentityOf(owner));

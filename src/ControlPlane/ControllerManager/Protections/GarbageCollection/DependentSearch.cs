@@ -1,13 +1,17 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
+using MiniKube.ControlPlane.ControllerManager.Protections.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Client.WorkQueues.Orders;
+using MiniKube.Machinery.Limits;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Protections.GarbageCollection;
 
 /// <summary>What the lists showed for one owner at some time after its deletion.</summary>
 /// <param name="Stored">The dependents in the store.</param>
@@ -29,12 +33,28 @@ internal sealed record SearchResult(List<PartialObject> Stored, HashSet<string> 
 /// up would be too slow: an idle watch reports its progress once a minute. A search takes one request per resource, so the waiting owners
 /// of a namespace share it. Safe for concurrent use.</summary>
 /// <param name="finished">There is a result for the owner with this uid.</param>
-internal sealed class DependentSearch(KubeClient client, ResourceMonitors monitors, OwnershipGraph graph, Action<string> finished,
-    TimeProvider time, ILogger log)
+internal sealed class DependentSearch(KubeClient client, ResourceMonitors monitors, AggregatedGroups aggregated, OwnershipGraph graph,
+    Action<string> finished, TimeProvider time, ILogger log)
 {
+    public static readonly Limit WaitForGroup = new("orphaning-wait-for-group", 60, "seconds")
+    {
+        Rule = "How long an API group that cannot be listed delays orphaning deletions, counted from its first failure or the start of the "
+            + "leader. They wait without a limit if the owner belongs to that aggregated group or is known to have dependents there.",
+        InKubernetes = "Orphaning does not wait. Dependents that the garbage collector has not seen yet are deleted.",
+    };
+
     /// <summary>How long an owner waits for a group that cannot be listed and is not known to have dependents of it.</summary>
-    public static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan TimeoutOfAggregatedResource = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan LongestWaitForGroup = TimeSpan.FromSeconds(WaitForGroup.Max);
+
+    private static readonly Limit ListTime = new("orphaning-list-time", 15, "seconds")
+    {
+        Amount = "15 seconds for a resource, and a minute for a group",
+        Rule = "The time that an aggregated API server has to list its objects before an orphaning deletion. After it, the group counts as "
+            + "one that cannot be listed.",
+        InKubernetes = "Nothing is listed before an orphaning deletion.",
+    };
+
+    private static readonly TimeSpan TimeoutOfAggregatedResource = TimeSpan.FromSeconds(ListTime.Max);
 
     /// <summary>The maximum time for listing all resources of a group. Orphaning deletions wait for these lists.</summary>
     private static readonly TimeSpan TimeoutOfAggregatedGroup = TimeSpan.FromMinutes(1);
@@ -42,7 +62,8 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
     private readonly ConcurrentDictionary<string, SearchResult> _results = new(StringComparer.Ordinal);
 
     /// <summary>The owners in an aggregated group share one worker, because its server can report any number of namespaces.</summary>
-    private readonly WorkQueue<SearchScope> _queue = new(time, groupOf: s => s.Group is null ? s.Namespace : $"/{s.Group}");
+    private readonly WorkQueue<SearchScope> _queue =
+        new(new KeysInTurns<SearchScope>(s => s.Group is null ? s.Namespace : $"/{s.Group}", time), time);
 
     public Task RunAsync(CancellationToken cancellationToken) =>
         ReconcileLoop.RunAsync(_queue, ReconcileLoop.OnePerGroup, SearchAsync, log, cancellationToken);
@@ -81,7 +102,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
     private async Task<List<TimeSpan>> SearchGroupAsync(IGrouping<string, ResourceType> group, string ns,
         Dictionary<string, SearchResult> results, CancellationToken cancellationToken)
     {
-        var isAggregated = monitors.LimitsOf(group.Key) is not null;
+        var isAggregated = aggregated.LimitsOf(group.Key) is not null;
         using var late = new CancellationTokenSource(isAggregated ? TimeoutOfAggregatedGroup : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         List<TimeSpan> failed = [], refused = [];
@@ -99,7 +120,8 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
             catch (Exception e) when (e is StatusException or HttpRequestException or JsonException
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
-                log.DependentsNotListed(resource.GroupResource.ToString(), e.Message);
+                var reason = e is OperationCanceledException ? ListTime.Refuse(e.Message) : e.Message;
+                log.DependentsNotListed(resource.GroupResource.ToString(), reason);
                 // After a 404, a stored resource may be served in another version. If it is gone, the next search does not ask for it.
                 if (e is not StatusException { Code: (403 or 404 or 405) and var code } || (code == 404 && !isAggregated))
                     failed.Add(outage);

@@ -1,14 +1,14 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Limits;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
-
-/// <summary>A server has sent more than a controller keeps of its objects.</summary>
-internal sealed class TooMuchMetadataException(string message) : Exception(message);
+namespace MiniKube.ControlPlane.ControllerManager.Protections.Monitoring;
 
 /// <summary>Limits the memory for the metadata of objects. Safe for concurrent use.</summary>
-/// <param name="limit">In bytes.</param>
-internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
+/// <param name="max">In bytes.</param>
+/// <param name="limit">Null for that of an aggregated API group.</param>
+internal sealed class MetadataBudget(long max = MetadataBudget.DefaultLimit, Limit? limit = null)
 {
     /// <summary>About 80,000 objects without owners.</summary>
     public const long DefaultLimit = 64 * 1024 * 1024;
@@ -16,15 +16,22 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
     /// <summary>Includes the object's entries in lookup tables.</summary>
     private const int BytesOfRecord = 600;
 
-    private long _used;
+    private static readonly Limit OfGroup = new("metadata-per-aggregated-group", DefaultLimit, "bytes")
+    {
+        Rule = "The metadata of an aggregated API group in the garbage collector, and in the quota controller: about 80,000 objects. "
+            + "Beyond it, the resource is not watched for 5 minutes. Further objects are neither collected nor counted, and foreground "
+            + "deletions do not wait for them.",
+        InKubernetes = "No limit.",
+    };
+
+    private readonly SharedBudget<bool> _bytes = new(limit ?? OfGroup, Share.FirstCome, max);
 
     /// <param name="bytes">Negative to release memory.</param>
     /// <exception cref="TooMuchMetadataException">The limit would be exceeded. Nothing is taken.</exception>
     public void Take(long bytes)
     {
-        if (Interlocked.Add(ref _used, bytes) <= limit || bytes <= 0) return;
-        Interlocked.Add(ref _used, -bytes);
-        throw new TooMuchMetadataException($"the metadata of the objects takes more than {limit / 1024 / 1024} MiB");
+        if (_bytes.TryAdd(true, bytes)) return;
+        throw new TooMuchMetadataException(_bytes.Limit.Explain($"the metadata of the objects takes more than {max / 1024 / 1024} MiB"));
     }
 
     /// <summary>A client whose lists report the memory of each item while they arrive.</summary>
