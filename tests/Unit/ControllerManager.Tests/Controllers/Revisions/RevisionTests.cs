@@ -1,0 +1,95 @@
+using System.Text.Json;
+using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests.Controllers.Revisions;
+
+public sealed class RevisionTests
+{
+    private static readonly ObjectMeta Name = new() { Namespace = "default", Name = "web" };
+    private static readonly LabelSelector Web = new() { MatchLabels = App };
+
+    [Fact]
+    public Task A_StatefulSet_adopts_orphaned_revisions() =>
+        AdoptsAsync(new StatefulSet { Metadata = Name, Spec = new() { Replicas = 0, Selector = Web, Template = Template("v1") } });
+
+    [Fact]
+    public Task A_DaemonSet_adopts_orphaned_revisions() =>
+        AdoptsAsync(new DaemonSet { Metadata = Name, Spec = new() { Selector = Web, Template = Template("v1") } });
+
+    [Fact]
+    public async Task An_old_revision_that_is_in_use_again_is_not_deleted()
+    {
+        await using var client = new InMemoryApi().Client("test");
+        var revisions = client.Resource<ControllerRevision>();
+        var stale = await revisions.CreateAsync(new ControllerRevision { Metadata = Name, Revision = 1 }, default);
+        var current = await revisions.UpdateAsync(stale with { Revision = 3 }, default);
+
+        var plan = new RevisionPlan(current, null, null, [stale]);
+        await new RevisionWriter(client, new NoEvents()).ApplyAsync(new DaemonSet { Metadata = Name }, Web, plan, default);
+
+        Assert.NotNull(await revisions.FindAsync("default", "web", default));
+    }
+
+    [Theory]
+    [InlineData("controller-revision-hash", 0)]
+    [InlineData("statefulset.kubernetes.io/pod-name", 1)]
+    public async Task A_StatefulSet_creates_nothing_that_its_selector_would_not_match(string label, int revisions)
+    {
+        await using var world = new ControllerWorld();
+        var selector = Web with { MatchExpressions = [new() { Key = label, Operator = "DoesNotExist" }] };
+
+        await world.CreateAsync(
+            new StatefulSet { Metadata = Name, Spec = new() { Replicas = 1, Selector = selector, Template = Template("v1") } });
+
+        await world.Api.UntilAsync(
+            () => world.Pods.Count > 0 || world.Api.All("events").Any(e => (string?)e["reason"] == "FailedCreate"), "a pod or a warning");
+        Assert.Equal((0, revisions), (world.Pods.Count, world.All<ControllerRevision>().Count));
+    }
+
+    [Fact]
+    public void A_revision_with_far_more_values_than_the_template_is_not_decoded()
+    {
+        var crafted = Revision($$"""{"containers":[{{string.Join(',', Enumerable.Repeat("{}", 10_000))}}]}""");
+        BytesToPlan(Revision("{}"));
+        Assert.InRange(BytesToPlan(crafted), 0, 1_000_000);
+    }
+
+    [Fact]
+    public void A_revision_is_decoded_only_once()
+    {
+        var large = Revision($$"""{"hostname":"{{new string('x', 1_000_000)}}"}""");
+        BytesToPlan(large);
+        Assert.InRange(BytesToPlan(large), 0, 1_000_000);
+    }
+
+    private static ControllerRevision Revision(string podSpec) =>
+        new() { Metadata = Name, Data = JsonElement.Parse($$"""{"spec":{"template":{"spec":{{podSpec}} } } }""") };
+
+    private static long BytesToPlan(ControllerRevision known)
+    {
+        var owner = new DaemonSet { ApiVersion = "apps/v1", Kind = "DaemonSet", Metadata = Name };
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.NotNull(RevisionPlan.For(owner, "DaemonSet", Template("v1"), "hash", [known], 10, null, new HashSet<string>()).Create);
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    }
+
+    private static async Task AdoptsAsync<T>(T set)
+        where T : class, IKubeObject
+    {
+        await using var world = new ControllerWorld();
+        var labels = new Dictionary<string, string>(App) { ["controller-revision-hash"] = "old" };
+        await world.CreateAsync(new ControllerRevision { Metadata = Name with { Name = "web-old", Labels = labels }, Revision = 7 });
+        await world.UntilCachedAsync<ControllerRevision>(_ => true);
+
+        var owner = await world.CreateAsync(set);
+
+        await world.Api.UntilAsync(() => world.All<ControllerRevision>().Count == 2, "a new revision");
+        Assert.Equal([7L, 8L], world.All<ControllerRevision>().Select(r => r.Revision).Order());
+        Assert.All(world.All<ControllerRevision>(), r => Assert.Equal(owner.Uid, r.ControllerRef?.Uid));
+    }
+}
