@@ -40,6 +40,13 @@ public static class ResponseLimits
         InKubernetes = "No limit.",
     };
 
+    internal static readonly Limit ErrorBytes = new("received-error-size", RawClient.MaxErrorBytes, "bytes")
+    {
+        Rule = "An error (`Status`) in a watch, as a component reads it. A larger one is not decoded, and the component lists again. "
+            + "Of any error above 64 KiB, only the code, the reason and the start of the message are kept.",
+        InKubernetes = "No limit below that of a watch event.",
+    };
+
     internal static readonly Limit OwnerBytes = new("owner-references-size", ApiLimits.ObjectBytes, "bytes")
     {
         Rule = "The owner references, or the finalizers, of an aggregated object in the controller manager. An object with more is counted "

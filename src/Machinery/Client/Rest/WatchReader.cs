@@ -76,7 +76,8 @@ internal static class WatchReader
     {
         var (type, json) = Split(line);
         if (type == "ERROR" && json.Length > RawClient.MaxErrorBytes)
-            throw new JsonException($"the error of a watch is longer than {RawClient.MaxErrorBytes} bytes");
+            throw new JsonException(
+                ResponseLimits.ErrorBytes.Refuse($"the error of a watch is longer than {RawClient.MaxErrorBytes} bytes"));
         var body = json.IsSingleSegment ? json.FirstSpan : json.ToArray();
         return type switch
         {
