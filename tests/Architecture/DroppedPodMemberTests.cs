@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>The controller manager keeps pods without some members (<c>PodTrimming.cs</c>), so the code that it runs must not read them.
+/// <summary>The controller manager keeps pods without some members (<c>KeptPods.cs</c>), so the code that it runs must not read them.
 /// If a controller needs one of them, keep it there.</summary>
 public sealed partial class DroppedPodMemberTests
 {

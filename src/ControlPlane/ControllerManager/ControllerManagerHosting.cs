@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ControllerManager.Controllers;
+using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;

@@ -3,6 +3,7 @@ using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers;
+using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;

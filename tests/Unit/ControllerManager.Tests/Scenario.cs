@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;

@@ -1,5 +1,6 @@
 using System.Text;
 using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -9,9 +9,12 @@ namespace MiniKube.ControlPlane.ControllerManager.Tuning;
 /// mounts, projected volumes, the current IDs and start times of containers, and the times of four conditions. Most of the rest is then
 /// shared with the replicas. Reading the mounts throws, so such a pod cannot be serialized and written back. Templates are complete.
 /// </summary>
-internal static class PodTrimming
+public static class KeptPods
 {
-    public static Pod Trim(Pod pod) => pod with { Spec = Trim(pod.Spec), Status = Trim(pod.Status) };
+    /// <summary>A new reader, for all informers of one controller manager.</summary>
+    public static ObjectReader Reader => ObjectReader.Sharing<Pod>(Trim);
+
+    private static Pod Trim(Pod pod) => pod with { Spec = Trim(pod.Spec), Status = Trim(pod.Status) };
 
     private static PodSpec? Trim(PodSpec? spec) => spec is null ? null : spec with
     {
