@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Protections;
 
 namespace MiniKube.Cluster.Tests;
 
@@ -25,16 +25,16 @@ public sealed class OciMountsTests : IDisposable
     [InlineData("/proc /dev /dev/pts /devel /dev/shm/ /v/link /dev/../x", "/proc /devel /v/link /dev/../x /dev /dev/pts /dev/shm")]
     [InlineData("/dev /x/../dev/. /dev/dri/card0 /x", "/x /dev /dev /dev/dri/card0")]
     public void Dev_is_mounted_after_all_volumes_that_could_lead_there(string before, string after) =>
-        Assert.Equal(Config(after), OciMounts.MountDevLast(Config(before)));
+        Assert.Equal(Config(after), SafeMounts.MountDevLast(Config(before)));
 
     [Fact]
     public void A_mount_in_a_volume_in_dev_is_refused() =>
-        Assert.Throws<ClusterException>(() => OciMounts.MountDevLast(Config("/dev /dev/shm /dev//shm/link")));
+        Assert.Throws<ClusterException>(() => SafeMounts.MountDevLast(Config("/dev /dev/shm /dev//shm/link")));
 
     [Fact]
     public void The_links_of_the_image_are_resolved() => Assert.Equal(
         Config("/run/secrets /x /dev/shm /dev/termination-log /other /system"),
-        OciMounts.Resolve(Config("/var/run/secrets /up/x/ /dev/shm /devices/termination-log /v/link /system"), _image));
+        SafeMounts.Resolve(Config("/var/run/secrets /up/x/ /dev/shm /devices/termination-log /v/link /system"), _image));
 
     [Theory]
     [InlineData("/")]
@@ -49,24 +49,24 @@ public sealed class OciMountsTests : IDisposable
     [InlineData("/v /v/../x")]
     [InlineData("/run /var/run/secrets")]
     public void A_volume_where_the_pod_could_mislead_runc_is_refused(string destinations) =>
-        Assert.Throws<ClusterException>(() => OciMounts.Resolve(Config(destinations), _image));
+        Assert.Throws<ClusterException>(() => SafeMounts.Resolve(Config(destinations), _image));
 
     [Fact]
     public void A_container_that_can_mount_on_the_node_is_not_restricted()
     {
         var config = JsonNode.Parse(Config("/dev /v /v/x"))!;
         config["process"] = JsonNode.Parse("""{"capabilities":{"bounding":["CAP_SYS_ADMIN"]}}""");
-        Assert.Equal(config.ToJsonString(), OciMounts.Resolve(config.ToJsonString(), _image));
+        Assert.Equal(config.ToJsonString(), SafeMounts.Resolve(config.ToJsonString(), _image));
 
         config["linux"] = JsonNode.Parse("""{"uidMappings":[]}""");
-        Assert.Throws<ClusterException>(() => OciMounts.Resolve(config.ToJsonString(), _image));
+        Assert.Throws<ClusterException>(() => SafeMounts.Resolve(config.ToJsonString(), _image));
     }
 
     [Theory]
     [InlineData("/run/secrets /var/run")]
     [InlineData("/run /var/run")]
     public void With_runsc_a_volume_cannot_cover_an_earlier_one(string destinations) =>
-        Assert.Throws<ClusterException>(() => OciMounts.Resolve(Config(destinations), _image, isRunsc: true));
+        Assert.Throws<ClusterException>(() => SafeMounts.Resolve(Config(destinations), _image, isRunsc: true));
 
     /// <param name="expected">Null if it is refused.</param>
     [Theory]
@@ -79,7 +79,7 @@ public sealed class OciMountsTests : IDisposable
     {
         var config = JsonNode.Parse(Config("/other"))!;
         config["process"] = JsonNode.Parse($$$"""{"cwd":"{{{folder}}}","capabilities":{"bounding":["CAP_SYS_ADMIN"]}}""");
-        string? Resolve() => (string?)JsonNode.Parse(OciMounts.Resolve(config.ToJsonString(), _image, isRunsc: true))!["process"]!["cwd"];
+        string? Resolve() => (string?)JsonNode.Parse(SafeMounts.Resolve(config.ToJsonString(), _image, isRunsc: true))!["process"]!["cwd"];
 
         if (expected is null) Assert.Throws<ClusterException>(Resolve);
         else Assert.Equal(expected, Resolve());

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Protections;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
@@ -24,7 +25,7 @@ public static class LoadBalancerProcess
     public static string Config(ClusterSpec spec) => $"""
         global
           nbthread 1
-          maxconn 4000
+          maxconn {ProcessLimits.Connections.Max}
 
         defaults
           mode tcp
@@ -47,7 +48,7 @@ public static class LoadBalancerProcess
           # Pods come from the address of their node, which gives them low ports. They must not use up its own connections.
           tcp-request connection track-sc0 src table pods if {"{ src_port lt 32768 }"}
           tcp-request connection track-sc0 src
-          acl greedy sc0_conn_cur gt 1000
+          acl greedy sc0_conn_cur gt {ProcessLimits.ConnectionsOfAddress.Max}
           tcp-request connection reject if greedy
           default_backend apiservers
 
