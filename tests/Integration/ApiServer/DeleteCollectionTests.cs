@@ -43,6 +43,7 @@ public sealed class DeleteCollectionTests
         storage.Served.Change([], [converted]);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         Task caches = storage.Caches.RunAsync(stop.Token);
+        await storage.Caches.Feed.Started.WaitAsync(stop.Token); // a list waits only three seconds for this
         var list = new ListVerb(storage.Caches, storage.Compactor, new SlowReaders(TimeProvider.System));
 
         await new DeleteCollectionVerb(list, storage.Registry, new AdmissionGate([], []))

@@ -44,6 +44,7 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
         await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "cached", default);
         await CreateAsync("cached");
         _following = _storage.Caches.Feed.RunAsync(_end.Token);
+        await _storage.Caches.Feed.Started; // loading waits only three seconds for this
         await _storage.Caches.LoadAsync(Cache, default);
         while (!_storage.Caches.Feed.IsConnected) await Task.Delay(10);
     }
