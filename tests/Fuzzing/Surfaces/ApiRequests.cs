@@ -8,9 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Composition;
-using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -82,7 +81,7 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         using (var ecdsa = ECDsa.Create(ECCurve.NamedCurves.nistP256)) await File.WriteAllTextAsync(key, ecdsa.ExportPkcs8PrivateKeyPem());
         var options = new ApiServerOptions
         {
-            Store = new ControlPlane.ApiServer.Storage.StoreOptions { Servers = [store.Address] },
+            Store = new ControlPlane.ApiServer.Storage.Etcd.StoreOptions { Servers = [store.Address] },
             Authentication = new AuthenticationOptions
             {
                 TokenAuthFile = users,

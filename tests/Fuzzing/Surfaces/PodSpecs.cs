@@ -1,4 +1,5 @@
 using MiniKube.ApiServer.Tests.Scenarios;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Machinery.Api;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Machinery.Api.Errors;
 

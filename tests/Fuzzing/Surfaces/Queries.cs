@@ -1,9 +1,9 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
-using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Selectors;

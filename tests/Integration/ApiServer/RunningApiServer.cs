@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Composition;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api;
 

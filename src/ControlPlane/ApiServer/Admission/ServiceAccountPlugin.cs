@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
+using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
-using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
-using MiniKube.ControlPlane.ApiServer.Authentication;
-using MiniKube.ControlPlane.ApiServer.Http.Backends;
+using MiniKube.ControlPlane.ApiServer.Backends;
+using MiniKube.ControlPlane.ApiServer.Identity;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 

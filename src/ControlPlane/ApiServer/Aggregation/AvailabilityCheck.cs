@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;

@@ -1,6 +1,7 @@
 using System.Net;
-using MiniKube.ControlPlane.ApiServer.Http.Backends;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Backends;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.ApiServer.Identity;
+
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
 
 /// <summary>Recognizes one kind of bearer token. A token of another kind is <see cref="TokenResult.None"/>.</summary>

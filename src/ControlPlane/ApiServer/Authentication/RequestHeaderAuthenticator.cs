@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Identity;
 
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
 

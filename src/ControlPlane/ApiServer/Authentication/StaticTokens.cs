@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using MiniKube.ControlPlane.ApiServer.Identity;
 
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
 

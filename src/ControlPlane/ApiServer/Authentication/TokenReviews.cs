@@ -1,9 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Authentication;
+using UserInfo = MiniKube.ControlPlane.ApiServer.Identity.UserInfo;
 
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Authentication;
+using UserInfo = MiniKube.ControlPlane.ApiServer.Identity.UserInfo;
 
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
 

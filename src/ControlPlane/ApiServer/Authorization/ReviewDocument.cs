@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Selectors;
 

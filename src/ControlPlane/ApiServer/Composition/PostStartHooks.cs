@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
-using MiniKube.ControlPlane.ApiServer.Http;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;

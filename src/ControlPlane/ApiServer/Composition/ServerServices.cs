@@ -1,16 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.ControlPlane.ApiServer.Admission;
-using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Backends;
+using MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 using MiniKube.ControlPlane.ApiServer.Configuration;
-using MiniKube.ControlPlane.ApiServer.Http;
-using MiniKube.ControlPlane.ApiServer.Http.Backends;
-using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
+using MiniKube.ControlPlane.ApiServer.Registry;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
-using MiniKube.ControlPlane.ApiServer.Storage;
-using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Hosting.Streams;
 

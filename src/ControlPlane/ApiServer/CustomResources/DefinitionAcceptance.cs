@@ -1,6 +1,5 @@
-using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Identity;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 

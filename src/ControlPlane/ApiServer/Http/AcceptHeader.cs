@@ -1,5 +1,5 @@
 using System.Globalization;
-using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Http;
 

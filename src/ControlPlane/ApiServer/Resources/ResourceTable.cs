@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.ApiServer.Requests;
+
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
 /// <summary>

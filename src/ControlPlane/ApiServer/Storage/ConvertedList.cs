@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
+
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
 /// <summary>The objects of one read, which are replaced as they are converted. Objects that have grown much larger than their stored size

@@ -8,6 +8,7 @@ using MiniKube.ControlPlane.ApiServer.Admission.Certificates;
 using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;

@@ -152,7 +152,7 @@ public sealed class PodSecurityTests
             StringComparison.Ordinal);
     }
 
-    private AdmissionAttributes Pod(string ns, string container, ControlPlane.ApiServer.Authentication.UserInfo? user = null) =>
+    private AdmissionAttributes Pod(string ns, string container, UserInfo? user = null) =>
         Write(_objects, "pods", $$$"""{"metadata":{"name":"p"},"spec":{"containers":[{{{container}}}]}}""", ns: ns, name: "p", user: user);
 
     private AdmissionAttributes Namespace(string labels, string? old = null) => Write(

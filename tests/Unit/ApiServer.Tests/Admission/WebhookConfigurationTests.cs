@@ -1,7 +1,7 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.AdmissionRegistration;
-using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ApiServer.Tests.Admission;

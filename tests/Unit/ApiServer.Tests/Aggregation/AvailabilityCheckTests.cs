@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Hosting.Tls;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
-using MiniKube.ControlPlane.ApiServer.OpenApi;
+using MiniKube.ControlPlane.ApiServer.Http.Discovery;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.Apps;
 

@@ -6,6 +6,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authentication.Jwt;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ApiServer.Tests.Authentication;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ApiServer.Tests.Authentication;

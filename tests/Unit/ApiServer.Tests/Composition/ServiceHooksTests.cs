@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Composition.Hooks;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Discovery;
 using MiniKube.ControlPlane.ApiServer.Resources.Networking;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
-using MiniKube.ControlPlane.ApiServer.OpenApi;
+using MiniKube.ControlPlane.ApiServer.Http.Discovery;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using MiniKube.ApiServer.Tests.Fakes;
-using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
-using MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
-using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions.Rules;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;

@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
-using MiniKube.ControlPlane.ApiServer.Discovery;
+using MiniKube.ControlPlane.ApiServer.Http.Discovery;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Catalogue;
 

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Protections.Connections;
 
 namespace MiniKube.ApiServer.Tests.FlowControl;
 

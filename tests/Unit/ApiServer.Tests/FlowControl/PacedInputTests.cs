@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Protections.Connections;
 
 namespace MiniKube.ApiServer.Tests.FlowControl;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Tuning;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

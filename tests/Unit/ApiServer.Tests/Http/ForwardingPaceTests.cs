@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
-using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

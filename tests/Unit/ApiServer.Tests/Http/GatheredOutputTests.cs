@@ -1,8 +1,8 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.ControlPlane.ApiServer.FlowControl;
-using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Protections.Connections;
+using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ApiServer.Tests.Http;

@@ -1,5 +1,5 @@
 using System.Text;
-using MiniKube.ControlPlane.ApiServer.Http.Backends;
+using MiniKube.ControlPlane.ApiServer.Backends;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

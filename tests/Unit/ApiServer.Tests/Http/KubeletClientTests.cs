@@ -1,5 +1,5 @@
 using MiniKube.ApiServer.Tests.Fakes;
-using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
+using MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Http;

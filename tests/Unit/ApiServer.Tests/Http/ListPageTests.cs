@@ -1,7 +1,7 @@
 using MiniKube.ApiServer.Tests.Storage;
-using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ApiServer.Tests.Http;

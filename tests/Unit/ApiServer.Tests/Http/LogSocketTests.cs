@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
+using MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf;
-using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;

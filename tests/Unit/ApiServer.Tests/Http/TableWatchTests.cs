@@ -5,7 +5,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

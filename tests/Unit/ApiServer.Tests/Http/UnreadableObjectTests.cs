@@ -7,8 +7,10 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema.Yaml;
 

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Http.Backends;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Tuning;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

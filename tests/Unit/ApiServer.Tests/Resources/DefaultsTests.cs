@@ -3,8 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ApiServer.Tests.Resources;

@@ -1,5 +1,5 @@
 using MiniKube.ApiServer.Tests.Scenarios;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ApiServer.Tests.Resources;
 

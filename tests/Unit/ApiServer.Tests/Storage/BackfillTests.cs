@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using Mvccpb;
 
 namespace MiniKube.ApiServer.Tests.Storage;

@@ -5,7 +5,8 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Grpc.Server;
 
 namespace MiniKube.ApiServer.Tests.Storage;

@@ -1,5 +1,5 @@
 using MiniKube.ApiServer.Tests.Fakes;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 
 namespace MiniKube.ApiServer.Tests.Storage;
 

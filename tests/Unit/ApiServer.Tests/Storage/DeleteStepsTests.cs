@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.ControlPlane.ApiServer.Registry;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ApiServer.Tests.Storage;

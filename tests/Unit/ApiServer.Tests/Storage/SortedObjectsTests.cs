@@ -1,5 +1,5 @@
 using System.Text;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
 
 namespace MiniKube.ApiServer.Tests.Storage;
 

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
-using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Metrics;

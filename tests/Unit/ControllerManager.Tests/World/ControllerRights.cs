@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text;
-using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
-using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 

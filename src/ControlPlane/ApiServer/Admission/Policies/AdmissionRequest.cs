@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Libraries;
 

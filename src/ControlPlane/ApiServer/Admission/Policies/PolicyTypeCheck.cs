@@ -1,4 +1,5 @@
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
-using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 

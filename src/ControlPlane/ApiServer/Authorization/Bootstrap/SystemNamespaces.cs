@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -60,7 +60,7 @@ public sealed class SystemPriorityClasses(IObjectReader objects, IObjectWriter w
 internal static class StartupWrites
 {
     /// <summary>Creates the object unless it exists already, perhaps created by another server.</summary>
-    public static async Task CreateOnceAsync(IObjectWriter writer, Resources.ResourceDescriptor descriptor, ApiObject obj,
+    public static async Task CreateOnceAsync(IObjectWriter writer, ResourceDescriptor descriptor, ApiObject obj,
         CancellationToken cancellationToken)
     {
         try

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Api.Types.Rbac;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Rbac;

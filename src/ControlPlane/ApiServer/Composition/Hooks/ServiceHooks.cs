@@ -2,8 +2,8 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
-using MiniKube.ControlPlane.ApiServer.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Etcdserverpb;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
 

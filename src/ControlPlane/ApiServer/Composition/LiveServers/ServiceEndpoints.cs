@@ -1,7 +1,6 @@
 using System.Net;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition.LiveServers;

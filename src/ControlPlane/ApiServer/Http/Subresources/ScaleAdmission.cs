@@ -1,7 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Subresources;

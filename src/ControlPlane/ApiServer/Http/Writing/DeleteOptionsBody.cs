@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;

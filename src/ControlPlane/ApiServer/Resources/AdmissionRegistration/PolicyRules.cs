@@ -1,6 +1,6 @@
 using System.Globalization;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
-using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;

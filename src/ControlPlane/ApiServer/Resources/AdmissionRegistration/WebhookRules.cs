@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
-using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;

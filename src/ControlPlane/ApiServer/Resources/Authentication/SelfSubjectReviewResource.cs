@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.Authentication;
 

@@ -1,5 +1,6 @@
-using MiniKube.ControlPlane.ApiServer.Http.Backends;
-using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
+using MiniKube.ControlPlane.ApiServer.Backends;
+using MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.Core;

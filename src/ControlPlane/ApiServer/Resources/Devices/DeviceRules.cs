@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;

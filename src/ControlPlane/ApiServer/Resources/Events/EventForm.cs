@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Events;
 

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Printing;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Rbac;
 using static MiniKube.ControlPlane.ApiServer.Printing.TableColumns;

@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Services;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 

@@ -1,0 +1,16 @@
+using System.Net;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.ControlPlane.ApiServer.Backends;
+
+/// <summary>Connections to pods. The certificate of an HTTPS backend is not verified, as no credentials are sent to it.</summary>
+/// <param name="allows">The addresses that connections are allowed to.</param>
+public sealed class BackendClient(Func<IPAddress, bool> allows, InputTurns turns) : IDisposable
+{
+    public HttpMessageInvoker Invoker { get; } =
+        new(new UnsharedConnections(allows, ClientTls.Unverified(), TimeSpan.FromSeconds(10), turns));
+
+    public void Dispose() => Invoker.Dispose();
+}

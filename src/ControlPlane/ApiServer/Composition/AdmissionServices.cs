@@ -1,0 +1,90 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Certificates;
+using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
+using MiniKube.ControlPlane.ApiServer.Admission.PodSecurity;
+using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
+using MiniKube.ControlPlane.ApiServer.Protections.Admission;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.ControlPlane.ApiServer.Composition;
+
+/// <summary>The admission plugins, in the order in which they run. A plugin is one file and one line here.</summary>
+public static class AdmissionServices
+{
+    private static readonly (string Name, Func<IServiceProvider, IAdmissionPlugin> Make)[] Plugins =
+    [
+        (NamespaceLifecycle.PluginName, _ => new NamespaceLifecycle()),
+        (LimitRanger.PluginName, s => new LimitRanger(s.GetRequiredService<IObjectReader>())),
+        (ServiceAccountPlugin.PluginName, s => new ServiceAccountPlugin(s.GetRequiredService<TimeProvider>())),
+        (NodeRestriction.PluginName, s => new NodeRestriction(s.GetRequiredService<IAuthorizer>())),
+        (TaintNodesByCondition.PluginName, _ => new TaintNodesByCondition()),
+        (PriorityPlugin.PluginName, _ => new PriorityPlugin()),
+        (DefaultTolerationSeconds.PluginName, _ => new DefaultTolerationSeconds()),
+        (RuntimeClassPlugin.PluginName, _ => new RuntimeClassPlugin()),
+        (PodTopologyLabels.PluginName, _ => new PodTopologyLabels()),
+        (DefaultStorageClass.PluginName, _ => new DefaultStorageClass()),
+        (StorageObjectInUseProtection.PluginName, _ => new StorageObjectInUseProtection()),
+        (PersistentVolumeClaimResize.PluginName, _ => new PersistentVolumeClaimResize()),
+        (PodSecurityPlugin.PluginName, s => new PodSecurityPlugin(
+            s.GetRequiredService<AdmissionConfiguration>().PodSecurity, s.GetRequiredService<TimeProvider>(),
+            s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
+        (RbacEscalation.PluginName,
+            s => new RbacEscalation(s.GetRequiredService<RbacAuthorizer>(), s.GetRequiredService<IAuthorizer>())),
+        (PolicyParamAccess.PluginName, s => new PolicyParamAccess(
+            s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
+            () => s.GetRequiredService<ServedResources>().Current)),
+        (CertificateApproval.PluginName, s => new CertificateApproval(s.GetRequiredService<IAuthorizer>())),
+        (CertificateSigning.PluginName, s => new CertificateSigning(s.GetRequiredService<IAuthorizer>())),
+        (CertificateSubjectRestriction.PluginName, _ => new CertificateSubjectRestriction()),
+        (DefaultIngressClass.PluginName, _ => new DefaultIngressClass()),
+        (ServiceExternalIPs.PluginName, s => new ServiceExternalIPs(s.GetRequiredService<IAuthorizer>())),
+        (PodResizeValidator.PluginName, _ => new PodResizeValidator()),
+        (MutatingPolicies.PluginName, s => new MutatingPolicies(
+            s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
+            s.GetRequiredService<ServedResources>())),
+        (MutatingWebhooks.PluginName, s => new MutatingWebhooks(
+            s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
+            () => s.GetRequiredService<ServedResources>().Current, Clients(s, settings => settings.Mutating),
+            s.GetRequiredService<TimeProvider>(), s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
+        (ProtectedFields.PluginName, s => new ProtectedFields(
+            s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"), s.GetRequiredService<TimeProvider>())),
+        (ValidatingPolicies.PluginName, s => new ValidatingPolicies(
+            s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
+            s.GetRequiredService<ServedResources>())),
+        (ValidatingWebhooks.PluginName, s => new ValidatingWebhooks(
+            s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
+            () => s.GetRequiredService<ServedResources>().Current, Clients(s, settings => settings.Validating),
+            s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
+        (ResourceQuotaPlugin.PluginName, s => new ResourceQuotaPlugin(s.GetRequiredService<IObjectReader>())
+        {
+            LimitedResources = s.GetRequiredService<AdmissionConfiguration>().LimitedResources,
+        }),
+    ];
+
+    /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
+    /// <exception cref="ConfigurationException">There is no plugin of that name.</exception>
+    public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options)
+    {
+        foreach (var name in options.Enabled.Concat(options.Disabled))
+        {
+            if (!Plugins.Any(p => p.Name == name))
+                throw new ConfigurationException($"enable-admission-plugins plugin \"{name}\" is unknown");
+        }
+
+        services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
+        foreach (var (_, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name))) services.AddSingleton(make);
+        services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IMutatingAdmission>()]);
+        services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(
+            s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
+        return services;
+    }
+
+    private static WebhookClients Clients(IServiceProvider services, Func<AdmissionConfiguration, WebhookCredentials> credentials) =>
+        services.GetRequiredService<WebhookClients>().With(credentials(services.GetRequiredService<AdmissionConfiguration>()));
+}

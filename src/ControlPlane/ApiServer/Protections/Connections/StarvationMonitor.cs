@@ -1,0 +1,41 @@
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+
+namespace MiniKube.ControlPlane.ApiServer.Protections.Connections;
+
+/// <summary>Adds threads to the pool while long work items hold up its queue, whatever they compute. The pool itself does not grow while
+/// the processors are busy, so the responses of the store would time out behind the small but expensive requests of one user.</summary>
+internal sealed class StarvationMonitor
+{
+    /// <summary>More than the seats of one user. The pool starts a thread only if there is work for it.</summary>
+    private const int Threads = 160;
+
+    private static readonly TimeSpan KeepThreads = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>With more items in an interval, each takes less than a millisecond, and more threads would not help.</summary>
+    private static readonly int ManyItems = 100 * Environment.ProcessorCount;
+
+    private long _pending;
+    private long _completed;
+
+    /// <summary>Runs on its own thread until cancelled.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(() =>
+    {
+        while (!cancellationToken.WaitHandle.WaitOne(Interval))
+        {
+            if (!IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount))
+                continue;
+            SpareThreads.Change(Threads);
+            cancellationToken.WaitHandle.WaitOne(KeepThreads);
+            SpareThreads.Change(-Threads);
+        }
+    }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <summary>Whether the pool is slow, and has completed fewer items than were queued at the previous call.</summary>
+    internal bool IsStarved(long pending, long completed)
+    {
+        bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, ManyItems);
+        (_pending, _completed) = (pending, completed);
+        return isStarved;
+    }
+}

@@ -1,0 +1,33 @@
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Api.Cel;
+
+namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+
+/// <summary>Rules and policies count as <see cref="LongWork"/> once their cost reaches <see cref="HighCost"/>.</summary>
+internal static class ExpensiveExpressions
+{
+    /// <summary>Several milliseconds.</summary>
+    private const long HighCost = 200_000;
+
+    /// <summary>The cost at which an evaluation is stopped and restarted in the queue for expensive work.</summary>
+    public const long TrialCost = 50_000;
+
+    /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
+    public static CelOutcome Evaluate(
+        string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent, CancellationToken cancellationToken) =>
+        spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost, cancellationToken) is { Spent: < TrialCost } cheap
+            ? cheap
+            : LongWork.HasTurn ? program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken) // avoids allocating a closure
+            : InTurn(ns, program, inputs, costLimit, cancellationToken);
+
+    /// <summary>Parsing or changing an object for a policy.</summary>
+    public static T Run<T>(RequestContext c, int bytes, Func<T> work) => Run(c.Namespace, c.PolicyCost += bytes, work, c.Cancellation);
+
+    /// <summary>Runs the work in one turn, which all its evaluations share.</summary>
+    public static T Run<T>(string ns, long spent, Func<T> work, CancellationToken cancellationToken) =>
+        spent < HighCost ? work() : LongWork.Expressions.InTurn(ns, work, cancellationToken);
+
+    private static CelOutcome InTurn(
+        string ns, CelProgram program, CelValue[] inputs, long costLimit, CancellationToken cancellationToken) =>
+        LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken), cancellationToken);
+}

@@ -1,0 +1,74 @@
+using System.Net;
+using System.Net.Security;
+using MiniKube.ControlPlane.ApiServer.Backends;
+using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+
+/// <summary>Sends requests to addresses that users and nodes choose. A connection ends with its request, so the limit on the requests of a
+/// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
+internal sealed class UnsharedConnections : DelegatingHandler
+{
+    /// <summary>Identifies the tenant of a request to a pod or kubelet. Handshakes and reads are throttled per tenant.</summary>
+    public static readonly HttpRequestOptionsKey<string> Tenant = new(nameof(Tenant));
+
+    private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
+
+    /// <param name="allows">The addresses that connections are allowed to.</param>
+    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout,
+        InputTurns turns)
+        : this(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            UseCookies = false,
+            ActivityHeadersPropagator = null,
+            ConnectTimeout = connectTimeout,
+            ConnectCallback = async (context, cancellationToken) =>
+                turns.Limit(await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, cancellationToken), TenantOf(context)),
+            SslOptions = tls,
+        }, TenantOf)
+    {
+    }
+
+    /// <param name="handler">Must have a connect callback. This instance changes its settings and disposes it.</param>
+    /// <param name="keyOf">See <see cref="ClientTls.WithLimitedHandshakes"/>.</param>
+    public UnsharedConnections(SocketsHttpHandler handler, Func<SocketsHttpConnectionContext, string>? keyOf = null)
+    {
+        var connect = handler.ConnectCallback!;
+        handler.ConnectCallback = (context, cancellationToken) => ConnectAsync(context, connect, cancellationToken);
+        handler.PooledConnectionLifetime = TimeSpan.Zero;
+
+        // Add the handshake limit last, so that a failed request closes the socket without releasing the limit early.
+        InnerHandler = handler.WithoutRetries().WithLimitedHandshakes(keyOf);
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        using var failed = new CancellationTokenSource();
+        request.Options.Set(Failed, failed.Token);
+        try
+        {
+            return await base.SendAsync(request, cancellationToken);
+        }
+        catch
+        {
+            await failed.CancelAsync(); // .NET would go on connecting for seconds, in case another request needs the connection
+            throw;
+        }
+    }
+
+    private static string TenantOf(SocketsHttpConnectionContext context) =>
+        context.InitialRequestMessage.Options.TryGetValue(Tenant, out string? tenant) ? tenant : "";
+
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context,
+        Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>> connect, CancellationToken cancellationToken)
+    {
+        context.InitialRequestMessage.Options.TryGetValue(Failed, out CancellationToken failed);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, failed);
+        Stream connection = await connect(context, stop.Token);
+        failed.Register(connection.Dispose); // ends a TLS handshake
+        return connection;
+    }
+}

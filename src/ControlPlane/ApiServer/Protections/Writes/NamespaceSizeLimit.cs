@@ -1,0 +1,44 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Protections.Writes;
+
+/// <summary>The size limit that a namespace sets for each of its objects. With count quotas, it bounds their total size.</summary>
+internal static class NamespaceSizeLimit
+{
+    public const string Annotation = "mk.dev/max-object-size";
+    public const string Rule = "must be a quantity between 16Ki and 2Mi";
+
+    /// <summary>1 MiB in base64.</summary>
+    private const int DataBytes = 1024 * 1024 * 4 / 3;
+
+    /// <returns>Null if the text breaks the <see cref="Rule"/>.</returns>
+    public static int? Parse(string text) =>
+        Quantity.TryParse(text, out var size) && size.Value is >= 16 * 1024 and <= 2 * 1024 * 1024 ? (int)size.Value : null;
+
+    /// <returns>Null if the namespace does not limit this write.</returns>
+    public static WriterLimits? For(RequestContext c, ApiObject obj, ApiObject? old)
+    {
+        if (c.AdmittedNamespace?.Metadata?.Annotations?.GetValueOrDefault(Annotation) is not { } text || Parse(text) is not { } bytes)
+            return null;
+        bool isComponent = RequestShares.IsComponent(c.User);
+        bool isExempt = c.Subresource is "binding" or "eviction"
+            || (isComponent && (c.Subresource == "status" || old?.Metadata.IsBeingDeleted == true));
+        // A webhook or a policy could add anything to an exempt write.
+        if (isExempt && !c.IsMutated)
+            return null;
+        // Controllers need room for what they add. They are not exempt, because they copy what users have written.
+        if (isComponent)
+            bytes *= 2;
+        if (c.Resource is { Group: "", Resource: "configmaps" or "secrets" })
+            bytes += DataBytes;
+        // A pod can make its status large. If the status were refused, the pod would keep its address after it has ended.
+        if (isExempt && c.Resource is { Group: "", Resource: "pods" } && obj.As<Pod>().Status is { } status)
+            bytes += Math.Min(ApiJson.Serialize(status).Length, ApiLimits.PodStatusBytes);
+        return new($"because of the annotation {Annotation} of its namespace, this object", bytes, ApiLimits.ObjectValues);
+    }
+}

@@ -1,0 +1,156 @@
+using System.Globalization;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Resources.Core;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Registry;
+
+public sealed partial class ObjectRegistry
+{
+    private const int ParentAttempts = 8;
+
+    /// <param name="obj">Decoded against the schema. It becomes the object as stored, and is returned.</param>
+    /// <param name="managesFields">The object already has its managedFields (apply).</param>
+    /// <exception cref="StatusException">409 AlreadyExists, 422 Invalid, 503 and what admission says.</exception>
+    public async Task<ApiObject> CreateAsync(RequestContext c, ApiObject obj, IAdmissionGate admission,
+        CancellationToken cancellationToken, bool managesFields = false)
+    {
+        await c.NextStepAsync();
+        FillSystemMetadata(c, obj.Metadata);
+        DocumentRules.Initialize(c, obj);
+        DocumentRules.Receive(c, obj, null);
+        await c.NextStepAsync();
+        obj.PendingOwners = managesFields ? null : Fields.Owners(c, obj, null);
+        await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
+        bool generated = SettleName(c, obj.Metadata);
+        IAllocation? allocation = await c.Resource.Strategy.BeginCreateAsync(c, obj, cancellationToken);
+        bool? written = false;
+        c.BeginWrite();
+        try
+        {
+            await c.NextStepAsync();
+            c.Resource.Strategy.PrepareForCreate(c, obj);
+            DocumentRules.ValidateCreate(c, obj);
+            await c.NextStepAsync();
+            await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
+            obj.Normalize(c.Resource.Schema);
+            DocumentRules.SetPendingOwners(c, obj);
+            CheckSize(c, obj, null);
+            written = null; // unknown until the store responds
+            await WriteNewAsync(c, obj, generated, cancellationToken);
+            written = !c.DryRun;
+        }
+        catch (Exception e) when (e is StatusException { Code: < 500 or 503 } or OperationCanceledException)
+        {
+            written = false; // a cancelled write was not sent, and one that may have been applied gets 504
+            throw;
+        }
+        finally
+        {
+            c.EndWrite();
+            if (allocation is not null && written is { } known)
+                await allocation.FinishAsync(known, CancellationToken.None);
+        }
+        return obj;
+    }
+
+    private void FillSystemMetadata(RequestContext c, ObjectMetadata metadata)
+    {
+        foreach (string member in (ReadOnlySpan<string>)["deletionTimestamp", "deletionGracePeriodSeconds", "selfLink"])
+            metadata.Remove(member);
+        if (c.Resource.Namespaced)
+            metadata.Namespace = c.Namespace;
+        metadata.Uid = Guid.NewGuid().ToString("D");
+        metadata.CreationTimestamp = ObjectMetadata.Timestamp(time.GetUtcNow());
+        c.Name = metadata.Name;
+    }
+
+    /// <summary>Mutating admission can set or change the name, so it is final only afterwards.</summary>
+    /// <returns>Whether the name is a generated one.</returns>
+    private static bool SettleName(RequestContext c, ObjectMetadata metadata)
+    {
+        bool generated = metadata.Name.Length == 0 && metadata.GenerateName.Length > 0;
+        if (generated)
+            metadata.Name = GeneratedNames.From(metadata.GenerateName);
+        c.Name = metadata.Name;
+        return generated;
+    }
+
+    private static StatusException NameIsTaken(RequestContext c, string name) =>
+        ApiErrors.AlreadyExists(DocumentRules.Name(c.Resource), name);
+
+    /// <summary>The AlreadyExists error. If the cached object with this name is being deleted, the message says so.</summary>
+    private async ValueTask<StatusException> ExplainTakenNameAsync(RequestContext c, ObjectMetadata metadata)
+    {
+        StatusException exists = NameIsTaken(c, metadata.Name);
+        if (caches.For(c.Resource).Peek(metadata.Namespace, metadata.Name) is not { } other)
+            return exists;
+        await other.LoadAsync();
+        return JsonMember.Text(JsonMember.Metadata(other.Json), "deletionTimestamp"u8).Length == 0
+            ? exists
+            : new StatusException(exists.Status with { Message = $"object is being deleted: {exists.Message}" });
+    }
+
+    private async Task WriteNewAsync(RequestContext c, ApiObject obj, bool generated, CancellationToken cancellationToken)
+    {
+        ObjectMetadata metadata = obj.Metadata;
+        // Kubernetes checks this only when it stores the object, so admission comes first and a dry run succeeds.
+        if (!c.DryRun && ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong version) && version > 0)
+            throw ApiErrors.BadRequest("resourceVersion should not be set on objects to be created");
+        if (!c.DryRun)
+            metadata.Remove("resourceVersion");
+        for (int attempt = 1; ; attempt++)
+        {
+            bool isTaken = c.DryRun && await ReadAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is not null;
+            if (!isTaken && await PutAsync(c, obj, 0, cancellationToken))
+                return;
+            if (!generated)
+                throw c.Verb == "create" ? await ExplainTakenNameAsync(c, metadata) : NameIsTaken(c, metadata.Name);
+            if (attempt == GenerateAttempts)
+                throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), metadata.GenerateName);
+            metadata.Name = GeneratedNames.From(metadata.GenerateName);
+            c.Name = metadata.Name;
+            DocumentRules.Default(c.Resource, obj, cancellationToken: cancellationToken); // a namespace has its name in a label
+        }
+    }
+
+    /// <summary>Creates a key in a transaction that also compares the revisions of the namespace and the definition. Otherwise a slow
+    /// request could store its object after one of them has been emptied, and the next one of that name would contain it.</summary>
+    private async Task<WriteResult> PutNewAsync(RequestContext c, string key, byte[] value, long lease, CreationParent? definition,
+        Func<long, Task<long>> findAsync)
+    {
+        CreationParent[] parents = [.. new[] { NamespaceOf(c), definition }.OfType<CreationParent>()];
+        for (int attempt = 0; attempt < ParentAttempts; attempt++)
+        {
+            WriteResult result = await client.CreateAsync(key, value, lease,
+                [.. parents.Select(p => (keys.Key(p.Resource, "", p.Name), p.Revision))], findAsync);
+            if (result.Written || result.Current is not null)
+                return result;
+            for (int i = 0; i < parents.Length; i++)
+            {
+                ApiObject? now = await GetAsync(parents[i].Resource, "", parents[i].Name, CancellationToken.None);
+                parents[i].Confirm(now);
+                parents[i] = parents[i] with { Revision = now!.Metadata.Revision };
+            }
+        }
+        throw ApiErrors.TooManyRequests($"{string.Join(" or ", parents.Select(p => $"{p.Resource.Type.Singular} {p.Name}"))} "
+            + "keeps changing, please try again later", 1);
+    }
+
+    private static CreationParent? NamespaceOf(RequestContext c) => c.AdmittedNamespace?.Metadata is { } admitted
+        ? new(NamespaceResource.Descriptor, c.Namespace, long.Parse(admitted.ResourceVersion!, CultureInfo.InvariantCulture),
+            now => NamespaceLifecycle.Confirm(c, now?.As<Namespace>()))
+        : null;
+
+    /// <summary>Returns the function that looks for a creation whose response is lost. Call it before the write is sent.</summary>
+    private Func<long, Task<long>> CreationFinder(ResourceDescriptor resource, string tail, string uid)
+    {
+        long after = caches.Feed.Revision;
+        return async through => (await caches.TryReachAsync(through) ? caches.For(resource).CreationOf(tail, uid, after) : null)
+            ?? throw ApiErrors.Timeout("the store did not confirm whether the object was created");
+    }
+}

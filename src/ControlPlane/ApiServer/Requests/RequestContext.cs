@@ -1,0 +1,124 @@
+using System.Diagnostics.CodeAnalysis;
+using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Tuning;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Requests;
+
+/// <summary>The context of a resource request: the user, the target, and the services of the server.
+/// Lives as long as the request. Not thread-safe, but the contexts that <see cref="For"/> returns can be used in parallel.</summary>
+public sealed class RequestContext
+{
+    private readonly ResponseWarnings _warnings;
+
+    public RequestContext() => _warnings = new();
+
+    [SetsRequiredMembers]
+    private RequestContext(RequestContext from)
+    {
+        (User, Verb, Resource, Subresource, Namespace, Name) = (from.User, from.Verb, from.Resource, from.Subresource, from.Namespace,
+            from.Name);
+        (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
+            from.Objects, from.Writer);
+        (Services, Cancellation, Audit, Hold, IsApply) = (from.Services, from.Cancellation, from.Audit, from.Hold, from.IsApply);
+        (WaitForWebhook, _warnings) = (from.WaitForWebhook, from._warnings);
+    }
+
+    public required UserInfo User { get; init; }
+
+    /// <summary>get, list, watch, create, update, patch, delete, deletecollection.</summary>
+    public required string Verb { get; init; }
+
+    public required ResourceDescriptor Resource { get; init; }
+
+    /// <summary>Empty for the resource itself.</summary>
+    public string Subresource { get; init; } = "";
+
+    /// <summary>Empty for cluster-scoped resources and for all namespaces.</summary>
+    public string Namespace { get; init; } = "";
+
+    /// <summary>Empty for collections; on create, filled once it is known.</summary>
+    public string Name { get; set; } = "";
+
+    public bool DryRun { get; init; }
+
+    /// <summary>Whether the request is a server-side apply.</summary>
+    public bool IsApply { get; init; }
+
+    /// <summary>How a delete is to proceed; null for other verbs.</summary>
+    public DeleteOptions? DeleteOptions { get; set; }
+
+    /// <summary>The name under which managedFields records this write.</summary>
+    public string FieldManager { get; init; } = "";
+
+    public string UserAgent { get; init; } = "";
+
+    public required TimeProvider Time { get; init; }
+
+    /// <summary>Reads of any kind from the watch caches.</summary>
+    public required IObjectReader Objects { get; init; }
+
+    /// <summary>Writes by the server itself: strategy and schema apply, authorization and admission do not.</summary>
+    public required IObjectWriter Writer { get; init; }
+
+    /// <summary>All other services (token issuer, authorizer, options).</summary>
+    public required IServiceProvider Services { get; init; }
+
+    public CancellationToken Cancellation { get; init; }
+
+    /// <summary>Null unless the request is audited.</summary>
+    public AuditedRequest? Audit { get; init; }
+
+    /// <summary>Counts the weight of an object towards the user's limit for request bodies, or throws 429. Call it before waiting for a
+    /// webhook, because an earlier webhook may have enlarged the object. Null if there is no limit.</summary>
+    public Action<long>? Hold { get; set; }
+
+    /// <summary>Waits for the call to an admission webhook, and may free the request's seats. Null if it keeps them.</summary>
+    public Func<Task, Task>? WaitForWebhook { get; set; }
+
+    /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
+    public Namespace? AdmittedNamespace { get; set; }
+
+    /// <summary>Whether a webhook or a policy has changed the incoming object.</summary>
+    public bool IsMutated { get; set; }
+
+    /// <summary>The uid of the pod that a node has been allowed to evict. Another pod may take its name before the eviction.</summary>
+    public string? AdmittedUid { get; set; }
+
+    /// <summary>The cost of all policies and match conditions so far, plus the bytes of their parameters and of the objects that they have
+    /// changed. It decides whether the request takes turns with other expensive ones, and is not limited.</summary>
+    public long PolicyCost { get; set; }
+
+    /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
+    public ICollection<IDisposable>? Locks { get; private set; }
+
+    /// <summary>Null unless the request is a small write.</summary>
+    public WriteBatch? Batch { get; set; }
+
+    /// <summary>Lets the other writes of the batch run, unless this one holds a lock that other users may need.</summary>
+    public Task NextStepAsync() => Batch is null || Locks?.Count > 0 ? Task.CompletedTask : Batch.NextStepAsync();
+
+    /// <summary>The same request for a given object, with the resource itself instead of a subresource. Warnings are shared.</summary>
+    public RequestContext For(string verb, string ns, string name) =>
+        new(this) { Verb = verb, Subresource = "", Namespace = ns, Name = name };
+
+    /// <summary>The same request as a dry run.</summary>
+    public RequestContext AsDryRun() => new(this) { DryRun = true };
+
+    /// <summary>The texts of the <c>Warning: 299</c> headers of the response.</summary>
+    public IReadOnlyList<string> Warnings => _warnings.Texts;
+
+    public void BeginWrite() => Locks = [];
+
+    /// <summary>Releases the locks.</summary>
+    public void EndWrite()
+    {
+        foreach (IDisposable held in Locks ?? [])
+            held.Dispose();
+        Locks = null;
+    }
+
+    public void AddWarning(string text) => _warnings.Add(text);
+}

@@ -1,0 +1,42 @@
+namespace MiniKube.ControlPlane.ApiServer.Storage.Etcd;
+
+/// <summary>Leases for objects that expire by themselves. Objects written within a minute of each other share one, so that many events do
+/// not need many leases. An object lives at least for its time to live and at most a minute longer.</summary>
+public sealed class LeasePool(StoreClient client, TimeProvider time) : IDisposable
+{
+    private static readonly TimeSpan Reuse = TimeSpan.FromMinutes(1);
+    private const int MaxObjects = 1000;
+
+    /// <summary>The objects of a lease are deleted in one revision, which watchers have to hold in memory as a whole.</summary>
+    private const int MaxBytes = 8 << 20;
+
+    private readonly SemaphoreSlim _gate = new(1, 1);
+    private long _lease;
+    private TimeSpan _granted;
+    private long _since;
+    private int _used;
+    private int _bytes;
+
+    /// <summary>A lease that expires no earlier than <paramref name="ttl"/> from now.</summary>
+    public async Task<long> TakeAsync(TimeSpan ttl, int bytes, CancellationToken cancellationToken)
+    {
+        await _gate.WaitAsync(cancellationToken);
+        try
+        {
+            if (_lease == 0 || ttl != _granted || _used >= MaxObjects || _bytes >= MaxBytes || time.GetElapsedTime(_since) >= Reuse)
+            {
+                _lease = await client.GrantLeaseAsync(ttl + Reuse, cancellationToken);
+                (_granted, _since, _used, _bytes) = (ttl, time.GetTimestamp(), 0, 0);
+            }
+            _used++;
+            _bytes += bytes;
+            return _lease;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    public void Dispose() => _gate.Dispose();
+}

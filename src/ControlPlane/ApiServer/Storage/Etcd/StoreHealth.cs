@@ -1,0 +1,31 @@
+using Grpc.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Storage.Etcd;
+
+/// <summary>When the store last responded and, if it is down, since when and why. Thread-safe.</summary>
+public sealed class StoreHealth(TimeProvider time)
+{
+    private sealed record Outage(long Since, string Reason);
+
+    private volatile Outage? _outage;
+    private long _lastContact = time.GetTimestamp();
+
+    /// <summary>Why consistent reads and writes fail at the moment, or null.</summary>
+    public string? Down => _outage?.Reason;
+
+    /// <summary>Time since the store last confirmed anything.</summary>
+    public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _lastContact));
+
+    internal void Answered()
+    {
+        Interlocked.Exchange(ref _lastContact, time.GetTimestamp());
+        if (_outage is not null)
+            _outage = null;
+    }
+
+    /// <summary>Records a response from one member, which may have no quorum.</summary>
+    internal void Touch() => Interlocked.Exchange(ref _lastContact, time.GetTimestamp());
+
+    internal void GaveUp(RpcException last) =>
+        _outage = new Outage(_outage?.Since ?? time.GetTimestamp(), StoreErrors.Reason(last));
+}

@@ -1,0 +1,93 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using MiniKube.ControlPlane.ApiServer.Protections.Connections;
+using MiniKube.Machinery.Api;
+
+namespace MiniKube.ControlPlane.ApiServer.Tuning;
+
+/// <summary>A buffer between HTTP/2 and TLS. Kestrel encrypts and sends each response or watch event by itself, and a large response in
+/// parts of 4 KiB. With the buffer, everything that is written while the sender waits for a thread is sent together, in full TLS records.
+/// The buffer of an idle connection takes no memory.</summary>
+public sealed class GatheredOutput(TimeProvider time)
+{
+    /// <summary>The writer waits while this much is unsent.</summary>
+    internal const int BufferBytes = 64 * 1024;
+
+    /// <summary>Connection middleware, to be used after TLS. An HTTP/1.1 connection has one response at a time.</summary>
+    public ConnectionDelegate Gather(ConnectionDelegate next) => connection =>
+        connection.Features.Get<ITlsApplicationProtocolFeature>() is { ApplicationProtocol.Span: [(byte)'h', (byte)'2'] }
+            ? ServeAsync(connection, next, connection.Features.Get<ISslStreamFeature>()!.SslStream)
+            : next(connection);
+
+    /// <summary>Returns when everything has been written to <paramref name="tls"/>, or the connection is broken.</summary>
+    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Stream tls)
+    {
+        var sender = new SenderScheduler();
+        var buffer = new Pipe(new PipeOptions(MemoryPool<byte>.Shared, sender, PipeScheduler.ThreadPool, BufferBytes, BufferBytes / 2,
+            BufferBytes, useSynchronizationContext: false));
+        connection.Transport = new DuplexPipe(connection.Transport.Input, buffer.Writer);
+        Task sending = SendAsync(buffer.Reader, sender, tls, connection);
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            connection.Features.Get<PacedInput>()?.Streams.EndAll();
+            await buffer.Writer.CompleteAsync();
+            await using ITimer deadline = time.CreateTimer(_ => connection.Abort(new("The client does not read its answer.")), null,
+                ApiLimits.AnswerGrace, Timeout.InfiniteTimeSpan);
+            await sending;
+        }
+    }
+
+    private static async Task SendAsync(PipeReader buffer, SenderScheduler sender, Stream tls, ConnectionContext connection)
+    {
+        try
+        {
+            await CopyAsync(buffer, sender, tls, connection);
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException or OperationCanceledException)
+        {
+            connection.Abort(new ConnectionAbortedException(e.Message, e));
+        }
+        finally
+        {
+            await buffer.CompleteAsync();
+        }
+    }
+
+    private static async Task CopyAsync(PipeReader buffer, SenderScheduler sender, Stream tls, ConnectionContext connection)
+    {
+        var (input, socket) = (connection.Features.Get<PacedInput>(), connection.Features.Get<CorkedOutput>());
+        for (ReadResult read = default; !read.IsCompleted; buffer.AdvanceTo(read.Buffer.End))
+        {
+            read = await buffer.ReadAsync(CancellationToken.None);
+            sender.IsInline = read.Buffer.Length >= BufferBytes / 2;
+            foreach (ReadOnlyMemory<byte> segment in read.Buffer)
+            {
+                if (segment.IsEmpty)
+                    continue;
+                input?.Streams.Sent(segment.Span);
+                socket?.Expect(segment.Length);
+                Task write = tls.WriteAsync(segment, CancellationToken.None).AsTask();
+                if (!write.IsCompleted)
+                    input?.HoldUntil(write);
+                await write;
+            }
+        }
+    }
+
+    /// <summary>After a large write, the next one is probably large too. It is encrypted on the writer's thread, whose processor has
+    /// the bytes in its cache.</summary>
+    private sealed class SenderScheduler : PipeScheduler
+    {
+        public bool IsInline { get; set; }
+
+        public override void Schedule(Action<object?> action, object? state) => (IsInline ? Inline : ThreadPool).Schedule(action, state);
+    }
+}
+
+internal sealed record DuplexPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
