@@ -68,6 +68,11 @@ public sealed record ApiServerOptions
         "Time to delay the termination. During that time the server keeps serving requests normally, but /readyz returns failure, so that load balancers can remove it.")]
     public TimeSpan ShutdownDelay { get; init; } = TimeSpan.Zero;
 
+    [Flag("protections",
+        "Apply the limits and the stricter rules that MiniKube adds to Kubernetes. If false, the server accepts and refuses what "
+        + "kube-apiserver does, which suits test clusters.")]
+    public bool Protections { get; init; } = true;
+
     /// <summary>The address that other components use.</summary>
     public string Advertised =>
         AdvertiseAddress.Length > 0 ? AdvertiseAddress : BindAddress is "0.0.0.0" or "::" ? HostAddress.Value : BindAddress;

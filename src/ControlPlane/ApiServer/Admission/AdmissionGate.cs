@@ -14,7 +14,7 @@ public sealed class AdmissionGate(IReadOnlyList<IMutatingAdmission> mutating, IR
         AdmissionAttributes attributes = Attributes(c, operation, obj, old);
         await RunAsync(mutating);
         if (attributes.Reinvocation?.TryBegin() == true)
-            await RunAsync(mutating.Concat(mutating.Where(p => p.EnforcesRule)));
+            await RunAsync(mutating.Concat(mutating.Where(p => c.IsStrict && p.EnforcesRule)));
         ObjectChange.Restore(attributes);
 
         async ValueTask RunAsync(IEnumerable<IMutatingAdmission> plugins)

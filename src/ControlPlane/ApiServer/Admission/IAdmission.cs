@@ -5,14 +5,6 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-public enum AdmissionOperation
-{
-    Create,
-    Update,
-    Delete,
-    Connect,
-}
-
 /// <summary>The write to be admitted. On update the pair is (new, old); on delete only the old object is set, and is null for
 /// collections. On a retried update the plugins run again with the fresh old object.</summary>
 public sealed class AdmissionAttributes

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -22,6 +23,9 @@ public sealed class MutatingWebhooks(
         objects, "mutatingwebhookconfigurations", o => o.As<MutatingWebhookConfiguration>().Webhooks, clients);
 
     private readonly WebhookCaller _caller = new(log);
+
+    /// <summary>Whether no webhook is called for a request. Null if none is hidden.</summary>
+    internal Func<AdmissionAttributes, RequestNamespace, bool>? IsHidden { get; set; }
 
     public string Name => PluginName;
 
@@ -48,6 +52,7 @@ public sealed class MutatingWebhooks(
         var reinvocation = a.Reinvocation ??= new Reinvocation();
         reinvocation.Enter(a.Object);
         var space = await RequestNamespace.FindAsync(a, cancellationToken);
+        if (IsHidden?.Invoke(a, space) == true) return;
         var matcher = new WebhookMatcher(a, space, served(), authorizer, cancellationToken);
         foreach (var (index, webhook) in webhooks.Index())
         {
@@ -65,7 +70,7 @@ public sealed class MutatingWebhooks(
     private static async ValueTask<bool> ApplyAsync(WebhookCall call, byte[] patch, AdmissionAttributes a,
         CancellationToken cancellationToken)
     {
-        a.Context.Hold?.Invoke(WebhookPatch.MaxWeight(call.Request.Object, patch));
+        a.Context.Memory?.Hold(WebhookPatch.MaxWeight(call.Request.Object, patch));
         try
         {
             return await WebhookPatch.ApplyAsync(call, patch, a, cancellationToken);

@@ -33,11 +33,12 @@ public sealed class NamespaceLifecycle : IMutatingAdmission
             return;
         var ns = Check(attributes, await FindAsync(attributes, cancellationToken));
         attributes.Context.AdmittedNamespace ??= ns;
+        attributes.Context.ConfirmNamespace = Confirm;
     }
 
     /// <summary>Refuses a new object if its namespace has been deleted since the request was admitted.</summary>
     /// <param name="current">The namespace of that name in the store, if there is one.</param>
-    internal static void Confirm(RequestContext c, Namespace? current)
+    private static void Confirm(RequestContext c, Namespace? current)
     {
         var ns = Check(new AdmissionAttributes { Context = c, Operation = AdmissionOperation.Create }, current);
         if (ns.Metadata!.Uid != c.AdmittedNamespace!.Metadata!.Uid)

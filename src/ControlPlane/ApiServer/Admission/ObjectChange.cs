@@ -72,7 +72,7 @@ internal static class ObjectChange
                 + "mutating admission controller; please fix your requests");
         }
         if (HasStatusOfServer(a)) changed.KeepStatus(a.Object);
-        if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed, a.OldObject, a.Context.Hold, a.Context.Cancellation);
+        if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed, a.OldObject, a.Context);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();
         if (changed.HasSameContent(a.Object)) return false;
         a.Object.BeforeMutation ??= new ApiObject(a.Object.Json);

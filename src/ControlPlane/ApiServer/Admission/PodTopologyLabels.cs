@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Resources.Pods;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -11,6 +11,8 @@ public sealed class PodTopologyLabels : IMutatingAdmission
 {
     public const string PluginName = "PodTopologyLabels";
 
+    internal static IReadOnlyList<string> Keys { get; } = [WellKnownLabels.Zone, WellKnownLabels.Region];
+
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create;
@@ -21,7 +23,7 @@ public sealed class PodTopologyLabels : IMutatingAdmission
         var objects = attributes.Context.Objects;
         if (await objects.FindAsync(objects.Resource("", "nodes"), "", name, cancellationToken) is not { } node) return;
         var metadata = attributes.Object!.Metadata;
-        foreach (var key in PodBinding.TopologyKeys.Where(key => !metadata.Labels.ContainsKey(key)))
+        foreach (var key in Keys.Where(key => !attributes.Context.IsStrict || !metadata.Labels.ContainsKey(key)))
         {
             if (node.Labels.TryGetValue(key, out var value)) metadata.SetLabel(key, value);
         }

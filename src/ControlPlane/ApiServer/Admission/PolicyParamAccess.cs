@@ -28,7 +28,9 @@ public sealed class PolicyParamAccess(IObjectReader objects, IAuthorizer authori
         switch (a.Resource.Resource)
         {
             case Validating or Mutating
-                when SpecOf(a.Object) is { ParamKind: { } kind } spec && !JsonEquality.Same(spec, SpecOf(a.OldObject)):
+                when SpecOf(a.Object) is { ParamKind: { } kind } spec && !(a.Context.IsStrict
+                    ? JsonEquality.Same(spec, SpecOf(a.OldObject))
+                    : JsonEquality.Same(kind, SpecOf(a.OldObject)?.ParamKind)):
                 if (!await MayAsync(a, "get", kind, Any, Any, cancellationToken))
                     throw a.Forbidden($"user \"{a.User.Name}\" must have \"get\" permission on all objects of the referenced paramKind");
                 break;
@@ -44,6 +46,9 @@ public sealed class PolicyParamAccess(IObjectReader objects, IAuthorizer authori
     private async ValueTask CheckBindingAsync(AdmissionAttributes a, string policies, CancellationToken cancellationToken)
     {
         if (BindingOf(a.Object) is not { ParamRef: { } reference } binding || JsonEquality.Same(binding, BindingOf(a.OldObject))) return;
+        if (!a.Context.IsStrict && BindingOf(a.OldObject) is { } old && old.PolicyName == binding.PolicyName
+            && JsonEquality.Same(reference, old.ParamRef))
+            return;
         var policy = await objects.GetFreshAsync(objects.Resource(Group, policies), "", binding.PolicyName ?? "", cancellationToken);
         var verb = string.IsNullOrEmpty(reference.Name) ? "list" : "get";
         if (!await MayAsync(a, verb, SpecOf(policy)?.ParamKind, reference.Namespace ?? "", reference.Name ?? "", cancellationToken))

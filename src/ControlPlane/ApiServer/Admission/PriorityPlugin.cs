@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Resources.Scheduling;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Scheduling;
@@ -13,6 +13,12 @@ public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
 {
     public const string PluginName = "Priority";
     private const string Group = "scheduling.k8s.io";
+
+    internal static readonly Dictionary<string, int> SystemClasses = new(StringComparer.Ordinal)
+    {
+        ["system-node-critical"] = 2_000_001_000,
+        ["system-cluster-critical"] = 2_000_000_000,
+    };
 
     public string Name => PluginName;
 
@@ -41,7 +47,7 @@ public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
     public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         if (!attributes.Is(Group, "priorityclasses")) return;
-        if (attributes.Operation == AdmissionOperation.Delete && PriorityClassStrategy.IsSystem(attributes.Name))
+        if (attributes.Operation == AdmissionOperation.Delete && SystemClasses.ContainsKey(attributes.Name))
             throw attributes.Forbidden("this is a system priority class and cannot be deleted");
         if (attributes.Object?.As<PriorityClass>() is not { GlobalDefault: true } added) return;
         var other = await DefaultAsync(attributes, cancellationToken);

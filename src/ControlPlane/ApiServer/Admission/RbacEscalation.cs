@@ -3,7 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Types.Rbac;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
@@ -20,8 +20,6 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
     private static readonly PolicyRule[] FullAuthority =
         [new() { Verbs = ["*"], ApiGroups = ["*"], Resources = ["*"] }, new() { Verbs = ["*"], NonResourceURLs = ["*"] }];
 
-    private static readonly string[] Grants = ["rules", "aggregationRule", "subjects", "roleRef"];
-
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
@@ -29,10 +27,6 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
     public async ValueTask ValidateAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
         if (a.Resource is not { Group: Group, IsCustom: false } || a.Object is not { } obj) return;
-        // A webhook can make the garbage collector write any object that it matches, and must not get its permissions that way.
-        if (obj.BeforeMutation is { } sent && RequestShares.IsControlPlane(a.User)
-            && await ChangedGrantAsync(a, sent, obj, cancellationToken) is { } changed)
-            throw a.Forbidden($"a mutating webhook or policy cannot change {changed} in a request from the control plane");
         if (a.User.InGroup(UserInfo.Masters)) return;
         if (a.OldObject is { } old && JsonNode.DeepEquals(GrantingPart(obj), GrantingPart(old))) return;
         switch (a.Resource.Resource)
@@ -45,16 +39,6 @@ public sealed class RbacEscalation(RbacAuthorizer rbac, IAuthorizer authorizer) 
                 await BindingAsync(a, obj, cancellationToken);
                 break;
         }
-    }
-
-    // Labels that no aggregated role selects may change, so that a webhook that labels all objects does not block the controllers.
-    private async ValueTask<string?> ChangedGrantAsync(AdmissionAttributes a, ApiObject sent, ApiObject mutated,
-        CancellationToken cancellationToken)
-    {
-        if (Array.Find(Grants, m => !JsonNode.DeepEquals(mutated.Document[m], sent.Document[m])) is { } member) return member;
-        if (a.Resource.Resource != "clusterroles") return null;
-        var policy = await rbac.PolicyAsync(cancellationToken);
-        return policy.JoinsAggregation(sent.Metadata.Labels, mutated.Metadata.Labels) ? "aggregation labels" : null;
     }
 
     // Everything but what the garbage collector and the server write. Labels count: they make a role part of aggregated roles.

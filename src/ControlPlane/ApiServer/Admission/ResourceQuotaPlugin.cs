@@ -1,6 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -50,6 +49,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         if (attributes.Namespace.Length == 0 || !MayUseMore(attributes) || attributes.Object is not { } obj
             || attributes.Resource.Virtual is not null)
             return;
+        if (!attributes.Context.IsStrict && QuotaUsage.IsEvent(attributes.Resource.Type.GroupResource)) return; // as in Kubernetes
         var content = Content(attributes.Resource, obj);
         var all = await objects.SnapshotAsync(objects.Resource("", "resourcequotas"), cancellationToken);
         var quotas = all.InNamespace(attributes.Namespace)
@@ -59,7 +59,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         if (LimitedResources.Count > 0) RequireQuotas(attributes, content, [.. quotas.Select(q => q.Spec!)]);
         quotas.RemoveAll(q => q.Spec!.Hard is not { Count: > 0 });
         if (quotas.Count == 0) return;
-        if (!QuotaUsage.IsCharged(content) && attributes.OldObject is null && !NodeIdentity.IsNode(attributes.User))
+        if (attributes.Context.IsStrict && !QuotaUsage.IsCharged(content) && attributes.OldObject is null
+            && !NodeIdentity.IsNode(attributes.User))
             throw attributes.Forbidden($"failed quota: {quotas[0].Name}: only nodes can create mirror pods");
         var now = attributes.Context.Time.GetUtcNow();
         var kind = attributes.Resource.Type.GroupResource;
@@ -104,7 +105,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
             var resource = QuotaUsage.IsEvent(a.Resource.Type.GroupResource) ? "events" : a.Resource.QualifiedResource;
             var key = $"{a.Namespace}/{resource}";
             // Only one request of each user waits for the lock, so users take turns.
-            using var place = await _locks.EnterAsync($"{key}/{RequestShares.KeyOf(a.User)}", stop.Token);
+            using var place = await _locks.EnterAsync($"{key}/{Callers.KeyOf(a.User)}", stop.Token);
             return await _locks.EnterAsync(key, stop.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;

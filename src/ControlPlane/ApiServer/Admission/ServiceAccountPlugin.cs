@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
-using MiniKube.ControlPlane.ApiServer.Resources.Pods;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
@@ -59,7 +61,7 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
     public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         if (!IsNewPod(attributes) || attributes.Object?.As<Pod>() is not { Spec: { } spec } pod) return;
-        if (PodMetadataRules.IsMirror(pod))
+        if (pod.Annotations.ContainsKey(MirrorPod.Annotation))
         {
             RefuseReferences(attributes, pod);
             return;
@@ -86,7 +88,7 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
             || attributes.Object?.As<Pod>() is not { Spec: { } spec } pod)
             return;
         var isMutated = IsNewPod(attributes) && attributes.Context.IsMutated;
-        if (isMutated && PodMetadataRules.IsMirror(pod)) RefuseReferences(attributes, pod);
+        if (isMutated && pod.Annotations.ContainsKey(MirrorPod.Annotation)) RefuseReferences(attributes, pod);
         else if (isMutated && string.IsNullOrEmpty(spec.ServiceAccountName))
             throw attributes.Forbidden($"no service account specified for pod {attributes.Namespace}/{attributes.ObjectName}");
         if (spec.ServiceAccountName is not { Length: > 0 } name || !(isMutated || PodReferences.Of(pod).Any(r => r.Resource == "secrets")))

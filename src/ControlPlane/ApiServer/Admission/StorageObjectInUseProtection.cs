@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;

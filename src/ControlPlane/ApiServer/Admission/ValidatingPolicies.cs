@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -18,6 +19,9 @@ public sealed class ValidatingWebhooks(
 
     private readonly WebhookCaller _caller = new(log);
 
+    /// <summary>Whether no webhook is called for a request. Null if none is hidden.</summary>
+    internal Func<AdmissionAttributes, RequestNamespace, bool>? IsHidden { get; set; }
+
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => true;
@@ -27,6 +31,7 @@ public sealed class ValidatingWebhooks(
         var webhooks = await _configurations.FindAsync(attributes, cancellationToken);
         if (webhooks.Count == 0) return;
         var space = await RequestNamespace.FindAsync(attributes, cancellationToken);
+        if (IsHidden?.Invoke(attributes, space) == true) return;
         var matcher = new WebhookMatcher(attributes, space, served(), authorizer, cancellationToken);
         var calls = new List<(WebhookCall Call, Func<CancellationToken, Task<AdmissionResponse>> SendAsync)>();
         foreach (var webhook in webhooks)

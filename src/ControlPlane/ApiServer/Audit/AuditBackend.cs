@@ -2,7 +2,6 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -72,41 +71,33 @@ internal interface IAuditBackend
     /// <returns>False if the event is lost, and its request should not be handled without it.</returns>
     ValueTask<bool> AddAsync(byte[] line, AuditedRequest request);
 
-    /// <summary>Whether so many events of the user are waiting that further requests must be refused.</summary>
-    bool IsFullFor(UserInfo user) => false;
+    /// <inheritdoc cref="IAuditBacklog.RefusalFor"/>
+    string? RefusalFor(UserInfo user) => null;
 
     /// <summary>Works in the background until it is cancelled, if it has to.</summary>
     Task RunAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }
 
+/// <summary>Limits the events that wait for a blocking backend.</summary>
+public interface IAuditBacklog
+{
+    /// <summary>Why further requests of the user must be refused, or null.</summary>
+    string? RefusalFor(UserInfo user);
+
+    /// <summary>Counts an event until the result is disposed.</summary>
+    IDisposable Add(UserInfo user, int bytes);
+}
+
 /// <summary>The request waits until its event is written, even if its client has disconnected. The events of an admitted request are never
 /// dropped for lack of room, so that a client cannot hide them.</summary>
-internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool isStrict) : IAuditBackend
+internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool isStrict, IAuditBacklog? backlog) : IAuditBackend
 {
-    /// <summary>For each user. Requests are audited before their number is limited.</summary>
-    internal const int MaxWaiting = 500;
-
-    /// <summary>For all users together. Above it, only users without waiting events are admitted.</summary>
-    internal const int MaxBytes = 64 * 1024 * 1024;
-
-    /// <summary>The estimated memory of a request whose event is waiting.</summary>
-    private const int RequestBytes = 32 * 1024;
-
-    private readonly Lock _gate = new();
-    private readonly Dictionary<string, int> _waiting = new(StringComparer.Ordinal);
-    private long _bytes;
-
-    public bool IsFullFor(UserInfo user)
-    {
-        if (user.InGroup(UserInfo.Masters) || RequestShares.IsControlPlane(user)) return false;
-        lock (_gate) return _waiting.GetValueOrDefault(RequestShares.KeyOf(user)) >= (_bytes > MaxBytes ? 1 : MaxWaiting);
-    }
+    public string? RefusalFor(UserInfo user) => backlog?.RefusalFor(user);
 
     public async ValueTask<bool> AddAsync(byte[] line, AuditedRequest request)
     {
-        string user = RequestShares.KeyOf(request.Attributes.User);
-        bool isDropped = !request.IsAdmitted && IsFullFor(request.Attributes.User);
-        Count(user, line, 1);
+        bool isDropped = !request.IsAdmitted && RefusalFor(request.Attributes.User) is not null;
+        using IDisposable? waiting = backlog?.Add(request.Attributes.User, line.Length);
         try
         {
             if (isDropped) throw new IOException("too many events are waiting");
@@ -117,20 +108,6 @@ internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool 
         {
             losses.Add(1, e.Message);
             return !isStrict;
-        }
-        finally
-        {
-            Count(user, line, -1);
-        }
-    }
-
-    private void Count(string user, byte[] line, int change)
-    {
-        lock (_gate)
-        {
-            int waiting = _waiting[user] = _waiting.GetValueOrDefault(user) + change;
-            if (waiting == 0) _waiting.Remove(user);
-            _bytes += change * (RequestBytes + line.LongLength);
         }
     }
 }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 
@@ -46,7 +46,7 @@ internal static class AuditEvent
             ("stageTimestamp", Timestamp(now)),
             ("annotations", request.Annotations.Count == 0 ? null : Object(request.Annotations.Select(a => (a.Key, (JsonNode?)a.Value)))),
         };
-        return ObjectCodec.ToBytes(Object(members));
+        return ObjectJson.ToBytes(Object(members));
     }
 
     private static JsonObject Object(params IEnumerable<(string Name, JsonNode? Value)> members) =>

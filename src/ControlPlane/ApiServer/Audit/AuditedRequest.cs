@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
@@ -97,7 +97,7 @@ public sealed class AuditedRequest(AuthorizationAttributes attributes, AuditDeci
     /// <summary>Records the object as it is now.</summary>
     public void SetRequest(JsonObject document)
     {
-        if (decision.Level >= AuditLevel.Request) RequestObject = ObjectCodec.ToBytes(document);
+        if (decision.Level >= AuditLevel.Request) RequestObject = ObjectJson.ToBytes(document);
     }
 
     /// <summary>Whether a response of this size is recorded.</summary>

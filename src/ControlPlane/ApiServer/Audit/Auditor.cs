@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Configuration;
-using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -24,16 +23,18 @@ public sealed class Auditor : IDisposable
 
     private readonly List<IAuditBackend> _backends = [];
     private readonly Instruments _instruments;
+    private readonly Func<IAuditBacklog>? _backlog;
     private readonly AuditPolicy _policy;
     private readonly AuditFile? _file;
     private readonly Counter _events;
     private readonly Counter _rejected;
 
+    /// <param name="backlog">Creates the limit of each blocking backend.</param>
     /// <exception cref="IOException">A flag or a file has a mistake.</exception>
-    public Auditor(AuditOptions options, Instruments instruments)
+    public Auditor(AuditOptions options, Instruments instruments, Func<IAuditBacklog>? backlog = null)
     {
         Validate(options);
-        _instruments = instruments;
+        (_instruments, _backlog) = (instruments, backlog);
         _policy = AuditPolicy.Load(options.PolicyFile);
         _events =
             instruments.Metrics.Counter("apiserver_audit_event_total", "Counter of audit events generated and sent to the audit backend.");
@@ -67,8 +68,9 @@ public sealed class Auditor : IDisposable
     public async ValueTask BeginAsync(HttpContext http, RequestTrace trace, UserInfo user, bool isAnswered = false)
     {
         if (Select(http, trace, user) is not { } request) return;
-        request.IsAdmitted = !_backends.Exists(backend => backend.IsFullFor(user));
-        if (!request.IsAdmitted && !isAnswered) throw ApiErrors.TooManyRequests();
+        string? refusal = _backends.Select(backend => backend.RefusalFor(user)).FirstOrDefault(reason => reason is not null);
+        request.IsAdmitted = refusal is null;
+        if (refusal is not null && !isAnswered) throw ApiErrors.TooManyRequests(refusal);
         if (!await RecordAsync(http, request, AuditStage.RequestReceived) && !isAnswered)
         {
             _rejected.Increment();
@@ -107,15 +109,15 @@ public sealed class Auditor : IDisposable
 
     private static AuthorizationAttributes Attributes(HttpRequest request, UserInfo user) =>
         RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info)
-            ? ResourceRequests.Attributes(request, info, user, RequestVerbs.Find(request, info) ?? request.Method.ToLowerInvariant())
-            : PathRequests.Attributes(request, user);
+            ? RequestAttributes.OfResource(request, info, user, RequestVerbs.Find(request, info) ?? request.Method.ToLowerInvariant())
+            : RequestAttributes.OfPath(request, user);
 
     private void Add(string plugin, IAuditSink sink, string mode, BatchSettings batches)
     {
         var losses = new AuditLosses(plugin, _instruments);
         _backends.Add(mode == AuditOptions.Batch
             ? new BatchingBackend(sink, losses, batches, _instruments.Time)
-            : new BlockingBackend(sink, losses, isStrict: mode == AuditOptions.BlockingStrict));
+            : new BlockingBackend(sink, losses, isStrict: mode == AuditOptions.BlockingStrict, _backlog?.Invoke()));
     }
 
     private AuditedRequest? Select(HttpContext http, RequestTrace trace, UserInfo user)

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Configuration;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
@@ -59,7 +59,7 @@ internal sealed partial class WebhookAuthorizer : IAuthorizer
             ["kind"] = nameof(SubjectAccessReview),
             ["spec"] = spec,
         };
-        return _cache.GetAsync(ObjectCodec.ToBytes(review), cancellationToken);
+        return _cache.GetAsync(ObjectJson.ToBytes(review), cancellationToken);
     }
 
     private async Task<(AuthorizationDecision, TimeSpan)> AskAsync(byte[] review)

@@ -2,8 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using Yarp.ReverseProxy.Forwarder;
@@ -13,6 +12,9 @@ namespace MiniKube.ControlPlane.ApiServer.Backends;
 /// <summary>Forwards requests, including protocol upgrades, and returns the responses.</summary>
 internal static class ReverseProxy
 {
+    /// <summary>Identifies the tenant of a request to a pod or kubelet. Handshakes and reads are throttled per tenant.</summary>
+    internal static readonly HttpRequestOptionsKey<string> Tenant = new(nameof(Tenant));
+
     private static readonly ForwarderRequestConfig Config = new()
     {
         ActivityTimeout = Timeout.InfiniteTimeSpan,
@@ -44,7 +46,7 @@ internal static class ReverseProxy
         IHttpForwarder forwarder = context.Services.GetRequiredService<IHttpForwarder>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken,
             context.Services.GetRequiredService<ServerLifetime>().Draining);
-        using var tenantClient = new HttpMessageInvoker(new TenantHandler(client, RequestShares.KeyOf(context.User)));
+        using var tenantClient = new HttpMessageInvoker(new TenantHandler(client, Callers.KeyOf(context.User)));
         await SendAsync(forwarder, http, backend, tenantClient, transformer, stop.Token);
     }
 
@@ -82,7 +84,7 @@ internal static class ReverseProxy
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            request.Options.Set(UnsharedConnections.Tenant, tenant);
+            request.Options.Set(Tenant, tenant);
             return client.SendAsync(request, cancellationToken);
         }
     }

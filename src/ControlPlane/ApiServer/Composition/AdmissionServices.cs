@@ -67,9 +67,12 @@ public static class AdmissionServices
         }),
     ];
 
+    /// <summary>The plugins that are protections. Without those, they run only if they are enabled by name.</summary>
+    private static readonly string[] OwnPlugins = [ServiceExternalIPs.PluginName, ProtectedFields.PluginName];
+
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
     /// <exception cref="ConfigurationException">There is no plugin of that name.</exception>
-    public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options)
+    public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options, bool protections = true)
     {
         foreach (var name in options.Enabled.Concat(options.Disabled))
         {
@@ -78,11 +81,29 @@ public static class AdmissionServices
         }
 
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
-        foreach (var (_, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name))) services.AddSingleton(make);
+        foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
+        {
+            if (protections) services.AddSingleton(s => Protect(make(s), s));
+            else if (!OwnPlugins.Contains(name) || options.Enabled.Contains(name)) services.AddSingleton(make);
+        }
+
         services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IMutatingAdmission>()]);
         services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(
             s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
         return services;
+    }
+
+    /// <summary>Adds the rules that MiniKube has beyond those of a plugin of Kubernetes.</summary>
+    private static IAdmissionPlugin Protect(IAdmissionPlugin plugin, IServiceProvider services)
+    {
+        (plugin as MutatingWebhooks)?.IsHidden = HiddenWrites.Contains;
+        (plugin as ValidatingWebhooks)?.IsHidden = HiddenWrites.Contains;
+        return plugin switch
+        {
+            NodeRestriction restriction => new StolenNodes(restriction),
+            RbacEscalation escalation => new MutatedGrants(escalation, services.GetRequiredService<RbacAuthorizer>()),
+            _ => plugin,
+        };
     }
 
     private static WebhookClients Clients(IServiceProvider services, Func<AdmissionConfiguration, WebhookCredentials> credentials) =>

@@ -1,10 +1,10 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
-using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -14,7 +14,8 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 internal static class AggregationServices
 {
     /// <exception cref="IOException">The client certificate cannot be read.</exception>
-    public static void AddAggregation(this IServiceCollection services, AggregationOptions options, CacheSet caches)
+    public static void AddAggregation(this IServiceCollection services, AggregationOptions options, CacheSet caches,
+        Func<IPAddress, bool> allows)
     {
         ReloadingCertificate? own = options.ProxyClientCertFile.Length == 0
             ? null
@@ -25,7 +26,7 @@ internal static class AggregationServices
             s.GetRequiredService<ServerLifetime>(), c => own?.Current.Equals(c) == true, s.GetRequiredService<TimeProvider>()));
         services.AddSingleton(s => new AggregationLoop(s.GetRequiredService<AggregatedApis>(), caches,
             s.GetRequiredService<IObjectReader>(),
-            s.GetRequiredService<IObjectWriter>(), identity, RemoteAddress.IsRemote, s.GetRequiredService<TimeProvider>(),
+            s.GetRequiredService<IObjectWriter>(), identity, allows, s.GetRequiredService<TimeProvider>(),
             s.GetRequiredService<ILoggerFactory>().CreateLogger("aggregation")));
     }
 }

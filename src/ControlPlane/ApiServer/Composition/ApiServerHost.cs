@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 using MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
@@ -36,7 +37,7 @@ public static class ApiServerHost
         MetricRegistry metrics = storage.Metrics;
         using var lifetime = new ServerLifetime();
         await using ServiceProvider services = ServerServices.Build(options, storage, lifetime, time, logs);
-        var readers = new SlowReaders(time);
+        SlowReaders? readers = options.Protections ? new(time) : null;
         ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, readers, logs);
         ServerHealth.AddChecks(health, storage.Caches, lifetime);
         ServerHealth.AddMetrics(metrics, storage.Caches);
@@ -54,7 +55,7 @@ public static class ApiServerHost
         {
             await using WebApplication app = await WebServer.StartAsync(options, pipeline, time, logs, ending);
             ApiLog.Serving(log, options.BindAddress, options.SecurePort);
-            LoopGroup presence = AfterStart(hooks, storage.Caches, time);
+            LoopGroup presence = AfterStart(hooks, storage.Caches, options.Protections, time);
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));
             await presence.RunAsync(ending);
@@ -66,27 +67,28 @@ public static class ApiServerHost
             .Add("caches", storage.Caches.RunAsync)
             .Add("custom resources", custom.RunAsync)
             .Add("aggregated APIs", aggregation.RunAsync)
-            .Add("space of the store", storage.Space.RunAsync)
-            .Add("slow readers", readers.RunAsync)
+            .AddTask("space of the store", ct => storage.Space?.RunAsync(ct) ?? Task.CompletedTask)
+            .AddTask("slow readers", ct => readers?.RunAsync(ct) ?? Task.CompletedTask)
             .Add("retired metric series",
                 new RetiredSeries(storage.Served, services.GetRequiredService<AggregatedApis>(), metrics, time).RunAsync)
-            .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)
+            .AddTask("audit", ct => services.GetService<Auditor>()?.RunAsync(ct) ?? Task.CompletedTask)
             .AddTask("compaction", storage.Compactor.RunAsync)
             .RunAsync("server", ServeAsync, cancellationToken);
     }
 
     /// <summary>The post-start hooks, and the loops that wait for them.</summary>
-    private static LoopGroup AfterStart(PostStartHooks hooks, CacheSet caches, TimeProvider time) =>
+    private static LoopGroup AfterStart(PostStartHooks hooks, CacheSet caches, bool protections, TimeProvider time) =>
         new LoopGroup(time)
             .AddTask("post-start hooks", async ct =>
             {
                 await hooks.RunAsync(ct);
                 caches.FillCustomResources();
             })
-            .Add("thread pool monitor", async ct =>
+            .AddTask("thread pool monitor", async ct =>
             {
                 await hooks.Done.WaitAsync(ct); // the start itself holds up the pool, but more threads would only take memory
-                await new StarvationMonitor().RunAsync(ct);
+                if (protections)
+                    await new StarvationMonitor().RunAsync(ct);
             })
             .Add("repair of the standard objects", hooks.RepeatAsync);
 

@@ -15,6 +15,8 @@ using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+using MiniKube.ControlPlane.ApiServer.Tuning;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -28,7 +30,7 @@ public static class RequestParts
 
     public static ApiPipeline Pipeline(
         ApiServerOptions options, StorageParts storage, IServiceProvider services, HealthChecks health, MetricRegistry metrics,
-        SlowReaders readers, ILoggerFactory logs)
+        SlowReaders? readers, ILoggerFactory logs)
     {
         ILogger log = logs.CreateLogger("http");
         TimeProvider time = services.GetRequiredService<TimeProvider>();
@@ -37,24 +39,25 @@ public static class RequestParts
         var reach = new ServerReach(time, storage.Reader, services.GetRequiredService<IObjectWriter>(), services);
         ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services), authorizer, services.GetRequiredService<ServerLifetime>(),
             readers, time);
+        var resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
+            flows, new RequestCosts(storage.Caches), reach with { IsStrict = options.Protections });
+        var paths = new PathRequests(health, new VersionHandler(),
+            Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health)),
+            authorizer, flows);
+        return new ApiPipeline(RequestStages.All(Caller(options, services, time, log), paths, resources, time, options.Protections),
+            new RequestObserver(metrics, time, log), services.GetService<Auditor>(), log);
+    }
+
+    private static CallerStages Caller(ApiServerOptions options, IServiceProvider services, TimeProvider time, ILogger log)
+    {
         AuthenticationFile authentication = services.GetRequiredService<AuthenticationFile>();
         var open = new OpenPathsAuthorizer(options.Authorization.AlwaysAllowPaths);
-        return new ApiPipeline
+        return new(services.GetRequiredService<IAuthenticator>(), services.GetRequiredService<Impersonation>(),
+            services.GetService<Auditor>())
         {
-            Authenticator = services.GetRequiredService<IAuthenticator>(),
             IdentityHeaders = options.Authentication.RequestHeader,
-            Auditor = services.GetService<Auditor>(),
             IsOpen = path => authentication.AllowsAnonymous(path) && open.IsOpen(path.Value ?? ""),
-            Impersonate = services.GetRequiredService<Impersonation>().ResolveAsync,
-            Resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
-                new RequestShares(), flows, new RequestCosts(storage.Caches), reach),
-            Paths = new PathRequests(health, new VersionHandler(),
-                Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health)),
-                authorizer, flows),
-            Observer = new RequestObserver(metrics, time, log),
-            Log = log,
-            Time = time,
-            Credentials = new CredentialLog(log, time),
+            Refused = options.Protections ? new CredentialLog(log, time).Refused : reason => ApiLog.Unauthenticated(log, reason),
         };
     }
 
@@ -62,7 +65,9 @@ public static class RequestParts
         ILogger log)
     {
         TimeProvider time = services.GetRequiredService<TimeProvider>();
-        var dispatcher = new SeatDispatcher(time);
+        var dispatcher = options.Protections
+            ? new SeatDispatcher(time) { UserShare = ApiLimits.UserShare, ShareReached = UserLimits.Seats.Reached }
+            : new SeatDispatcher(time);
         var status = new FlowStatus(storage.Reader, services.GetRequiredService<IObjectWriter>(), time, log);
         ConfigurationFile.Require(options is { MaxRequestsInFlight: >= 0, MaxMutatingRequestsInFlight: >= 0 },
             "--max-requests-inflight and --max-mutating-requests-inflight", "can not be negative");
@@ -94,7 +99,7 @@ public static class RequestParts
         services.GetService<IReadOnlyList<IMutatingAdmission>>() ?? [], services.GetService<IReadOnlyList<IValidatingAdmission>>() ?? []);
 
     private static ResourceDispatcher Dispatcher(StorageParts s, IAdmissionGate admission, IAuthorizer authorizer, ServerLifetime lifetime,
-        SlowReaders readers, TimeProvider time)
+        SlowReaders? readers, TimeProvider time)
     {
         var creating = new CreationPermission(admission, authorizer);
         var get = new GetVerb(s.Caches);
@@ -103,7 +108,7 @@ public static class RequestParts
         {
             Get = get,
             List = list,
-            Watch = new WatchVerb(s.Caches, time, lifetime, readers),
+            Watch = new WatchVerb(s.Caches, time, lifetime, readers) { Scheduler = new WatchScheduler(time) },
             Create = new CreateVerb(s.Registry, admission),
             Update = new UpdateVerb(s.Registry, creating),
             Patch = new PatchVerb(s.Registry, creating, s.Fields),

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -5,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Backends;
 using MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
@@ -19,27 +21,32 @@ public static class ServerServices
     public static ServiceProvider Build(ApiServerOptions options, StorageParts storage, ServerLifetime lifetime, TimeProvider time,
         ILoggerFactory logs)
     {
+        Func<IPAddress, bool> allows = options.Protections ? RemoteAddress.IsRemote : _ => true;
         var services = new ServiceCollection();
         services.AddSingleton(options);
         services.AddSingleton(time);
         services.AddSingleton(lifetime);
         services.AddSingleton<IObjectReader>(storage.Reader);
         services.AddSingleton(storage.Served);
-        services.AddSingleton<IObjectWriter>(s => new ServerWriter(storage.Registry, storage.Reader, s, time));
+        services.AddSingleton<IObjectWriter>(s => new ServerWriter(storage.Registry, storage.Reader, s, time)
+        {
+            IsStrict = options.Protections,
+        });
         services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
-        services.AddSingleton(_ => new KubeletClient(options, time, RemoteAddress.IsRemote));
-        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns()));
-        services.AddSingleton(new WebhookClients(storage.Reader, time, RemoteAddress.IsRemote));
+        services.AddSingleton(_ => new KubeletClient(options, time, allows));
+        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns())); // as in Kubernetes
+        services.AddSingleton(new WebhookClients(storage.Reader, time, allows));
         services.AddHttpForwarder();
-        services.AddAggregation(options.Aggregation, storage.Caches);
+        services.AddAggregation(options.Aggregation, storage.Caches, allows);
         services.AddSingleton(logs);
         services.AddSingleton(typeof(ILogger<>), typeof(NullLogger<>)); // the forwarder would log whole URLs
         var instruments = new Instruments(time, storage.Metrics, logs.CreateLogger("security"));
         services.AddSingleton(instruments);
         if (options.Audit != new AuditOptions())
-            services.AddSingleton(_ => new Auditor(options.Audit, instruments));
+            services.AddSingleton(_ => new Auditor(options.Audit, instruments,
+                options.Protections ? IAuditBacklog () => new AuditBacklog() : null));
         services.AddSecurity(options.Authentication, options.Authorization);
-        services.AddAdmission(options.Admission);
+        services.AddAdmission(options.Admission, options.Protections);
         return services.BuildServiceProvider();
     }
 }

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
+using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
@@ -24,8 +25,8 @@ public sealed class StorageParts : IDisposable
         Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log);
         Served = new ServedResources(Caches, ResourceTable.All);
         Leases = new LeasePool(Client, time);
-        Space = new StoreSpace(Client, Caches, time);
-        Registry = new ObjectRegistry(Client, Caches, Leases, Space, Keys, time);
+        Space = options.Protections ? new StoreSpace(Client, Caches, time) : null;
+        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time) { Extend = ExtendWrites, Guard = Space };
         Reader = new CacheReader(Caches, Registry);
         Compactor = new Compactor(Client, options.Store.CompactionInterval, options.Store.HistoryRetention, time, log);
     }
@@ -47,7 +48,8 @@ public sealed class StorageParts : IDisposable
 
     public LeasePool Leases { get; }
 
-    public StoreSpace Space { get; }
+    /// <summary>Null without protections.</summary>
+    public StoreSpace? Space { get; }
 
     public FieldTracking Fields => Registry.Fields;
 
@@ -56,6 +58,20 @@ public sealed class StorageParts : IDisposable
     public CacheReader Reader { get; }
 
     public Compactor Compactor { get; }
+
+    /// <summary>What MiniKube adds to the steps of a write: batches between them, and its limits before the last.</summary>
+    private IEnumerable<WriteStep> ExtendWrites(IEnumerable<WriteStep> steps)
+    {
+        foreach (WriteStep step in WriteBatcher.Interleave(steps))
+        {
+            if (step.Name == WriteStep.Storage && Space is { } space)
+            {
+                yield return WriteStep.Of("size limits", w => WriterLimits.Check(w.Context, w.Incoming, w.Old));
+                yield return WriteStep.Of("share of the store", w => space.CheckGrowth(w.Context, w.Incoming, w.Old));
+            }
+            yield return step;
+        }
+    }
 
     public void Dispose()
     {

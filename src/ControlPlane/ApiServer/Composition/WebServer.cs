@@ -5,14 +5,15 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Protections.Connections;
 using MiniKube.ControlPlane.ApiServer.Tuning;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -26,7 +27,11 @@ public static class WebServer
 
     /// <summary>Of all clients together, because no credentials are needed to keep a connection open. More than the load balancer passes on
     /// (<c>maxconn</c>), whose clients all have its address, and less than the 8192 files that a process can open at least.</summary>
-    private const int Connections = 5000;
+    private static readonly Limit Connections = new("api-connections", 5000, "connections")
+    {
+        Rule = "The connections of all clients together. Beyond this, connections of the address that has the most are closed.",
+        InKubernetes = "Only the number of open files limits them.",
+    };
 
     /// <exception cref="IOException">The port is in use.</exception>
     public static async Task<WebApplication> StartAsync(
@@ -35,11 +40,11 @@ public static class WebServer
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logs);
         builder.Services.AddSingleton(_ => new ConnectionTurns());
-        builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
+        builder.Services.LeaveSignalsToProcess();
         builder.WebHost.UseKestrelForUntrustedClients()
             .ConfigureKestrel(kestrel => Configure(kestrel, options, time, logs.CreateLogger("http")));
         WebApplication app = builder.Build();
-        app.Run(UntrustedClients.TakingTurns(pipeline.InvokeAsync));
+        app.Run(options.Protections ? UntrustedClients.TakingTurns(pipeline.InvokeAsync) : pipeline.InvokeAsync);
         await app.StartAsync(cancellationToken);
         return app;
     }
@@ -53,8 +58,9 @@ public static class WebServer
         limits.MaxRequestBodySize = null; // bodies are read up to the API's own limit; streams have none
         limits.MinRequestBodyDataRate = null;
         limits.MinResponseDataRate = null; // BodySender has its own limit; logs and sessions have none
-        limits.MaxRequestHeadersTotalSize = 64 * 1024;
-        limits.MaxRequestLineSize = 32 * 1024;
+        // Kubernetes allows 1 MiB for the request line and the headers together.
+        (limits.MaxRequestHeaderCount, limits.MaxRequestHeadersTotalSize, limits.MaxRequestLineSize) =
+            options.Protections ? (100, 64 * 1024, 32 * 1024) : (10_000, 1024 * 1024, 1024 * 1024);
         limits.KeepAliveTimeout = TimeSpan.FromMinutes(5);
         limits.Http2.MaxStreamsPerConnection = StreamsPerConnection;
         limits.Http2.InitialConnectionWindowSize = OpenRequests.ConnectionWindow;
@@ -64,7 +70,8 @@ public static class WebServer
         kestrel.Listen(IPAddress.Parse(options.BindAddress), options.SecurePort, listen =>
         {
             listen.Protocols = HttpProtocols.Http1AndHttp2;
-            listen.Use(new ConnectionShares(Connections).Limit);
+            if (options.Protections)
+                listen.Use(new ConnectionShares(Connections).Limit);
             listen.Use(next => connection =>
             {
                 connection.Features.Set(sender);
@@ -72,7 +79,8 @@ public static class WebServer
             });
             listen.Use(CorkedOutput.Cork);
             listen.UseTls(certificate, null, ClientCertificates.Requested);
-            listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
+            if (options.Protections)
+                listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
             listen.Use(new GatheredOutput(time).Gather);
         });
     }
@@ -101,13 +109,5 @@ public static class WebServer
         }
         System.Security.Cryptography.X509Certificates.X509Certificate2 own = ServerTls.SelfSigned(options.Advertised);
         return () => own;
-    }
-
-    /// <summary>Signals are handled by the component host.</summary>
-    private sealed class NoLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

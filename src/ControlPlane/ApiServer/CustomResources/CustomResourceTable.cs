@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
@@ -38,7 +38,7 @@ public sealed class CustomResourceTable : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        JsonNode obj = ObjectCodec.Parse(json);
+        JsonNode obj = ObjectJson.Parse(json);
         cells.Add((string?)obj["metadata"]?["name"]);
         long left = LongestRow + json.Length; // otherwise each column could repeat the whole object
         var budget = new ColumnPath.Budget(VisitsPerByte * (long)json.Length + LongestRow);

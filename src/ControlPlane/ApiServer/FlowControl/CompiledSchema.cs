@@ -1,6 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.FlowControl;
 
@@ -27,14 +26,14 @@ public sealed record CompiledSchema(FlowSchema Schema, PriorityLevel? Level, str
         return false;
     }
 
-    /// <summary>A hash of the schema and what tells its flows apart. Users are told apart as in <see cref="RequestShares"/>, so that
+    /// <summary>A hash of the schema and what tells its flows apart. Users are told apart as in <see cref="Callers.KeyOf"/>, so that
     /// whoever has many service accounts does not have many flows, and one node's proxy does not fill the queues of all others.
     /// A component in a pod is one flow, because whoever has its node can choose any number of namespaces.</summary>
     public ulong FlowOf(in FlowRequest request) => _distinguisher switch
     {
-        "ByUser" => Hash(_hash, RequestShares.KeyOf(request.User)),
-        "ByNamespace" when request.User.Extra.ContainsKey(UserInfo.NodeOfToken) && RequestShares.IsComponent(request.User) =>
-            Hash(_hash, RequestShares.KeyOf(request.User)),
+        "ByUser" => Hash(_hash, Callers.KeyOf(request.User)),
+        "ByNamespace" when request.User.Extra.ContainsKey(UserInfo.NodeOfToken) && Callers.IsComponent(request.User) =>
+            Hash(_hash, Callers.KeyOf(request.User)),
         "ByNamespace" => Hash(_hash, request.Namespace),
         _ => _hash,
     };

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
@@ -21,7 +20,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         Seat? seat = null;
         if (schema.Level is { } level)
         {
-            ValueTask<Seat> entering = dispatcher.EnterAsync(level, schema.FlowOf(request), RequestShares.KeyOf(request.User), seats,
+            ValueTask<Seat> entering = dispatcher.EnterAsync(level, schema.FlowOf(request), Callers.KeyOf(request.User), seats,
                 http.RequestAborted);
             seat = entering.IsCompletedSuccessfully ? await entering : await WaitAsync(entering, series);
             seat.ExtraWork = extraWork;
@@ -81,12 +80,7 @@ public sealed class AdmittedRequest : IDisposable
     private FlowSeries? _series;
     private TimeSpan _waitLeft = SeatsWhileWaiting;
 
-    internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0)
-    {
-        (_seat, _series, Seats) = (seat, series, seats);
-        if (IsLarge)
-            SpareThreads.Add(1);
-    }
+    internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0) => (_seat, _series, Seats) = (seat, series, seats);
 
     /// <summary>The estimated cost; zero if the request is exempt.</summary>
     public int Seats { get; }
@@ -94,7 +88,8 @@ public sealed class AdmittedRequest : IDisposable
     /// <summary>Whether the request has the lowest estimated cost. Unlike <see cref="Seats"/>, this covers exempt requests.</summary>
     public bool IsSmall { get; init; }
 
-    private bool IsLarge => Seats >= FlowGate.SeatsOfLargeRequest;
+    /// <summary>Called once, when the seats are given up.</summary>
+    internal Action? Ended { get; set; }
 
     /// <summary>Waits for work that another server does, and makes the seats free if that takes long. Otherwise a server that never
     /// responds would occupy all seats of its clients, such as the controller manager.</summary>
@@ -162,8 +157,7 @@ public sealed class AdmittedRequest : IDisposable
         if (Interlocked.Exchange(ref _series, null) is not { } series)
             return;
         _seat?.Dispose();
-        if (IsLarge)
-            SpareThreads.Add(-1);
+        Ended?.Invoke();
         series.Executing.Add(-1);
     }
 }

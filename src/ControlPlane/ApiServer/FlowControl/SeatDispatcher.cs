@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Api;
-
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>Gives the seats of the server to requests. Each priority level has its own seats. A level may borrow what others lend and do
@@ -18,6 +16,12 @@ public sealed class SeatDispatcher(TimeProvider time)
 
     /// <summary>The seats that cannot be borrowed now: for each level those in use, but at least those that it keeps.</summary>
     private int _reserved;
+
+    /// <summary>The part of the server's seats that one user can have in a level. Kubernetes has no such limit.</summary>
+    public double UserShare { get; init; } = double.PositiveInfinity;
+
+    /// <summary>Called when a request cannot start because of <see cref="UserShare"/>.</summary>
+    public Action? ShareReached { get; init; }
 
     /// <summary>Replaces the limits. Requests keep the seats that they have. Levels that are gone keep no seats, and serve the requests
     /// that they have with those of others.</summary>
@@ -68,7 +72,9 @@ public sealed class SeatDispatcher(TimeProvider time)
             double now = Now();
             request.Waiting = null;
             request.Queue = level.Limits.Queues > 0 ? level.QueueFor(request.Flow, now) : null;
-            bool mayStart = !IsAtLimit(request) && HasRoom(request);
+            bool isAtLimit = IsAtLimit(request), mayStart = !isAtLimit && HasRoom(request);
+            if (isAtLimit)
+                ShareReached?.Invoke();
             // Seats that are free while others wait are being kept for a request that needs more of them.
             if (mayStart && level.Waiting == 0)
                 Start(request, now);
@@ -120,7 +126,7 @@ public sealed class SeatDispatcher(TimeProvider time)
     private bool IsAtLimit(SeatRequest request)
     {
         int own = request.Level.SeatsOf(request.User);
-        return !request.IsReleased && own > 0 && own + request.Seats > Math.Ceiling(_total * ApiLimits.UserShare);
+        return !request.IsReleased && own > 0 && own + request.Seats > Math.Ceiling(_total * UserShare);
     }
 
     private bool HasRoom(SeatRequest request)

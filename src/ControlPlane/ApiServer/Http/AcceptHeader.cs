@@ -1,15 +1,8 @@
 using System.Globalization;
 using MiniKube.ControlPlane.ApiServer.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ControlPlane.ApiServer.Http;
-
-/// <summary>The form in which a client requests objects.</summary>
-public enum ObjectForm
-{
-    Full,
-    Table,
-    PartialMetadata,
-}
 
 /// <summary>The negotiated response format.</summary>
 public readonly record struct ResponseFormat(bool Yaml, ObjectForm Form, bool Pretty, bool Protobuf = false)

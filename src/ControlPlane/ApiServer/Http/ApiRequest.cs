@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -15,13 +14,10 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
     /// <summary>The seats of the request; null if it has none.</summary>
     public AdmittedRequest? Admitted { get; init; }
 
-    /// <summary>What the request uses of its user's share; null if it is not counted.</summary>
-    public RequestShares.Share? Share { get; init; }
-
     /// <summary>The only fields that this list or watch may return; null for all.</summary>
     public Projection? Projection { get; init; }
 
-    /// <summary>The authorizer and the attributes that it allowed; null if the request needs no permission.</summary>
+    /// <summary>The authorizer and the attributes that it allowed; null if a watch need not be authorized again.</summary>
     public (IAuthorizer Authorizer, AuthorizationAttributes Attributes)? Authorization { get; init; }
 
     public ResourceDescriptor Resource => Context.Resource;

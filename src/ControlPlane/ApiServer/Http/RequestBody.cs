@@ -2,7 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 
@@ -16,7 +16,7 @@ public static class RequestBody
     /// <exception cref="StatusException">413: the body is too large; 408: it arrives too slowly; 429: the user sends too much at once; 400:
     /// it is malformed.</exception>
     /// <exception cref="ConnectionAbortedException">The client has disconnected.</exception>
-    public static async ValueTask<byte[]> ReadAsync(HttpRequest request, RequestShares.Share share, TimeProvider time,
+    public static async ValueTask<byte[]> ReadAsync(HttpRequest request, IRequestMemory? memory, TimeProvider time,
         CancellationToken cancellationToken)
     {
         if (request.ContentLength > ApiLimits.BodyBytes)
@@ -38,7 +38,7 @@ public static class RequestBody
                     throw ApiErrors.RequestTimeout("the body of the request did not arrive in time");
                 if (length > ApiLimits.BodyBytes)
                     throw await TooLargeAsync(request, time, cancellationToken);
-                share.Receive(length - received);
+                memory?.Receive(length - received);
                 received = length;
                 if (whole is not null)
                     return whole;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
@@ -45,7 +44,7 @@ public sealed partial class ApiObject : ITypedObject
     /// <summary>Valid until the object changes. Callers must not modify it; <see cref="Edit"/> returns one that they may modify.</summary>
     public JsonObject Document => _document ??= CreateDocument();
 
-    public byte[] Json => _json ??= _document is null ? ApiJson.Serialize(_record!) : ObjectCodec.ToBytes(_document);
+    public byte[] Json => _json ??= _document is null ? ApiJson.Serialize(_record!) : ObjectJson.ToBytes(_document);
 
     /// <summary>The kind in the object, or an empty string if it has none.</summary>
     public string Kind => _document is null ? JsonMember.Text(Json, "kind"u8) : JsonScalars.Text(_document["kind"]) ?? "";
@@ -134,7 +133,7 @@ public sealed partial class ApiObject : ITypedObject
     private JsonObject CreateDocument()
     {
         if (_replaced is not { } replaced)
-            return _json is null ? ApiJson.ToDocument(_record!) : ObjectCodec.Parse(_json);
+            return _json is null ? ApiJson.ToDocument(_record!) : ObjectJson.Parse(_json);
         _replaced = null;
         return ApiJson.UpdateDocument(replaced.Document, replaced.Record, _record!);
     }

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
@@ -74,7 +73,7 @@ public sealed class StoredObject : ITypedObject
     public ApiObject ToObject() => new(Json);
 
     /// <summary>A private copy of the document.</summary>
-    public JsonObject Parse() => ObjectCodec.Parse(Json);
+    public JsonObject Parse() => ObjectJson.Parse(Json);
 
     /// <summary>The typed record, decoded once and kept. For kinds that are read frequently (roles, service accounts).</summary>
     public T As<T>()

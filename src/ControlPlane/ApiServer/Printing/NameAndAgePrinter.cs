@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
 
 namespace MiniKube.ControlPlane.ApiServer.Printing;
 
@@ -13,7 +13,7 @@ internal sealed class NameAndAgePrinter : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        JsonNode? metadata = ObjectCodec.Parse(json)["metadata"];
+        JsonNode? metadata = ObjectJson.Parse(json)["metadata"];
         cells.Add((string?)metadata?["name"]);
         cells.Add((string?)metadata?["creationTimestamp"]);
     }

@@ -31,9 +31,9 @@ public static class DocumentRules
     /// <exception cref="StatusException">413, 422, 429.</exception>
     public static void Receive(RequestContext c, ApiObject obj, ApiObject? old, string when = "")
     {
-        JsonExtent extent = Default(c.Resource, obj, old, c.Hold, c.Cancellation);
+        JsonExtent extent = Default(c.Resource, obj, old, c);
         if (c.Resource.IsCustom)
-            c.Hold?.Invoke(ObjectWeight.Of(extent));
+            c.Memory?.Hold(ObjectWeight.Of(extent));
         RemoveRepeatedOwners(c, obj, when);
     }
 
@@ -58,11 +58,11 @@ public static class DocumentRules
     /// <exception cref="StatusException">413, 422.</exception>
     /// <param name="old">Null for a new object. An update is not too large if it is no larger than this.</param>
     /// <returns>The extent of the object with the defaults of its schema.</returns>
-    public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null, Action<long>? hold = null,
-        CancellationToken cancellationToken = default)
+    public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null, RequestContext? c = null)
     {
+        bool isStrict = c?.IsStrict ?? true;
         obj.Normalize(resource.Schema);
-        if (ExpensiveSchemas.Default(obj.Document, resource.Schema, hold, cancellationToken))
+        if (ExpensiveSchemas.Default(obj.Document, resource.Schema, c?.Memory, c?.Cancellation ?? default))
             obj.Edit();
         JsonExtent extent = obj.Extent;
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && (old is null || bytes > old.Extent.Bytes))
@@ -71,12 +71,15 @@ public static class DocumentRules
             throw ApiErrors.RequestEntityTooLarge(
                 $"the object has more than {ApiLimits.ObjectDepth} levels or {ApiLimits.ObjectValues} values with its defaults");
         // The server adds managedFields and finalizers after this check, so a stored list can be longer.
-        if (extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural
+        if (isStrict && extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural
             && items > JsonExtent.Of(old?.Document).LongestList)
-            throw ApiErrors.RequestEntityTooLarge($"the object has a list of {items} items, limit is {ApiLimits.ListItems}");
-        if (obj.Metadata.Name.Length > ApiLimits.NameLength)
+            throw ApiErrors.RequestEntityTooLarge(
+                OwnLimits.ListItems.Refuse($"the object has a list of {items} items, limit is {ApiLimits.ListItems}"));
+        if (isStrict && obj.Metadata.Name.Length > ApiLimits.NameLength)
             throw ApiErrors.Invalid(new GroupKind(resource.Group, resource.Kind), obj.Metadata.Name[..ApiLimits.NameLength],
                 [FieldError.TooLong(FieldPath.Of("metadata", "name"), ApiLimits.NameLength)]);
+        if (isStrict)
+            resource.Strategy.CheckSize(obj);
         int changes = obj.Changes;
         resource.Strategy.Default(obj);
         if (obj.Changes != changes)
@@ -89,12 +92,12 @@ public static class DocumentRules
     public static void Hold(RequestContext c, ReadOnlySpan<byte> json)
     {
         if (c.Resource.IsCustom)
-            c.Hold?.Invoke(ObjectWeight.Of(json));
+            c.Memory?.Hold(ObjectWeight.Of(json));
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,
     /// they are dropped, as Kubernetes does for an object that is too large. Those of a node's write are kept, and count toward its
-    /// <see cref="WriterLimits"/>.</summary>
+    /// size limit.</summary>
     public static void SetManagedFields(RequestContext c, ApiObject obj, JsonArray entries)
     {
         FieldManager.Store(obj.Edit(), entries);

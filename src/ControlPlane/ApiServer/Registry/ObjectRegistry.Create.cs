@@ -1,8 +1,6 @@
 using System.Globalization;
-using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Resources.Core;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
@@ -13,50 +11,65 @@ public sealed partial class ObjectRegistry
 {
     private const int ParentAttempts = 8;
 
+    private WriteStep[] CreateSteps => field ??= [.. Extend(
+    [
+        WriteStep.Of("defaults", w =>
+        {
+            FillSystemMetadata(w.Context, w.Incoming.Metadata);
+            DocumentRules.Initialize(w.Context, w.Incoming);
+            DocumentRules.Receive(w.Context, w.Incoming, null);
+        }),
+        WriteStep.Of("field owners", w => w.Incoming.PendingOwners = w.ManagesFields ? null : Fields.Owners(w.Context, w.Incoming, null)),
+        new("mutating admission", MutateAsync),
+        new("name and allocation", async w =>
+        {
+            w.HasGeneratedName = SettleName(w.Context, w.Incoming.Metadata);
+            w.Allocation = await w.Context.Resource.Strategy.BeginCreateAsync(w.Context, w.Incoming, w.Cancellation);
+        }),
+        WriteStep.Of("strategy and validation", w =>
+        {
+            w.Context.Resource.Strategy.PrepareForCreate(w.Context, w.Incoming);
+            DocumentRules.ValidateCreate(w.Context, w.Incoming);
+        }),
+        new("validating admission", AdmitAsync),
+        new(WriteStep.Storage, async w =>
+        {
+            w.IsStored = null;
+            await WriteNewAsync(w.Context, w.Incoming, w.HasGeneratedName, w.Cancellation);
+            w.IsStored = !w.Context.DryRun;
+        }),
+    ])];
+
     /// <param name="obj">Decoded against the schema. It becomes the object as stored, and is returned.</param>
     /// <param name="managesFields">The object already has its managedFields (apply).</param>
     /// <exception cref="StatusException">409 AlreadyExists, 422 Invalid, 503 and what admission says.</exception>
     public async Task<ApiObject> CreateAsync(RequestContext c, ApiObject obj, IAdmissionGate admission,
         CancellationToken cancellationToken, bool managesFields = false)
     {
-        await c.NextStepAsync();
-        FillSystemMetadata(c, obj.Metadata);
-        DocumentRules.Initialize(c, obj);
-        DocumentRules.Receive(c, obj, null);
-        await c.NextStepAsync();
-        obj.PendingOwners = managesFields ? null : Fields.Owners(c, obj, null);
-        await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
-        bool generated = SettleName(c, obj.Metadata);
-        IAllocation? allocation = await c.Resource.Strategy.BeginCreateAsync(c, obj, cancellationToken);
-        bool? written = false;
-        c.BeginWrite();
-        try
-        {
-            await c.NextStepAsync();
-            c.Resource.Strategy.PrepareForCreate(c, obj);
-            DocumentRules.ValidateCreate(c, obj);
-            await c.NextStepAsync();
-            await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
-            obj.Normalize(c.Resource.Schema);
-            DocumentRules.SetPendingOwners(c, obj);
-            CheckSize(c, obj, null);
-            written = null; // unknown until the store responds
-            await WriteNewAsync(c, obj, generated, cancellationToken);
-            written = !c.DryRun;
-        }
-        catch (Exception e) when (e is StatusException { Code: < 500 or 503 } or OperationCanceledException)
-        {
-            written = false; // a cancelled write was not sent, and one that may have been applied gets 504
-            throw;
-        }
-        finally
-        {
-            c.EndWrite();
-            if (allocation is not null && written is { } known)
-                await allocation.FinishAsync(known, CancellationToken.None);
-        }
+        await new Write(c, admission, cancellationToken) { Incoming = obj, ManagesFields = managesFields }.RunAsync(CreateSteps);
         return obj;
     }
+
+    /// <summary>Mutating admission. Defaults apply again to what admission has added.</summary>
+    private static async ValueTask MutateAsync(Write w)
+    {
+        int changes = w.Incoming.Changes;
+        await w.Admission.MutateAsync(w.Context, OperationOf(w), w.Incoming, w.Old, w.Cancellation);
+        w.IsMutated = w.Incoming.Changes != changes;
+        if (w.IsMutated)
+            DocumentRules.Receive(w.Context, w.Incoming, w.Old, " after mutating admission happens");
+    }
+
+    /// <summary>Validating admission, which may take locks until the write has ended. The object is final afterwards.</summary>
+    private static async ValueTask AdmitAsync(Write w)
+    {
+        w.Context.BeginWrite();
+        await w.Admission.ValidateAsync(w.Context, OperationOf(w), w.Incoming, w.Old, w.Cancellation);
+        w.Incoming.Normalize(w.Context.Resource.Schema);
+        DocumentRules.SetPendingOwners(w.Context, w.Incoming);
+    }
+
+    private static AdmissionOperation OperationOf(Write w) => w.Old is null ? AdmissionOperation.Create : AdmissionOperation.Update;
 
     private void FillSystemMetadata(RequestContext c, ObjectMetadata metadata)
     {
@@ -114,7 +127,7 @@ public sealed partial class ObjectRegistry
                 throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), metadata.GenerateName);
             metadata.Name = GeneratedNames.From(metadata.GenerateName);
             c.Name = metadata.Name;
-            DocumentRules.Default(c.Resource, obj, cancellationToken: cancellationToken); // a namespace has its name in a label
+            DocumentRules.Default(c.Resource, obj, c: c); // a namespace has its name in a label
         }
     }
 
@@ -141,10 +154,11 @@ public sealed partial class ObjectRegistry
             + "keeps changing, please try again later", 1);
     }
 
-    private static CreationParent? NamespaceOf(RequestContext c) => c.AdmittedNamespace?.Metadata is { } admitted
-        ? new(NamespaceResource.Descriptor, c.Namespace, long.Parse(admitted.ResourceVersion!, CultureInfo.InvariantCulture),
-            now => NamespaceLifecycle.Confirm(c, now?.As<Namespace>()))
-        : null;
+    private CreationParent? NamespaceOf(RequestContext c) =>
+        c is { AdmittedNamespace.Metadata: { } admitted, ConfirmNamespace: { } confirm }
+            ? new(caches.Find("", "namespaces")!, c.Namespace, long.Parse(admitted.ResourceVersion!, CultureInfo.InvariantCulture),
+                now => confirm(c, now?.As<Namespace>()))
+            : null;
 
     /// <summary>Returns the function that looks for a creation whose response is lost. Call it before the write is sent.</summary>
     private Func<long, Task<long>> CreationFinder(ResourceDescriptor resource, string tail, string uid)

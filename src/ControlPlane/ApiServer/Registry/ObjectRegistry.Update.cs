@@ -1,15 +1,37 @@
-using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Registry;
 
 public sealed partial class ObjectRegistry
 {
+    private WriteStep[] UpdateSteps => field ??= [.. Extend(
+    [
+        WriteStep.Of("preconditions and defaults", Receive),
+        WriteStep.Of("field owners",
+            w => w.Incoming.PendingOwners = TracksOwners(w) && OwnsAsSent(w.Context) ? Fields.Owners(w.Context, w.Incoming, w.Old) : null),
+        new("mutating admission", MutateAsync),
+        new("allocation", async w => w.Allocation = w.Context.Subresource.Length == 0
+            ? await w.Context.Resource.Strategy.BeginUpdateAsync(w.Context, w.Incoming, w.Old!, w.Cancellation)
+            : null),
+        WriteStep.Of("strategy and validation", w =>
+        {
+            Prepare(w.Context, w.Update!, w.Incoming, w.Old!);
+            DocumentRules.ValidateUpdate(w.Context, w.Incoming, w.Old!);
+        }),
+        new("validating admission", AdmitAsync),
+        WriteStep.Of("owners of the result", SettleOwners),
+        new(WriteStep.Storage, async w =>
+        {
+            w.IsStored = null;
+            w.Result = await WriteChangeAsync(w.Context, w.Incoming, w.Old!, w.Old!.Metadata.Revision, w.Cancellation);
+            w.IsStored = w.Result.IsWritten && !w.Context.DryRun;
+        }),
+    ])];
+
     /// <summary>Reads, changes, validates and writes; again from the start if the object was changed meanwhile.</summary>
     /// <exception cref="StatusException">404, 409 Conflict, 422 Invalid, 503 and what admission says.</exception>
     public Task<UpdateResult> UpdateAsync(RequestContext c, UpdateRequest request, IAdmissionGate admission,
@@ -22,55 +44,41 @@ public sealed partial class ObjectRegistry
     {
         if (old is null)
             return await CreateOnUpdateAsync(c, request, admission, cancellationToken);
-        ApiObject obj = await request.Change(old.Copy());
-        await c.NextStepAsync();
+        var write = new Write(c, admission, cancellationToken)
+        {
+            Incoming = await request.Change(old.Copy()),
+            Old = old,
+            Update = request,
+            ManagesFields = request.ManagesFields,
+        };
+        await write.RunAsync(UpdateSteps);
+        return write.Result;
+    }
+
+    private void Receive(Write w)
+    {
+        var (c, obj, old) = (w.Context, w.Incoming, w.Old!);
         // A stored object may still contain zero values. Removing them is no change, so it must not be refused or count as a generation.
         old.Normalize(c.Resource.Schema);
-        long expected = CheckPreconditions(c, request, obj, old);
+        CheckPreconditions(c, w.Update!, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
         DocumentRules.KeepOwnerReset(c, obj);
         DocumentRules.Receive(c, obj, old);
         old.ShareRecordOf(obj);
-        bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
-        bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
-            && !c.Resource.Schema.IsStructural);
-        await c.NextStepAsync();
-        obj.PendingOwners = tracks && ownsAsSent ? Fields.Owners(c, obj, old) : null;
-        bool mutated = await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
-        ResourceStrategy strategy = c.Resource.Strategy;
-        IAllocation? allocation = c.Subresource.Length == 0 ? await strategy.BeginUpdateAsync(c, obj, old, cancellationToken) : null;
-        bool? written = false;
-        c.BeginWrite();
-        try
-        {
-            await c.NextStepAsync();
-            Prepare(c, request, obj, old);
-            DocumentRules.ValidateUpdate(c, obj, old);
-            await c.NextStepAsync();
-            await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
-            obj.Normalize(c.Resource.Schema);
-            DocumentRules.SetPendingOwners(c, obj);
-            if (tracks && !ownsAsSent) // the writer of another subresource owns only what the strategy has kept of its change
-                DocumentRules.SetManagedFields(c, obj, Fields.Owners(c, obj, old));
-            else if ((request.ManagesFields || mutated) && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
-                obj = old.Copy();
-            CheckSize(c, obj, old);
-            written = null; // unknown until the store responds
-            Attempt<UpdateResult> made = await WriteChangeAsync(c, obj, old, expected, cancellationToken);
-            written = made.IsWritten && !c.DryRun;
-            return made;
-        }
-        catch (Exception e) when (e is StatusException { Code: < 500 or 503 } or OperationCanceledException)
-        {
-            written = false; // a cancelled write was not sent, and one that may have been applied gets 504
-            throw;
-        }
-        finally
-        {
-            c.EndWrite();
-            if (allocation is not null && written is { } known)
-                await allocation.FinishAsync(known, CancellationToken.None);
-        }
+    }
+
+    private static bool TracksOwners(Write w) => !w.ManagesFields && (!w.Update!.Raw || w.Context.Subresource == "status");
+
+    /// <summary>The writer of another subresource owns only what the strategy has kept of its change.</summary>
+    private static bool OwnsAsSent(RequestContext c) =>
+        c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata && !c.Resource.Schema.IsStructural);
+
+    private void SettleOwners(Write w)
+    {
+        if (TracksOwners(w) && !OwnsAsSent(w.Context))
+            DocumentRules.SetManagedFields(w.Context, w.Incoming, Fields.Owners(w.Context, w.Incoming, w.Old));
+        else if ((w.ManagesFields || w.IsMutated) && FieldManager.DiffersOnlyInTimes(w.Old!.Document, w.Incoming.Document))
+            w.Incoming = w.Old.Copy();
     }
 
     private async Task<Attempt<UpdateResult>> CreateOnUpdateAsync(RequestContext c, UpdateRequest request, IAdmissionGate admission,
@@ -97,7 +105,7 @@ public sealed partial class ObjectRegistry
         }
     }
 
-    private long CheckPreconditions(RequestContext c, UpdateRequest request, ApiObject obj, ApiObject old)
+    private void CheckPreconditions(RequestContext c, UpdateRequest request, ApiObject obj, ApiObject old)
     {
         ObjectMetadata now = obj.Metadata;
         ObjectMetadata was = old.Metadata;
@@ -120,7 +128,6 @@ public sealed partial class ObjectRegistry
         {
             throw ApiErrors.Conflict(DocumentRules.Name(c.Resource), request.Name);
         }
-        return was.Revision;
     }
 
     /// <summary>Fills in what a client may leave out because it cannot change it.</summary>
@@ -160,21 +167,5 @@ public sealed partial class ObjectRegistry
             ? await RemoveAsync(c, obj, expected, cancellationToken)
             : await PutAsync(c, obj, expected, cancellationToken);
         return written ? Attempt<UpdateResult>.Written(result) : Attempt<UpdateResult>.Overtaken;
-    }
-
-    /// <summary>Mutating admission. Defaults apply again to what admission has added.</summary>
-    /// <returns>Whether admission has touched the object. It may have undone what the client has changed.</returns>
-    private static async ValueTask<bool> MutateAsync(
-        RequestContext c, AdmissionOperation operation, ApiObject obj, ApiObject? old, IAdmissionGate admission,
-        CancellationToken cancellationToken)
-    {
-        await c.NextStepAsync();
-        int changes = obj.Changes;
-        await admission.MutateAsync(c, operation, obj, old, cancellationToken);
-        await c.NextStepAsync();
-        bool mutated = obj.Changes != changes;
-        if (mutated)
-            DocumentRules.Receive(c, obj, old, " after mutating admission happens");
-        return mutated;
     }
 }

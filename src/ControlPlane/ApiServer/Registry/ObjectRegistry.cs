@@ -3,7 +3,6 @@ using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Writes;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
@@ -16,8 +15,7 @@ namespace MiniKube.ControlPlane.ApiServer.Registry;
 
 /// <summary>Performs all writes of objects: system metadata, strategy, schema, admission, and one guarded transaction in the store, retried
 /// if the verb allows it. One instance serves all kinds.</summary>
-public sealed partial class ObjectRegistry(
-    StoreClient client, CacheSet caches, LeasePool leases, StoreSpace space, StorageKeys keys, TimeProvider time)
+public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, LeasePool leases, StorageKeys keys, TimeProvider time)
 {
     private const int GenerateAttempts = 8;
 
@@ -27,6 +25,11 @@ public sealed partial class ObjectRegistry(
     private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
 
     public FieldTracking Fields { get; } = new(time);
+
+    /// <summary>Adds steps to those of a create and of an update.</summary>
+    public Func<IEnumerable<WriteStep>, IEnumerable<WriteStep>> Extend { get; init; } = steps => steps;
+
+    public IPutGuard? Guard { get; init; }
 
     /// <summary>The object as the store has it now, or null.</summary>
     public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken) =>
@@ -86,22 +89,20 @@ public sealed partial class ObjectRegistry(
     /// </summary>
     private async Task<bool> PutAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken)
     {
-        await c.NextStepAsync();
         cancellationToken.ThrowIfCancellationRequested();
         ResourceDescriptor resource = c.Resource;
         var (ns, name, uid) = (obj.Metadata.Namespace, obj.Metadata.Name, obj.Metadata.Uid);
         string key = keys.Key(resource, ns, name);
-        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Hold));
+        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Memory));
         if (c.DryRun)
         {
             await FinishDryRunAsync(c, obj, bytes, cancellationToken);
             return true;
         }
         CreationParent? parent = expected == 0 ? await resource.Strategy.ConfirmCreateAsync(c, cancellationToken) : null;
-        space.Take(c.User, bytes.Length);
+        Guard?.BeforePut(c, bytes.Length);
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
-        await c.NextStepAsync();
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, expected == 0 ? bytes : ObjectCodec.WithNonce(bytes),
             cancellationToken);
         try
@@ -153,18 +154,12 @@ public sealed partial class ObjectRegistry(
         try
         {
             ApiObject written = ObjectCodec.Read(c.Resource, stored, revision);
-            obj.Set((await VersionConversion.ConvertAsync(written, c.Resource, c.Resource, cancellationToken, c.Hold)).Json);
+            obj.Set((await VersionConversion.ConvertAsync(written, c.Resource, c.Resource, cancellationToken, c.Memory)).Json);
         }
         catch (Exception e) when (e is StatusException or OperationCanceledException)
         {
             obj.Metadata.ResourceVersion = revision.ToString(CultureInfo.InvariantCulture);
         }
-    }
-
-    private void CheckSize(RequestContext c, ApiObject obj, ApiObject? old)
-    {
-        WriterLimits.Check(c, obj, old);
-        space.CheckGrowth(c, obj, old);
     }
 
     private async Task<long> TakeLeaseAsync(TimeSpan ttl, int bytes, CancellationToken cancellationToken)

@@ -12,6 +12,9 @@ public sealed class ServerWriter(ObjectRegistry registry, IObjectReader reader, 
 {
     private const string Manager = "kube-apiserver";
 
+    /// <summary><see cref="RequestContext.IsStrict"/> for writes that no request has caused.</summary>
+    public bool IsStrict { get; init; } = true;
+
     public async ValueTask<ApiObject> CreateAsync(RequestContext? cause, ResourceDescriptor resource, ApiObject obj,
         CancellationToken cancellationToken)
     {
@@ -74,6 +77,7 @@ public sealed class ServerWriter(ObjectRegistry registry, IObjectReader reader, 
                 Namespace = ns,
                 Name = name,
                 DryRun = cause?.DryRun ?? false,
+                IsStrict = cause?.IsStrict ?? IsStrict,
                 FieldManager = Manager,
                 Time = time,
                 Objects = reader,

@@ -1,7 +1,14 @@
-using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 
 namespace MiniKube.ControlPlane.ApiServer.Requests;
+
+public enum AdmissionOperation
+{
+    Create,
+    Update,
+    Delete,
+    Connect,
+}
 
 /// <summary>Where policy changes or refuses a write. The registry calls it at two points of the request path.</summary>
 public interface IAdmissionGate

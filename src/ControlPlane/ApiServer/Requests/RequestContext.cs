@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using MiniKube.ControlPlane.ApiServer.Audit;
+using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -13,7 +12,7 @@ public sealed class RequestContext
 {
     private readonly ResponseWarnings _warnings;
 
-    public RequestContext() => _warnings = new();
+    public RequestContext() => (_warnings, Features) = (new(), new());
 
     [SetsRequiredMembers]
     private RequestContext(RequestContext from)
@@ -22,8 +21,8 @@ public sealed class RequestContext
             from.Name);
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
-        (Services, Cancellation, Audit, Hold, IsApply) = (from.Services, from.Cancellation, from.Audit, from.Hold, from.IsApply);
-        (WaitForWebhook, _warnings) = (from.WaitForWebhook, from._warnings);
+        (Services, Cancellation, IsApply, IsStrict) = (from.Services, from.Cancellation, from.IsApply, from.IsStrict);
+        (Features, _warnings) = (new(from.Features), from._warnings);
     }
 
     public required UserInfo User { get; init; }
@@ -68,18 +67,17 @@ public sealed class RequestContext
 
     public CancellationToken Cancellation { get; init; }
 
-    /// <summary>Null unless the request is audited.</summary>
-    public AuditedRequest? Audit { get; init; }
+    /// <summary>What the stages of the request have attached to it, such as its audit event. Derived contexts inherit it.</summary>
+    public FeatureCollection Features { get; }
 
-    /// <summary>Counts the weight of an object towards the user's limit for request bodies, or throws 429. Call it before waiting for a
-    /// webhook, because an earlier webhook may have enlarged the object. Null if there is no limit.</summary>
-    public Action<long>? Hold { get; set; }
-
-    /// <summary>Waits for the call to an admission webhook, and may free the request's seats. Null if it keeps them.</summary>
-    public Func<Task, Task>? WaitForWebhook { get; set; }
+    /// <summary>Whether the few rules apply that MiniKube adds within checks of Kubernetes. See <c>--protections</c>.</summary>
+    public bool IsStrict { get; init; } = true;
 
     /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
     public Namespace? AdmittedNamespace { get; set; }
+
+    /// <summary>Checks a later state of <see cref="AdmittedNamespace"/> (null if it is gone), and throws to refuse a new object.</summary>
+    public Action<RequestContext, Namespace?>? ConfirmNamespace { get; set; }
 
     /// <summary>Whether a webhook or a policy has changed the incoming object.</summary>
     public bool IsMutated { get; set; }
@@ -87,18 +85,8 @@ public sealed class RequestContext
     /// <summary>The uid of the pod that a node has been allowed to evict. Another pod may take its name before the eviction.</summary>
     public string? AdmittedUid { get; set; }
 
-    /// <summary>The cost of all policies and match conditions so far, plus the bytes of their parameters and of the objects that they have
-    /// changed. It decides whether the request takes turns with other expensive ones, and is not limited.</summary>
-    public long PolicyCost { get; set; }
-
     /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
     public ICollection<IDisposable>? Locks { get; private set; }
-
-    /// <summary>Null unless the request is a small write.</summary>
-    public WriteBatch? Batch { get; set; }
-
-    /// <summary>Lets the other writes of the batch run, unless this one holds a lock that other users may need.</summary>
-    public Task NextStepAsync() => Batch is null || Locks?.Count > 0 ? Task.CompletedTask : Batch.NextStepAsync();
 
     /// <summary>The same request for a given object, with the resource itself instead of a subresource. Warnings are shared.</summary>
     public RequestContext For(string verb, string ns, string name) =>

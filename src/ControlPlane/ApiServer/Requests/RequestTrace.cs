@@ -26,9 +26,6 @@ public sealed class RequestTrace(long start, Gauge streams)
     /// <summary>Whether the audit policy has been applied.</summary>
     public bool IsAudited { get; set; }
 
-    /// <summary>Whether the request counts among the open ones of its user.</summary>
-    public bool IsCounted { get; set; }
-
     public void Describe(string verb, RequestInfo info)
     {
         Verb = verb;

@@ -78,6 +78,11 @@ public class ResourceStrategy
         obj.KeepAllButStatus(old);
     }
 
+    /// <summary>Refuses an object that exceeds <see cref="OwnLimits"/>, before defaults and admission work on it.</summary>
+    public virtual void CheckSize(ApiObject obj)
+    {
+    }
+
     /// <summary>Defaults that depend on other fields, after the schema's own. Must be idempotent: it runs more than once.</summary>
     public virtual void Default(ApiObject obj)
     {

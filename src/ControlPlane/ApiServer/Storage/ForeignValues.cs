@@ -20,7 +20,7 @@ public static class ForeignValues
         string? beta = BetaVersion(resource);
         if (!isProtobuf && (beta is null || JsonMember.Text(value.Span, "apiVersion"u8) != beta))
             return WithPullPolicies(resource, value);
-        JsonObject obj = isProtobuf ? FromProtobuf(resource, value.Span) : ObjectCodec.Parse(value.Span, ObjectCodec.Caches);
+        JsonObject obj = isProtobuf ? FromProtobuf(resource, value.Span) : ObjectJson.Parse(value.Span, ObjectJson.Caches);
         if ((string?)obj["apiVersion"] == beta)
         {
             obj["apiVersion"] = resource.GroupVersion;
@@ -41,7 +41,7 @@ public static class ForeignValues
     {
         if (resource.IsCustom || resource.Group is not ("" or "apps" or "batch") || value.Span.IndexOf("\"image\":{\""u8) < 0)
             return value;
-        var obj = new ApiObject(ObjectCodec.Parse(value.Span, ObjectCodec.Caches));
+        var obj = new ApiObject(ObjectJson.Parse(value.Span, ObjectJson.Caches));
         int changes = obj.Changes;
         resource.Strategy.Default(obj);
         if (obj.Changes == changes)

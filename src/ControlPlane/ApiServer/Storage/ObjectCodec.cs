@@ -13,9 +13,6 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// inserted into the text of <c>metadata</c> when an object is read.</summary>
 public static class ObjectCodec
 {
-    /// <summary>The caches follow the store in order, so they must not wait behind the requests of a namespace.</summary>
-    internal const string Caches = "/caches";
-
     private const int NonceLength = 32;
 
     private static readonly IReadOnlyDictionary<string, string> NoLabels = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -28,7 +25,7 @@ public static class ObjectCodec
         string encryptionKey = "")
     {
         if (resource.StoredAs is { } form)
-            value = ToBytes(form.FromStored(Parse(value, Caches)));
+            value = ObjectJson.ToBytes(form.FromStored(ObjectJson.Parse(value, ObjectJson.Caches)));
         Metadata found = Scan(value, checksRest: resource.Strategy.SelectableFields.Count == 0); // reading fields parses everything
         byte[] json = WithResourceVersion(value, found, revision);
         int slash = resource.Namespaced ? tail.IndexOf('/') : -1;
@@ -81,7 +78,7 @@ public static class ObjectCodec
     public static ApiObject Read(ResourceDescriptor resource, ReadOnlySpan<byte> value, long revision)
     {
         if (resource.StoredAs is { } form)
-            value = ToBytes(form.FromStored(Parse(value)));
+            value = ObjectJson.ToBytes(form.FromStored(ObjectJson.Parse(value)));
         return new ApiObject(WithResourceVersion(value, Scan(value), revision));
     }
 
@@ -95,23 +92,6 @@ public static class ObjectCodec
         if (obj["metadata"] is not JsonObject metadata)
             obj["metadata"] = metadata = [];
         metadata["resourceVersion"] = revision.ToString(CultureInfo.InvariantCulture);
-    }
-
-    /// <param name="owner">Whose turn a large object waits for, if not that of its namespace.</param>
-    public static JsonObject Parse(ReadOnlySpan<byte> json, string? owner = null) =>
-        json.Length > LongWork.LargeTextBytes ? ParseLarge(json.ToArray(), owner ?? LongWork.NamespaceOf(json)) : ParseOnThisThread(json);
-
-    private static JsonObject ParseLarge(byte[] json, string owner) =>
-        LongWork.Parse(owner == Caches ? null : owner, () => ParseOnThisThread(json));
-
-    private static JsonObject ParseOnThisThread(ReadOnlySpan<byte> json) =>
-        JsonNode.Parse(json, ApiJson.Nodes, ApiJson.ReadingDocuments) as JsonObject
-        ?? throw new JsonException("the stored value is not a JSON object");
-
-    public static byte[] ToBytes(JsonObject obj)
-    {
-        using var text = JsonBuffer.Of(obj);
-        return text.Written.ToArray();
     }
 
     /// <summary>Writes the document without the member resourceVersion of <paramref name="versioned"/>.</summary>
@@ -134,7 +114,7 @@ public static class ObjectCodec
     }
 
     private static byte[] WithResourceVersion(ReadOnlySpan<byte> value, Metadata found, long revision) => found.HasResourceVersion
-        ? WithResourceVersion(Parse(value), revision)
+        ? WithResourceVersion(ObjectJson.Parse(value), revision)
         : OnOneLine(Splice(value.TrimEnd(" \t\r\n"u8), found.Start, found.IsEmpty, revision));
 
     /// <summary>Replaces line breaks with spaces, because a watch event must be one line. JSON strings cannot contain them.</summary>
@@ -148,7 +128,7 @@ public static class ObjectCodec
     private static byte[] WithResourceVersion(JsonObject obj, long revision)
     {
         SetResourceVersion(obj, revision);
-        return ToBytes(obj);
+        return ObjectJson.ToBytes(obj);
     }
 
     private static byte[] ReplaceResourceVersion(byte[] json, long revision)
@@ -156,7 +136,7 @@ public static class ObjectCodec
         ReadOnlySpan<byte> text = json;
         ReadOnlySpan<byte> old = JsonMember.Of(JsonMember.Metadata(text), "resourceVersion"u8);
         if (old.IsEmpty || !text.Overlaps(old, out int start))
-            return WithResourceVersion(Parse(text), revision);
+            return WithResourceVersion(ObjectJson.Parse(text), revision);
         byte[] version = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\"{revision}\""));
         return [.. text[..start], .. version, .. text[(start + old.Length)..]];
     }

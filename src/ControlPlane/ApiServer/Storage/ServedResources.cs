@@ -1,6 +1,4 @@
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
-using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
 
@@ -42,8 +40,8 @@ public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescr
         await CatchUpAsync(cancellationToken);
         if (Current.Find(group, version, resource) is { } added)
             return added;
-        caches.For(CustomResourceDefinitionResource.Descriptor).RequireReadable("", $"{resource}.{group}");
-        caches.For(APIServiceResource.Descriptor).RequireReadable("", $"{version}.{group}");
+        caches.For(caches.Find("apiextensions.k8s.io", "customresourcedefinitions")!).RequireReadable("", $"{resource}.{group}");
+        caches.For(caches.Find("apiregistration.k8s.io", "apiservices")!).RequireReadable("", $"{version}.{group}");
         return null;
     }
 

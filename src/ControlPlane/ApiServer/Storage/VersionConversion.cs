@@ -6,7 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
@@ -15,6 +15,14 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// </summary>
 public static class VersionConversion
 {
+    internal static readonly Limit Conversions = new("conversions-per-namespace", SmallAtOnce, "objects")
+    {
+        Amount = "128 KiB or one object, and 32 single objects of up to 32 KiB",
+        Rule = "What the reads of a namespace convert with a webhook at the same time, for each resource and version. The "
+            + "others wait for up to 30 seconds, and then get 504.",
+        InKubernetes = "No limit.",
+    };
+
     private const int SmallBytes = 32 * 1024;
     private const int SmallAtOnce = 32;
     private const int VersionsAtOnce = 4;
@@ -26,10 +34,10 @@ public static class VersionConversion
 
     private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> Turns = new();
+    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedConcurrency> Turns = new();
 
     /// <summary>Small objects that are read on their own do not wait for each other, up to <see cref="SmallAtOnce"/>.</summary>
-    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> SmallTurns = new();
+    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedConcurrency> SmallTurns = new();
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
 
@@ -112,14 +120,14 @@ public static class VersionConversion
     /// <exception cref="StatusException">413: it could not be read in another version, and would break the lists of all namespaces.
     /// </exception>
     public static async ValueTask<JsonObject> ToStoredAsync(this ResourceDescriptor resource, JsonObject document, TimeProvider time,
-        CancellationToken cancellationToken, Action<long>? hold = null)
+        CancellationToken cancellationToken, IRequestMemory? memory = null)
     {
         if (resource.StoredAs is not { Converter: { } converter } form)
             return document;
-        JsonObject stored = await ConvertAsync(converter, document, converter.StoredVersion, hold, cancellationToken);
+        JsonObject stored = await ConvertAsync(converter, document, converter.StoredVersion, memory, cancellationToken);
         if (!ReferenceEquals(stored, document) && form.SchemaOf(converter.StoredVersion) is { } schema)
             Pruner.Prune(stored, schema);
-        byte[] json = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue).Json;
+        byte[] json = ObjectCodec.Read(resource, ObjectJson.ToBytes(stored), long.MaxValue).Json;
         if (json.Length > SmallBytes)
             await Parallel.ForEachAsync(form.ServedVersions.Where(version => version != converter.StoredVersion),
                 new ParallelOptions { MaxDegreeOfParallelism = VersionsAtOnce, CancellationToken = cancellationToken },
@@ -135,7 +143,7 @@ public static class VersionConversion
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            await converter.ConvertAsync([ObjectCodec.Parse(json)], version, stop.Token);
+            await converter.ConvertAsync([ObjectJson.Parse(json)], version, stop.Token);
         }
         catch (StatusException e) when (ExceededLimit(e))
         {
@@ -157,32 +165,32 @@ public static class VersionConversion
 
     /// <summary>The same object in another version of its resource.</summary>
     public static async ValueTask<ApiObject> ConvertAsync(ApiObject obj, ResourceDescriptor from, ResourceDescriptor to,
-        CancellationToken cancellationToken, Action<long>? hold = null)
+        CancellationToken cancellationToken, IRequestMemory? memory = null)
     {
         JsonObject document = obj.Copy().Edit();
         if (from.StoredAs is { } source)
             document = source.ToStored(document);
         if (to.StoredAs?.Converter is { } converter)
-            document = await ConvertAsync(converter, document, to.GroupVersion, hold, cancellationToken);
+            document = await ConvertAsync(converter, document, to.GroupVersion, memory, cancellationToken);
         if (to.IsCustom) // it may have more defaults than the version for which the request got its seats
-            hold?.Invoke(ObjectWeight.Of(bytes: 0, JsonExtent.Of(document).Values * to.Schema.DefaultGrowth / from.Schema.DefaultGrowth));
+            memory?.Hold(ObjectWeight.Of(bytes: 0, JsonExtent.Of(document).Values * to.Schema.DefaultGrowth / from.Schema.DefaultGrowth));
         document = to.StoredAs?.FromStored(document) ?? document;
-        hold?.Invoke(ObjectWeight.Of(JsonExtent.Of(document)));
+        memory?.Hold(ObjectWeight.Of(JsonExtent.Of(document)));
         return new ApiObject(document);
     }
 
     /// <summary>What apply needs for the fields that are owned in other versions; null if all versions have the same fields.</summary>
-    public static OtherVersions? OtherVersions(this ResourceDescriptor resource, Action<long>? hold, CancellationToken cancellationToken) =>
+    public static OtherVersions? OtherVersions(this ResourceDescriptor resource, IRequestMemory? memory, CancellationToken cancellationToken) =>
         resource.StoredAs is { Converter: { } converter } form
-            ? new(form.SchemaOf, async (obj, version) => await ConvertAsync(converter, obj, version, hold, cancellationToken))
+            ? new(form.SchemaOf, async (obj, version) => await ConvertAsync(converter, obj, version, memory, cancellationToken))
             : null;
 
-    /// <param name="hold">As <see cref="RequestContext.Hold"/>: a webhook can make a small object very large.</param>
-    private static async Task<JsonObject> ConvertAsync(IVersionConverter converter, JsonObject document, string version, Action<long>? hold,
+    /// <param name="memory">A webhook can make a small object very large.</param>
+    private static async Task<JsonObject> ConvertAsync(IVersionConverter converter, JsonObject document, string version, IRequestMemory? memory,
         CancellationToken cancellationToken)
     {
         JsonObject converted = (await converter.ConvertAsync([document], version, cancellationToken))[0];
-        hold?.Invoke(ObjectWeight.Of(JsonExtent.Of(converted)));
+        memory?.Hold(ObjectWeight.Of(JsonExtent.Of(converted)));
         return converted;
     }
 
@@ -210,9 +218,9 @@ public static class VersionConversion
     {
         // An object that makes the webhook hang must not hold up the other namespaces of its batch.
         string ns = objects[batch[0]].Namespace;
-        KeyedLocks turns = objects is [{ Json.Length: <= SmallBytes }]
-            ? SmallTurns.GetOrAdd(resource, static _ => new KeyedLocks(SmallAtOnce))
-            : Turns.GetOrAdd(resource, static _ => new KeyedLocks());
+        KeyedConcurrency turns = objects is [{ Json.Length: <= SmallBytes }]
+            ? SmallTurns.GetOrAdd(resource, static _ => new KeyedConcurrency(Conversions))
+            : Turns.GetOrAdd(resource, static _ => new KeyedConcurrency(Conversions, perKey: 1));
         using IDisposable turn = await EnterAsync(resource, turns, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
         foreach (int i in batch.ToArray())
             if (!objects.IsFull && await TakeConvertedAsync(objects, i, outdated))
@@ -237,7 +245,7 @@ public static class VersionConversion
     }
 
     /// <exception cref="StatusException">504: the conversions of other requests take too long.</exception>
-    private static async Task<IDisposable> EnterAsync(ResourceDescriptor resource, KeyedLocks turns, string ns,
+    private static async Task<IDisposable> EnterAsync(ResourceDescriptor resource, KeyedConcurrency turns, string ns,
         CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -248,7 +256,8 @@ public static class VersionConversion
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw ApiErrors.Timeout($"the conversion webhook for {resource.QualifiedResource} is busy with other requests");
+            throw ApiErrors.Timeout(
+                Conversions.Explain($"the conversion webhook for {resource.QualifiedResource} is busy with other requests"));
         }
     }
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
+using MiniKube.ControlPlane.ApiServer.Http;
 
 namespace MiniKube.ControlPlane.ApiServer.Tuning;
 

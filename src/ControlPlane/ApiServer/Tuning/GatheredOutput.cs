@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Protections.Connections;
 using MiniKube.Machinery.Api;
 
@@ -89,5 +90,3 @@ public sealed class GatheredOutput(TimeProvider time)
         public override void Schedule(Action<object?> action, object? state) => (IsInline ? Inline : ThreadPool).Schedule(action, state);
     }
 }
-
-internal sealed record DuplexPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;

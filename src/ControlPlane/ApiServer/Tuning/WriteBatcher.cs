@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ControlPlane.ApiServer.Tuning;
@@ -17,6 +19,26 @@ internal sealed class WriteBatcher(Action<Action> schedule)
     {
     }
 
+    /// <summary>The stage in which small writes join a batch.</summary>
+    public Task JoinAsync(Exchange e, Handler next)
+    {
+        return e is { Query: not null, Verb: "create" or "update" or "patch", Admitted.IsSmall: true } ? InBatchAsync() : next(e);
+
+        async Task InBatchAsync()
+        {
+            await JoinAsync(e.Context!);
+            await next(e);
+        }
+    }
+
+    /// <summary>Lets the other writes of the batch run before each step of a write.</summary>
+    public static IEnumerable<WriteStep> Interleave(IEnumerable<WriteStep> steps) =>
+        steps.SelectMany(step => (WriteStep[])[new("batch", w => new ValueTask(YieldAsync(w.Context))), step]);
+
+    /// <summary>A write does not yield while it holds a lock that other users may need.</summary>
+    internal static Task YieldAsync(RequestContext c) =>
+        c.Locks?.Count > 0 ? Task.CompletedTask : c.Features.Get<WriteBatch>()?.NextStepAsync() ?? Task.CompletedTask;
+
     /// <summary>Adds a request to a batch. The task completes when the request can start.</summary>
     public Task JoinAsync(RequestContext c)
     {
@@ -25,7 +47,7 @@ internal sealed class WriteBatcher(Action<Action> schedule)
         {
             if (!_open.TryGetValue(key, out WriteBatch? batch))
                 Schedule(key, batch = _open[key] = new WriteBatch(), previousCount: 1);
-            c.Batch = batch;
+            c.Features.Set(batch);
             Task turn = batch.EnqueueAsync();
             if (batch.Count == MaxWrites)
                 _open.Remove(key);

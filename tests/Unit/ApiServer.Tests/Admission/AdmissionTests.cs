@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 

@@ -8,9 +8,9 @@ using MiniKube.ControlPlane.ApiServer.Admission.Certificates;
 using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protections.Admission;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
@@ -47,7 +47,7 @@ public sealed class CertificateAdmissionTests
     [InlineData(CertificateSigners.KubeletServing, "O=system:nodes, CN=system:node:n2", "a node CSR with CN=system:node:n1")]
     [InlineData(CertificateSigners.KubeletClient, "O=system:nodes, CN=system:node:n1", null)]
     public async Task A_node_requests_only_its_own_identity(string signer, string subject, string? refusal) => await CheckAsync(
-        new NodeRestriction(new RbacAuthorizer(_objects)),
+        new StolenNodes(new NodeRestriction(new RbacAuthorizer(_objects))),
         Write(_objects, Resource, Body(signer, subject), Group, user: User("system:node:n1", "system:nodes")), refusal);
 
     [Theory]

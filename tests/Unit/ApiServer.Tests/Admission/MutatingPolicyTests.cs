@@ -3,6 +3,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -102,7 +103,7 @@ public sealed class MutatingPolicyTests
     public async Task A_converted_object_that_exceeds_the_share_of_its_user_does_not_skip_the_policy()
     {
         var write = Requests.Write(_objects, "configmaps", """{"metadata":{"name":"a"}}""");
-        write.Context.Hold = _ => throw ApiErrors.TooManyRequests();
+        write.Context.CountMemory(_ => throw ApiErrors.TooManyRequests());
         var other = write.Resource with { StoredAs = new StoredForm("", obj => obj, obj => obj) };
         var spec = new MutatingAdmissionPolicySpec { FailurePolicy = "Ignore" };
         var policy = new BoundPolicy(

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protections.Admission;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Errors;
@@ -195,7 +196,7 @@ public sealed class NodeRestrictionTests
     [Fact]
     public async Task It_cannot_evict_a_pod_that_is_created_after_the_check()
     {
-        var plugin = new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));
+        var plugin = new StolenNodes(new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion())));
         var missing = Write(_objects, "pods", "{}", name: "new", user: Node, subresource: "eviction");
         Assert.True((await Assert.ThrowsAsync<StatusException>(() => plugin.ValidateAsync(missing, default).AsTask())).IsNotFound);
 
@@ -282,7 +283,7 @@ public sealed class NodeRestrictionTests
 
     private static async Task CheckAsync(AdmissionAttributes attributes, string? refusal)
     {
-        var plugin = new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));
+        var plugin = new StolenNodes(new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion())));
         var error = await Record.ExceptionAsync(() => plugin.ValidateAsync(attributes, default).AsTask());
         if (refusal is null) Assert.Null(error);
         else Assert.Contains(refusal, Assert.IsType<StatusException>(error).Message, StringComparison.Ordinal);

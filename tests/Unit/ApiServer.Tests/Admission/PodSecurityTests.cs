@@ -1,13 +1,16 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.PodSecurity;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
-using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Options;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 

@@ -1,5 +1,6 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 

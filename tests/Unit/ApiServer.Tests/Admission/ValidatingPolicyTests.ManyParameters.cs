@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 
 namespace MiniKube.ApiServer.Tests.Admission;
 

@@ -1,7 +1,9 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Cel;
@@ -102,7 +104,7 @@ public sealed partial class ValidatingPolicyTests
         Policy(""" "failurePolicy":"Ignore","paramKind":{"apiVersion":"v1","kind":"ConfigMap"},"validations":[{"expression":"true"}] """);
         Bind("""{"policyName":"p","paramRef":{"name":"a"},"validationActions":["Deny"]}""");
         var write = Write(1);
-        write.Context.Hold = _ => throw ApiErrors.TooManyRequests();
+        write.Context.CountMemory(_ => throw ApiErrors.TooManyRequests());
         Assert.Equal(429, await RefusalAsync(write));
     }
 

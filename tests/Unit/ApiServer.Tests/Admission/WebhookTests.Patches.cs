@@ -2,7 +2,10 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Admission;
@@ -96,7 +99,7 @@ public sealed partial class WebhookTests
         Register("mutating", "a");
         var (write, shares) = (Write(), new RequestShares());
         shares.Open(write.User).Receive(Machinery.Api.ApiLimits.UserBodyBytes - 10_000);
-        write.Context.Hold = shares.Open(write.User).Hold;
+        write.Context.CountMemory(shares.Open(write.User));
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => Mutating().AdmitAsync(write, default).AsTask())).Code);
     }
 
@@ -106,7 +109,7 @@ public sealed partial class WebhookTests
         _answer = (_, _) => Patch("""[{"op":"copy","from":"/nothing","path":"/data/x"}]""");
         Register("mutating", "a");
         var failure = await Assert.ThrowsAsync<StatusException>(() => Mutating().AdmitAsync(Write(), default).AsTask());
-        Assert.Contains(nameof(ControlPlane.ApiServer.FlowControl.LongWork), failure.InnerException!.StackTrace, StringComparison.Ordinal);
+        Assert.Contains(nameof(LongWork), failure.InnerException!.StackTrace, StringComparison.Ordinal);
     }
 
     private static JsonObject Patch(string patch) => new()

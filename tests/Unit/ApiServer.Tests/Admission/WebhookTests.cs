@@ -5,12 +5,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Protections.Admission;
 using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Admission;
@@ -238,7 +238,7 @@ public sealed partial class WebhookTests : IAsyncLifetime
         Register("validating", "a");
         var (write, shares) = (Write(), new RequestShares());
         shares.Open(write.User).Receive(Machinery.Api.ApiLimits.UserBodyBytes - 10);
-        write.Context.Hold = shares.Open(write.User).Hold;
+        write.Context.CountMemory(shares.Open(write.User));
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(write))).Code);
     }
 
@@ -247,7 +247,7 @@ public sealed partial class WebhookTests : IAsyncLifetime
     {
         Register("validating", "a");
         var (write, calls) = (Write(), 0);
-        write.Context.WaitForWebhook = _ => Task.FromResult(++calls);
+        write.Context.WaitForWebhooks(_ => Task.FromResult(++calls));
         await ValidateAsync(write);
         Assert.Equal(1, calls);
     }

@@ -10,7 +10,6 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
@@ -73,11 +72,12 @@ public sealed class AggregatedUpgradeTests : IDisposable
             authority.Issue(new CertificateSpec { CommonName = "api", Usage = CertificateUsage.Server }).ToX509();
         await using LoopbackServer backend = await LoopbackServer.StartAsync(server, certificate);
         ResourceRequests requests = RequestsFor(backend);
+        Handler stages = requests.Stages(_time);
         Assert.True(RequestInfo.TryParse(Target, out RequestInfo info));
         await using LoopbackServer proxy = await LoopbackServer.StartAsync(async http =>
         {
             Assert.True(requests.IsAggregatedUpgrade(http.Request));
-            if (await Record.ExceptionAsync(() => requests.HandleAsync(http, info, Requests.User("a", "system:masters"), null!)) is { } e)
+            if (await Record.ExceptionAsync(() => stages.HandleAsync(http, info, Requests.User("a", "system:masters"), null!)) is { } e)
                 http.Response.StatusCode = (e as StatusException)?.Code ?? 500;
         });
         using var client = new HttpMessageInvoker(new SocketsHttpHandler());
@@ -100,7 +100,7 @@ public sealed class AggregatedUpgradeTests : IDisposable
             new FlowStatus(objects, objects, _time, NullLogger.Instance), 600);
         return new ResourceRequests(new ServedResources(null!, ResourceTable.All),
             new AggregatedRequests(apis, _services.GetRequiredService<IHttpForwarder>(), _lifetime, _ => false, _time), new Everybody(),
-            null!, new RequestShares(), new FlowGate(flows, seats, _time), null!, new ServerReach(_time, objects, objects, _services));
+            null!, new FlowGate(flows, seats, _time), null!, new ServerReach(_time, objects, objects, _services));
     }
 
     private sealed class Everybody : IAuthorizer

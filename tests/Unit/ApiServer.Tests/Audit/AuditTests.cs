@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Audit;
-using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Options;
@@ -195,7 +195,7 @@ public sealed class AuditTests : IDisposable
         using Auditor auditor = Create("{level: Metadata, verbs: [get], nonResourceURLs: [/quiet], omitStages: [RequestReceived]}, "
             + "{level: Metadata}", new AuditOptions { WebhookConfigFile = config, WebhookMode = "blocking-strict" });
         var (http, trace) = await BeginAsync(auditor, "/quiet");
-        List<Task> waiting = [.. Enumerable.Range(0, BlockingBackend.MaxWaiting).Select(_ => BeginAsync(auditor, Pod))];
+        List<Task> waiting = [.. Enumerable.Range(0, AuditBacklog.MaxWaiting).Select(_ => BeginAsync(auditor, Pod))];
 
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => BeginAsync(auditor, "/quiet"))).Code);
         waiting.AddRange(auditor.EndAsync(http, trace, null).AsTask(), BeginAsync(auditor, Pod, Requests.User("bob")));
@@ -210,20 +210,21 @@ public sealed class AuditTests : IDisposable
     public async Task When_all_users_together_have_many_waiting_events_only_those_without_any_are_admitted()
     {
         var answer = new TaskCompletionSource();
-        var backend = new BlockingBackend(new SlowSink(answer.Task), new AuditLosses("webhook", _files.Instruments), isStrict: true);
+        var backend = new BlockingBackend(new SlowSink(answer.Task), new AuditLosses("webhook", _files.Instruments), isStrict: true,
+            new AuditBacklog());
         using Auditor auditor = Create("{level: Metadata}");
         AuditedRequest ann = AuditedRequest.Of((await BeginAsync(auditor, Pod)).Http)!;
         AuditedRequest bob = AuditedRequest.Of((await BeginAsync(auditor, Pod, Requests.User("bob"))).Http)!;
         Task<bool> small = backend.AddAsync([1], ann).AsTask();
-        Assert.False(backend.IsFullFor(Ann));
+        Assert.Null(backend.RefusalFor(Ann));
 
-        Task<bool> large = backend.AddAsync(new byte[BlockingBackend.MaxBytes], bob).AsTask();
+        Task<bool> large = backend.AddAsync(new byte[AuditBacklog.MaxBytes], bob).AsTask();
 
-        Assert.True(backend.IsFullFor(Ann));
-        Assert.False(backend.IsFullFor(Requests.User("carol")));
+        Assert.NotNull(backend.RefusalFor(Ann));
+        Assert.Null(backend.RefusalFor(Requests.User("carol")));
         answer.SetResult();
         await Task.WhenAll(small, large);
-        Assert.False(backend.IsFullFor(Ann));
+        Assert.Null(backend.RefusalFor(Ann));
     }
 
     private sealed class SlowSink(Task written) : IAuditSink
@@ -243,6 +244,6 @@ public sealed class AuditTests : IDisposable
     {
         string policy = _files.Write("policy.yaml", $"apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{rules}]");
         return new Auditor((options ?? new AuditOptions { LogPath = _files["audit.log"] }) with { PolicyFile = policy },
-            _files.Instruments);
+            _files.Instruments, () => new AuditBacklog());
     }
 }

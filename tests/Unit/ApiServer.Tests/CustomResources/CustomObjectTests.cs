@@ -8,7 +8,6 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
-using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Discovery;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -210,7 +209,7 @@ public sealed partial class CustomObjectTests
     {
         var c = Context(Describe($$"""{"spec":{"type":"string","default":"{{new string('x', 1000)}}"} }"""));
         long held = 0;
-        c.Hold = bytes => held = bytes;
+        c.CountMemory(bytes => held = bytes);
         DocumentRules.Receive(c, Thing("\"status\":1"), null);
         Assert.InRange(held, 4000, 4800);
     }
@@ -221,7 +220,7 @@ public sealed partial class CustomObjectTests
         var c = Context(
             Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}"""));
         var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", 50_000))}]");
-        c.Hold = _ => throw ApiErrors.TooManyRequests();
+        c.CountMemory(_ => throw ApiErrors.TooManyRequests());
         Assert.Throws<StatusException>(() => DocumentRules.Receive(c, obj, null));
         Assert.Empty(obj.Document["spec"]![49_999]!.AsObject());
     }

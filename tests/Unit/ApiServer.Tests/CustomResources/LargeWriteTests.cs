@@ -26,7 +26,7 @@ public sealed class LargeWriteTests
     {
         var form = new StoredForm("things", obj => obj, obj => obj) { Converter = new Converter(new()) };
         await Assert.ThrowsAsync<StatusException>(async () => await (ConfigMapResource.Descriptor with { StoredAs = form })
-            .ToStoredAsync(Requests.Json("""{"metadata":{}}"""), TimeProvider.System, default, _ => throw ApiErrors.TooManyRequests()));
+            .ToStoredAsync(Requests.Json("""{"metadata":{}}"""), TimeProvider.System, default, Features.NoMemory));
     }
 
     private static async Task WriteAsync(params string[] versions)

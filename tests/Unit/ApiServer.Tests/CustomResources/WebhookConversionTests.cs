@@ -8,9 +8,9 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Http;
-using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
@@ -123,7 +123,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
     [InlineData("alice", "create", false)]
     [InlineData("alice", "list", false)]
     public void Only_components_wait_for_the_webhook_without_seats(string user, string verb, bool expected) =>
-        Assert.Equal(expected, ResourceRequests.MayWaitWithoutSeats(Context(_v2, user, verb)));
+        Assert.Equal(expected, UserLimits.MayWaitWithoutSeats(Context(_v2, user, verb)));
 
     [Theory]
     [InlineData("system:kube-controller-manager", "create", "in default")]
@@ -132,7 +132,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
     [InlineData("system:kube-scheduler", "patch", "in default")]
     [InlineData("system:kube-proxy", "patch", "custom")]
     public void The_writes_of_the_control_plane_have_a_share_for_each_namespace(string user, string verb, string expected) =>
-        Assert.Equal(expected, ResourceRequests.ShareOf(Context(_v2, user, verb)));
+        Assert.Equal(expected, UserLimits.ShareOf(Context(_v2, user, verb)));
 
     [Fact]
     public async Task Fields_are_selected_after_the_conversion()

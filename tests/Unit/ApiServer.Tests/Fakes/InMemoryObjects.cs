@@ -121,7 +121,7 @@ internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
             Key = StoredObject.KeyOf(ns, name),
             ResourceVersion = ++_revision,
             Labels = labels,
-            Fields = ObjectCodec.Fields(resource, ObjectCodec.ToBytes(obj)),
+            Fields = ObjectCodec.Fields(resource, ObjectJson.ToBytes(obj)),
             Json = Encoding.UTF8.GetBytes(obj.ToJsonString()),
         }), _revision);
     }

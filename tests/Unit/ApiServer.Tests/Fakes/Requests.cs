@@ -23,7 +23,7 @@ internal static class Requests
     {
         var collection = new ServiceCollection();
         services?.Invoke(collection);
-        return new RequestContext
+        var context = new RequestContext
         {
             User = user ?? User("alice"),
             Verb = verb,
@@ -36,11 +36,11 @@ internal static class Requests
             Objects = objects,
             Writer = objects,
             Services = collection.BuildServiceProvider(),
-            Audit = isAudited
-                ? new AuditedRequest(new AuthorizationAttributes { User = user ?? User("alice"), Verb = verb },
-                    new AuditDecision(AuditLevel.Request, [], false))
-                : null,
         };
+        if (isAudited)
+            context.Features.Set(new AuditedRequest(new AuthorizationAttributes { User = user ?? User("alice"), Verb = verb },
+                new AuditDecision(AuditLevel.Request, [], false)));
+        return context;
     }
 
     /// <summary>The write that a plugin is asked about.</summary>

@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -98,7 +99,7 @@ public sealed class FlowConfigurationTests
     public async Task A_request_that_waits_for_another_server_frees_its_seats()
     {
         var (time, answer) = (new FakeTimeProvider(), new TaskCompletionSource());
-        var seats = new SeatDispatcher(time);
+        var seats = new SeatDispatcher(time) { UserShare = ApiLimits.UserShare };
         var gate = new FlowGate(Configuration(seats), seats, time);
         var request = new FlowRequest(Requests.User("ann", "system:authenticated"), "list", "example.com", "things", "", "");
         Task<AdmittedRequest> Enter() => gate.EnterAsync(new DefaultHttpContext(), request, seats: 1).AsTask();
@@ -122,7 +123,7 @@ public sealed class FlowConfigurationTests
     public async Task A_component_frees_its_seats_if_a_webhook_hangs(string name, string group, bool hangs, int kept)
     {
         var (time, answer, user) = (new FakeTimeProvider(), new TaskCompletionSource(), Requests.User(name, group));
-        var seats = new SeatDispatcher(time);
+        var seats = new SeatDispatcher(time) { UserShare = ApiLimits.UserShare };
         var gate = new FlowGate(Configuration(seats), seats, time);
         var request = new FlowRequest(user, "patch", "", "pods/status", "slow", "");
         using AdmittedRequest admitted = await gate.EnterAsync(new DefaultHttpContext(), request, seats: 1);
@@ -130,7 +131,7 @@ public sealed class FlowConfigurationTests
         var context = Requests.Context(new InMemoryObjects(), "", "pods", user: user);
         if (!hangs) answer.SetResult();
 
-        Task waiting = new WebhookWaits(time).For(context, admitted)?.Invoke(answer.Task) ?? answer.Task;
+        Task waiting = new WebhookWaits(time).For(context, admitted)?.WaitAsync(answer.Task) ?? answer.Task;
         await Task.Run(() => time.Advance(TimeSpan.FromSeconds(1)));
 
         Assert.Equal(kept, level.Used);
@@ -142,7 +143,7 @@ public sealed class FlowConfigurationTests
     public async Task Users_that_do_not_read_their_responses_free_their_seats_for_others()
     {
         var time = new FakeTimeProvider();
-        var seats = new SeatDispatcher(time);
+        var seats = new SeatDispatcher(time) { UserShare = ApiLimits.UserShare };
         var gate = new FlowGate(Configuration(seats), seats, time);
         for (int user = 0; ; user++)
         {
@@ -165,7 +166,7 @@ public sealed class FlowConfigurationTests
     public async Task Writes_that_wait_for_their_turn_have_no_seats()
     {
         var time = new FakeTimeProvider();
-        var seats = new SeatDispatcher(time);
+        var seats = new SeatDispatcher(time) { UserShare = ApiLimits.UserShare };
         var (gate, turns) = (new FlowGate(Configuration(seats), seats, time), new WriteTurns(1, time));
         var (unread, writes) = (new TaskCompletionSource(), new List<Task>());
         var context = Requests.Context(new InMemoryObjects(), "", "pods");
@@ -190,7 +191,7 @@ public sealed class FlowConfigurationTests
     public async Task A_write_that_has_waited_for_its_turn_does_not_start_without_seats()
     {
         var time = new FakeTimeProvider();
-        var seats = new SeatDispatcher(time);
+        var seats = new SeatDispatcher(time) { UserShare = ApiLimits.UserShare };
         var (gate, turns) = (new FlowGate(Configuration(seats), seats, time), new WriteTurns(1, time));
         var context = Requests.Context(new InMemoryObjects(), "", "pods");
         var request = new FlowRequest(Requests.User("ann", "system:authenticated"), "create", "", "pods", "", "");
@@ -210,7 +211,7 @@ public sealed class FlowConfigurationTests
     [Fact]
     public async Task A_large_request_adds_a_thread_while_it_is_served()
     {
-        var seats = new SeatDispatcher(TimeProvider.System);
+        var seats = new SeatDispatcher(TimeProvider.System) { UserShare = ApiLimits.UserShare };
         var gate = new FlowGate(Configuration(seats), seats, TimeProvider.System);
         var request = new FlowRequest(Requests.User("ann", "system:authenticated"), "create", "", "configmaps", "a", "");
         int before = Threads();

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.ApiServer.Tests.FlowControl;
 
@@ -26,7 +27,7 @@ public sealed class SeatDispatcherTests
 
     public SeatDispatcherTests()
     {
-        _dispatcher = new SeatDispatcher(_time);
+        _dispatcher = new SeatDispatcher(_time) { UserShare = ApiLimits.UserShare };
         IReadOnlyList<PriorityLevel> levels = _dispatcher.Configure([Low, High]);
         (_low, _high) = (levels[0], levels[1]);
     }

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
+using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

@@ -34,7 +34,7 @@ public sealed class ForwardedRequestTests
     [InlineData("/api/v1/namespaces/default/pods/web/log")]
     public async Task A_request_waits_if_its_user_has_had_too_many_forwarded(string path)
     {
-        ResourceRequests requests = RequestsWith(new FixedAuthorizer(AuthorizationDecision.Allow()));
+        Handler requests = RequestsWith(new FixedAuthorizer(AuthorizationDecision.Allow()));
         for (int i = 0; i < ForwardingPace.PerSecond; i++)
             await Assert.ThrowsAsync<StatusException>(() => GetAsync(requests, Things, default));
         using var client = new CancellationTokenSource();
@@ -64,7 +64,7 @@ public sealed class ForwardedRequestTests
         Assert.True(RequestInfo.TryParse(Things, out RequestInfo info));
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = Things, QueryString = new QueryString("?watch=true") } };
         http.Features.Set<IHttpUpgradeFeature>(new Upgrade());
-        ResourceRequests requests = RequestsWith(new FixedAuthorizer(AuthorizationDecision.Allow()));
+        Handler requests = RequestsWith(new FixedAuthorizer(AuthorizationDecision.Allow()));
 
         await Assert.ThrowsAsync<StatusException>(() => requests.HandleAsync(http, info, Requests.User("alice"), _trace));
 
@@ -72,11 +72,11 @@ public sealed class ForwardedRequestTests
         Assert.Equal(typeof(InputTurns), connection.GetType().DeclaringType);
     }
 
-    private ResourceRequests RequestsWith(IAuthorizer authorizer) => new(new ServedResources(null!, ResourceTable.All),
+    private Handler RequestsWith(IAuthorizer authorizer) => new ResourceRequests(new ServedResources(null!, ResourceTable.All),
         new AggregatedRequests(new AggregatedApis { Current = [_api] }, null!, null!, _ => false, _time), authorizer,
-        null!, new RequestShares(), null!, null!, new ServerReach(_time, null!, null!, null!));
+        null!, null!, null!, new ServerReach(_time, null!, null!, null!)).Stages(_time);
 
-    private Task GetAsync(ResourceRequests requests, string path, CancellationToken cancellationToken)
+    private Task GetAsync(Handler requests, string path, CancellationToken cancellationToken)
     {
         Assert.True(RequestInfo.TryParse(path, out RequestInfo info));
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = path }, RequestAborted = cancellationToken };

@@ -7,9 +7,9 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -27,7 +27,7 @@ public sealed class ProtobufResponseTests
         var full = (JsonObject)Sample(type.Schema!, [])!;
         (full["apiVersion"], full["kind"]) = (type.ApiVersion, type.Kind);
 
-        JsonObject read = ProtobufBody.Decode(ProtobufForm.Of(type.Schema!).Encode(ObjectCodec.ToBytes(full)).Span, type.Schema!);
+        JsonObject read = ProtobufBody.Decode(ProtobufForm.Of(type.Schema!).Encode(ObjectJson.ToBytes(full)).Span, type.Schema!);
 
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(full.ToJsonString()), JsonNode.Parse(read.ToJsonString())), read.ToJsonString());
     });

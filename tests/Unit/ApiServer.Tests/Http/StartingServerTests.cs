@@ -38,10 +38,10 @@ public sealed class StartingServerTests
         const string Target = "/apis/example.com/v1/things";
         Assert.True(RequestInfo.TryParse(Target, out RequestInfo info));
         var requests = new ResourceRequests(_served, new AggregatedRequests(new(), null!, null!, _ => false, TimeProvider.System),
-            new RbacAuthorizer(_objects), null!, null!, null!, null!, new ServerReach(TimeProvider.System, _objects, _objects, null!));
+            new RbacAuthorizer(_objects), null!, null!, null!, new ServerReach(TimeProvider.System, _objects, _objects, null!));
 
         var refusal = await Assert.ThrowsAsync<StatusException>(
-            () => requests.HandleAsync(Get(Target), info, Requests.User("alice", "system:masters"), null!));
+            () => requests.Stages(TimeProvider.System).HandleAsync(Get(Target), info, Requests.User("alice", "system:masters"), null!));
 
         Assert.Equal((503, TimeSpan.FromSeconds(1)), (refusal.Code, refusal.RetryAfter));
     }

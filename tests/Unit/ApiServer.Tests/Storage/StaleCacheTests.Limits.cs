@@ -37,7 +37,7 @@ public sealed partial class StaleCacheTests
         var obj = new ApiObject(new JsonObject());
 
         await Assert.ThrowsAsync<StatusException>(async () =>
-            await VersionConversion.ConvertAsync(obj, custom, custom, default, _ => throw ApiErrors.TooManyRequests()));
+            await VersionConversion.ConvertAsync(obj, custom, custom, default, Features.NoMemory));
 
         Assert.Equal(0, _conversions);
     }
@@ -150,7 +150,7 @@ public sealed partial class StaleCacheTests
     private Task<DeleteResult> DeleteDryAsync(ResourceDescriptor resource, RequestShares shares)
     {
         RequestContext c = Context(resource).AsDryRun();
-        c.Hold = shares.Open(c.User).Hold;
+        c.CountMemory(shares.Open(c.User));
         return _storage.Registry.DeleteAsync(c, "default", "cached", new(), NoAdmission.Instance, default);
     }
 

@@ -30,7 +30,7 @@ public sealed partial class StaleCacheTests
     [InlineData("events", "")]
     public void A_user_who_writes_in_many_namespaces_leaves_room_for_others_in_them(string resource, string subresource)
     {
-        _storage.Space.Update(new StoreSize(6_000_000, 10_000_000));
+        _storage.Space!.Update(new StoreSize(6_000_000, 10_000_000));
 
         int[] accepted = [.. Enumerable.Range(0, 20).Select(ns => Fill("stolen", $"ns-{ns}"))];
 
@@ -38,7 +38,7 @@ public sealed partial class StaleCacheTests
         Assert.InRange(accepted.Sum(), 0, 18);
         Assert.Equal(4, Fill("honest", "ns-0"));
 
-        int Fill(string user, string ns) => Enumerable.Range(0, 100).TakeWhile(i => Record.Exception(() => _storage.Space.CheckGrowth(
+        int Fill(string user, string ns) => Enumerable.Range(0, 100).TakeWhile(i => Record.Exception(() => _storage.Space!.CheckGrowth(
             Requests.Context(new InMemoryObjects(), "", resource, subresource: subresource, user: Requests.User(user, "system:nodes")),
             new(Requests.Json($$"""{"metadata":{"namespace":"{{ns}}","name":"{{i}}"},"x":"{{new string('x', 9400)}}"}""")),
             new(Requests.Json("{}")))) is null).Count();
@@ -70,18 +70,18 @@ public sealed partial class StaleCacheTests
     {
         string large = new('x', 100_000);
         foreach (KindCache cache in _storage.Caches.All) await cache.EnsureLoadedAsync(default);
-        _storage.Space.Update(new StoreSize(used, 100_000_000, FileSize: file));
+        _storage.Space!.Update(new StoreSize(used, 100_000_000, FileSize: file));
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => SetAsync("cached", large))).Code);
         await CreateAsync("small");
 
-        _storage.Space.Update(new StoreSize(80_000_000, 100_000_000));
+        _storage.Space!.Update(new StoreSize(80_000_000, 100_000_000));
         await SetAsync("cached", large);
     }
 
     [Fact]
     public async Task Nothing_is_refused_if_the_quota_is_unknown()
     {
-        _storage.Space.Update(new StoreSize(3_000_000_000, 0));
+        _storage.Space!.Update(new StoreSize(3_000_000_000, 0));
         Assert.Equal("long", Value(await SetAsync("cached", "long")));
     }
 
@@ -91,14 +91,14 @@ public sealed partial class StaleCacheTests
     public async Task An_unloaded_cache_keeps_its_last_known_size(long quota, int loaded, int unloaded)
     {
         var size = new StoreSize(quota / 10 * 8, quota);
-        _storage.Space.Update(size);
+        _storage.Space!.Update(size);
         Assert.Equal(429, Write(Requests.User("ann"), "pods", "p", 100_000));
         await FillStoreAsync();
-        _storage.Space.Update(size);
+        _storage.Space!.Update(size);
         Assert.Equal(loaded, Write(Requests.User("ann"), "pods", "p", 100_000));
 
         Cache.Invalidate(200);
-        _storage.Space.Update(size);
+        _storage.Space!.Update(size);
         Assert.Equal(unloaded, Write(Requests.User("ann"), "pods", "p", 100_000));
     }
 
@@ -113,7 +113,7 @@ public sealed partial class StaleCacheTests
         var extra = new Dictionary<string, IReadOnlyList<string>>();
         if (isOnNode) extra["authentication.kubernetes.io/node-name"] = ["a"];
         UserInfo user = Requests.User(name, group) with { Extra = extra };
-        _storage.Space.Update(new StoreSize(8_000_000, 10_000_000));
+        _storage.Space!.Update(new StoreSize(8_000_000, 10_000_000));
 
         Assert.Equal(code, Write(user, "pods", "small", 2000, isUpdate: true));
         Assert.Equal(429, Write(user, "pods", "large", 5000, isUpdate: true));
@@ -125,7 +125,7 @@ public sealed partial class StaleCacheTests
     [InlineData(true)]
     public void Events_do_not_block_other_writes(bool isUpdate)
     {
-        _storage.Space.Update(new StoreSize(8_000_000, 10_000_000));
+        _storage.Space!.Update(new StoreSize(8_000_000, 10_000_000));
         Assert.Equal(200, Write(Requests.User("ann"), "events", "a", 1000, isUpdate));
         Assert.Equal(429, Write(Requests.User("ann"), "events", "b", 1000, isUpdate));
         Assert.Equal(200, Write(Requests.User("ann"), "pods", "c", 1000, isUpdate));
@@ -154,13 +154,13 @@ public sealed partial class StaleCacheTests
         foreach (KindCache cache in _storage.Caches.All) await cache.EnsureLoadedAsync(default);
         string json = $$"""{"metadata":{},"data":{"x":"{{new string('x', 6_000_000)}}"} }""";
         Cache.Receive([Change(Mvccpb.Event.Types.EventType.Put, "large", 100, json)]);
-        _storage.Space.Update(new StoreSize(6_000_000, 10_000_000));
+        _storage.Space!.Update(new StoreSize(6_000_000, 10_000_000));
     }
 
     /// <returns>The status code.</returns>
     private int Write(UserInfo user, string resource, string name, int bytes, bool isUpdate = false)
     {
-        Exception? error = Record.Exception(() => _storage.Space.CheckGrowth(
+        Exception? error = Record.Exception(() => _storage.Space!.CheckGrowth(
             Requests.Context(new InMemoryObjects(), "", resource, user: user),
             new(Requests.Json($$"""{"metadata":{"name":"{{name}}"},"x":"{{new string('x', bytes)}}"}""")),
             isUpdate ? new(Requests.Json("{}")) : null));

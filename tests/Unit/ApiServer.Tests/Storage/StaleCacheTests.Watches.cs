@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
@@ -69,7 +70,7 @@ public sealed partial class StaleCacheTests
         var request = new ApiRequest(http, default, Requests.Context(new InMemoryObjects(), "", "configmaps", "watch"), []);
         WeakReference first = Replace(revision: 100);
 
-        Task watching = new WatchVerb(_storage.Caches, TimeProvider.System, new ServerLifetime(), new(TimeProvider.System))
+        Task watching = new WatchVerb(_storage.Caches, TimeProvider.System, new ServerLifetime(), new SlowReaders(TimeProvider.System))
             .HandleAsync(request, new ListQuery { Watch = true, ResourceVersion = "0", FieldSelector = "metadata.name=cached" });
         await sent.Reader.ReadAsync();
         for (int revision = 101; revision < 112; revision++) // more than the cache remembers

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;

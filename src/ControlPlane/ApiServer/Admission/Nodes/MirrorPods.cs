@@ -1,9 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
-using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Resources.Pods;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Selectors;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
@@ -15,23 +12,13 @@ internal static class MirrorPods
     public static async ValueTask CheckAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)
     {
         var pod = a.Object!.As<Pod>();
-        if (!PodMetadataRules.IsMirror(pod))
+        if (!pod.Annotations.ContainsKey(MirrorPod.Annotation))
             throw a.Forbidden(
-                $"pod does not have \"{PodMetadataRules.MirrorAnnotation}\" annotation, node \"{node}\" can only create mirror pods");
+                $"pod does not have \"{MirrorPod.Annotation}\" annotation, node \"{node}\" can only create mirror pods");
         if (pod.Spec?.NodeName != node) throw a.Forbidden($"node \"{node}\" can only create pods with spec.nodeName set to itself");
         await OwnerAsync(a, node, pod.Metadata?.OwnerReferences ?? [], cancellationToken);
         if (PodReferences.Of(pod).FirstOrDefault() is { Resource: { } referenced })
             throw a.Forbidden($"node \"{node}\" can not create pods that reference {referenced}");
-        if (await CountAsync(a.Context.Objects, node, cancellationToken) >= ApiLimits.MirrorPods)
-            throw a.Forbidden($"node \"{node}\" can have at most {ApiLimits.MirrorPods} mirror pods");
-    }
-
-    private static async ValueTask<int> CountAsync(IObjectReader objects, string node, CancellationToken cancellationToken)
-    {
-        var pods = objects.Resource("", "pods");
-        var own = new ObjectFilter(pods, "", Selector.Everything, FieldSelector.Equal("spec.nodeName", node));
-        return own.Select((await objects.FreshSnapshotAsync(pods, cancellationToken)).Items)
-            .Count(pod => PodMetadataRules.IsMirror(pod.As<Pod>()));
     }
 
     private static async ValueTask OwnerAsync(AdmissionAttributes a, string node, IReadOnlyList<OwnerReference> owners,

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -5,8 +6,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 
-/// <summary>What a kubelet may change in its own Node: nothing that attracts pods, and nothing in any other Node. Stricter than Kubernetes,
-/// it may not choose its range of pod addresses either: the other nodes route whole ranges by it.</summary>
+/// <summary>What a kubelet may change in its own Node: nothing that attracts pods, and nothing in any other Node.</summary>
 internal static class OwnNode
 {
     public static void Check(AdmissionAttributes a, string node)
@@ -14,16 +14,10 @@ internal static class OwnNode
         if (a.ObjectName != node) throw a.Forbidden($"node \"{node}\" is not allowed to modify node \"{a.ObjectName}\"");
         if (a.Operation == AdmissionOperation.Delete) return;
         var (now, old) = (a.Object!.As<Node>(), a.OldObject?.As<Node>() ?? new Node());
-        if (Differ(now, old, s => new NodeSpec { PodCIDRs = s?.PodCIDRs }))
-            throw a.Forbidden($"node \"{node}\" is not allowed to set podCIDRs");
         // An owner reference would let the node have its Node object garbage-collected, and register again without taints.
         if (!JsonEquality.Same(new ObjectMeta { OwnerReferences = now.Metadata?.OwnerReferences },
             new ObjectMeta { OwnerReferences = old.Metadata?.OwnerReferences }))
             throw a.Forbidden($"node \"{node}\" is not allowed to modify ownerReferences");
-        // An administrator's next client-side apply removes the labels and taints that this annotation names.
-        if (now.Annotations.GetValueOrDefault(WellKnownLabels.LastApplied)
-            != old.Annotations.GetValueOrDefault(WellKnownLabels.LastApplied))
-            throw a.Forbidden($"node \"{node}\" is not allowed to modify the annotation {WellKnownLabels.LastApplied}");
         if (a.Operation == AdmissionOperation.Create)
         {
             if (now.Spec?.ConfigSource is not null)
@@ -43,11 +37,7 @@ internal static class OwnNode
     {
         var forbidden = NodeLabels.ForbiddenChanges(old.Labels, now.Labels);
         if (forbidden.Count > 0) throw a.Forbidden($"{refusal}: {string.Join(", ", forbidden)}");
-        // Local volumes select their node by this label.
-        var hostname = now.Labels.GetValueOrDefault(WellKnownLabels.Hostname);
-        if (hostname is not null && hostname != a.ObjectName && hostname != old.Labels.GetValueOrDefault(WellKnownLabels.Hostname))
-            throw a.Forbidden($"node \"{a.ObjectName}\" can only set the label {WellKnownLabels.Hostname} to its own name");
     }
 
-    private static bool Differ(Node now, Node old, Func<NodeSpec?, NodeSpec> part) => !JsonEquality.Same(part(now.Spec), part(old.Spec));
+    public static bool Differ(Node now, Node old, Func<NodeSpec?, NodeSpec> part) => !JsonEquality.Same(part(now.Spec), part(old.Spec));
 }

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Audit;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
@@ -42,7 +42,7 @@ internal sealed class PolicyAudit(AuditedRequest request)
     {
         if (_failures.Count > 0)
             request.Annotate("validation.policy.admission.k8s.io/validation_failure",
-                $"[{string.Join(',', _failures.Select(f => Encoding.UTF8.GetString(ObjectCodec.ToBytes(f))))}]");
+                $"[{string.Join(',', _failures.Select(f => Encoding.UTF8.GetString(ObjectJson.ToBytes(f))))}]");
         foreach (var (key, values) in _annotations) request.Annotate(key, string.Join(", ", values));
     }
 

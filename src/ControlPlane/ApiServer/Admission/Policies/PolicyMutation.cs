@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
@@ -58,7 +59,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
 
         if (!hasChanged || ReferenceEquals(seen, a)) return hasChanged;
         _seen = null;
-        var converted = await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken, a.Context.Hold);
+        var converted = await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken, a.Context.Memory);
         return ObjectChange.Set(a, converted, a.Resource.Schema);
 
         PolicyScope Scope() => new(policy.Compiled, seen, authorizer, _request, policy.Namespace, parameters, _budget);

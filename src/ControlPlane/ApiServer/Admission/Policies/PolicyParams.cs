@@ -92,7 +92,7 @@ internal sealed class PolicyParams(IObjectReader objects, ServedResources served
     private static JsonObject ParseAndHold(RequestContext c, StoredObject stored)
     {
         var document = stored.Parse();
-        if (stored.Json.Length > SmallBytes) c.Hold?.Invoke(ObjectWeight.Of(bytes: 0, JsonExtent.Of(document).Values));
+        if (stored.Json.Length > SmallBytes) c.Memory?.Hold(ObjectWeight.Of(bytes: 0, JsonExtent.Of(document).Values));
         return document;
     }
 

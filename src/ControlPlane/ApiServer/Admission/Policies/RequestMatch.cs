@@ -50,11 +50,11 @@ internal static class RequestMatch
         {
             if (obj is null) return null;
             if (!VersionConversion.DifferOnlyInSchema(a.Resource, resource))
-                return await VersionConversion.ConvertAsync(obj, a.Resource, resource, cancellationToken, a.Context.Hold);
+                return await VersionConversion.ConvertAsync(obj, a.Resource, resource, cancellationToken, a.Context.Memory);
             // As in Kubernetes, it is neither defaulted nor pruned. A mutation would lose the fields that this version lacks.
             var renamed = obj.Copy();
             renamed.Edit()["apiVersion"] = resource.GroupVersion;
-            a.Context.Hold?.Invoke(ObjectWeight.Of(JsonExtent.Of(renamed.Document)));
+            a.Context.Memory?.Hold(ObjectWeight.Of(JsonExtent.Of(renamed.Document)));
             return renamed;
         }
     }

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Audit;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 
@@ -30,6 +30,6 @@ internal static class WebhookAudit
     {
         var description = new JsonObject { ["configuration"] = webhook.Configuration, ["webhook"] = webhook.Name };
         foreach (var (name, value) in members) description[name] = value;
-        return Encoding.UTF8.GetString(ObjectCodec.ToBytes(description));
+        return Encoding.UTF8.GetString(ObjectJson.ToBytes(description));
     }
 }

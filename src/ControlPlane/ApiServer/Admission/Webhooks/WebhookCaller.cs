@@ -3,7 +3,9 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
@@ -26,7 +28,7 @@ internal sealed class WebhookCaller(ILogger log)
         var webhook = call.Webhook;
         if (call.Request.DryRun && webhook.HasSideEffects)
             throw ApiErrors.BadRequest(ApiErrors.WebhookMessage(webhook.Name, "does not support dry run"));
-        call.Request.Context.Hold?.Invoke(
+        call.Request.Context.Memory?.Hold(
             Math.Max(ObjectWeight.Of(call.Request.Object?.Json), ObjectWeight.Of(call.Request.OldObject?.Json)));
         var uid = Guid.NewGuid().ToString("D");
         var version = webhook.ReviewVersion ?? AdmissionReviews.Versions[0];
@@ -37,7 +39,7 @@ internal sealed class WebhookCaller(ILogger log)
             try
             {
                 var posted = webhook.Client.PostAsync(review, webhook.Timeout, cancellationToken);
-                await (call.Request.Context.WaitForWebhook?.Invoke(posted) ?? posted);
+                await (call.Request.Context.Features.Get<IWebhookWait>()?.WaitAsync(posted) ?? posted);
                 answer = await posted;
             }
             catch (WebhookException e)

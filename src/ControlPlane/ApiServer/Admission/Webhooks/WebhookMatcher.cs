@@ -1,9 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Authorization;
-using MiniKube.ControlPlane.ApiServer.Protections.Admission;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Cel;
-using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
@@ -24,7 +22,7 @@ internal sealed class WebhookMatcher(
     {
         if (RequestMatch.Version(webhook.Rules, webhook.MatchesOtherVersions, served, a) is not { } resource) return null;
         if (space.Labels is not null && !webhook.Namespaces.Matches(space.Labels)) return null;
-        if (!RequestMatch.IsSelected(webhook.Objects, a) || HiddenWrites.Contains(a, space)) return null;
+        if (!RequestMatch.IsSelected(webhook.Objects, a)) return null;
         var call = new WebhookCall(webhook, resource, await RequestMatch.InVersionAsync(a, resource, cancellationToken));
         return webhook.Conditions is null || await SatisfiesAsync(webhook.Conditions, call) ? call : null;
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
@@ -31,7 +32,7 @@ internal static class WebhookPatch
         var patched = await call.Webhook.Client.ParseAsync(MaxWeight(obj, patch), () => ObjectChange.Decode(a, call.Resource, obj,
             PatchBody.Parse(PatchMediaTypes.Json, patch).Apply(obj.Document, schema), FieldValidation.Ignore), a.Namespace);
         if (!ReferenceEquals(call.Request, a))
-            patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken, a.Context.Hold);
+            patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken, a.Context.Memory);
         return ObjectChange.Set(a, patched, schema);
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Catalogue;

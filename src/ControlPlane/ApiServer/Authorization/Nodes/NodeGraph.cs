@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -33,7 +32,7 @@ internal sealed class NodeGraph(Func<string, IEnumerable<StoredObject>> podsIn, 
     {
         var pod = stored.ToObject().As<Pod>();
         // A mirror pod represents a pod that the node runs by itself; it must not give access to secrets.
-        return PodMetadataRules.IsMirror(pod) ? [] : [.. PodReferences.Of(pod).Select(r => (r.Resource, r.Name))];
+        return pod.Annotations.ContainsKey(MirrorPod.Annotation) ? [] : [.. PodReferences.Of(pod).Select(r => (r.Resource, r.Name))];
     }
 
     // Users choose the name in their claim, so the volume has to name the claim too.

@@ -1,7 +1,6 @@
 using System.Net.WebSockets;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Streams;
 
@@ -10,6 +9,8 @@ namespace MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 /// <summary>Sends a log over a WebSocket, for clients such as browsers that can read no endless response.</summary>
 internal static class LogSocket
 {
+    public static readonly TimeSpan ReceivePause = TimeSpan.FromMilliseconds(100);
+
     private const string Binary = "binary.k8s.io";
     private const string Base64 = "base64.binary.k8s.io";
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
@@ -26,7 +27,7 @@ internal static class LogSocket
     /// <summary>Forwards the body as it arrives, until one side closes the connection.</summary>
     public static async Task StreamAsync(HttpResponseMessage answer, HttpContext http, string protocol, CancellationToken cancellationToken)
     {
-        using WebSocket socket = await WebSocketUpgrade.AcceptAsync(http, protocol, WatchSocket.ReceivePause);
+        using WebSocket socket = await WebSocketUpgrade.AcceptAsync(http, protocol, ReceivePause);
         try
         {
             await using Stream body = await answer.Content.ReadAsStreamAsync(cancellationToken);

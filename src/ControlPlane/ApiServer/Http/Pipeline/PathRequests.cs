@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Health;
 
@@ -28,10 +29,21 @@ public sealed class PathRequests(
     public async ValueTask<bool> TryHealthOrVersionAsync(HttpContext http) =>
         await HealthHandler.TryHandleAsync(http, health, BodySender.SendAsync) || await version.TryHandleAsync(http);
 
+    /// <summary>The stage that answers all requests but those for resources.</summary>
+    public Task AnswerAsync(Exchange e, Handler next)
+    {
+        if (e.IsOpen)
+            return TryHealthOrVersionAsync(e.Http).AsTask();
+        if (!RequestInfo.TryParse(e.Http.Request.Path.Value ?? "", out RequestInfo info))
+            return HandleAsync(e.Http, e.User);
+        e.Info = info;
+        return next(e);
+    }
+
     /// <exception cref="StatusException">403, 404 or 429.</exception>
     public async Task HandleAsync(HttpContext http, UserInfo user)
     {
-        AuthorizationAttributes attributes = Attributes(http.Request, user);
+        AuthorizationAttributes attributes = RequestAttributes.OfPath(http.Request, user);
         AuthorizationDecision decision = await authorizer.AuthorizeAsync(attributes, http.RequestAborted);
         AuditedRequest.Of(http)?.Authorized(decision);
         if (!decision.IsAllowed)
@@ -47,7 +59,4 @@ public sealed class PathRequests(
                 return;
         throw ApiErrors.PathNotFound();
     }
-
-    internal static AuthorizationAttributes Attributes(HttpRequest request, UserInfo user) =>
-        new() { User = user, Verb = request.Method.ToLowerInvariant(), Path = request.Path.Value ?? "" };
 }

@@ -2,115 +2,108 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authorization;
-using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
-using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
-using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
-using MiniKube.Machinery.Api.Selectors;
-using MiniKube.Machinery.Hosting.Loops;
-using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
-/// <summary>Handles requests for resources: authorizes them, finds the resource, creates the context and dispatches.</summary>
+/// <summary>The stages of a request for a resource, in their order. Requests for aggregated APIs pass through them too.</summary>
 public sealed class ResourceRequests(
-    ServedResources resources, AggregatedRequests aggregated, IAuthorizer authorizer, ResourceDispatcher dispatcher, RequestShares shares,
-    FlowGate flows, RequestCosts costs, ServerReach reach)
+    ServedResources resources, AggregatedRequests aggregated, IAuthorizer authorizer, ResourceDispatcher dispatcher, FlowGate flows,
+    RequestCosts costs, ServerReach reach)
 {
-    private const string ControllerManager = "system:kube-controller-manager";
-
-    private readonly WriteTurns _writes = new(Environment.ProcessorCount, reach.Time);
-    private readonly WriteBatcher _batcher = new();
-    private readonly WebhookWaits _webhooks = new(reach.Time);
-    private readonly ForwardingPace _pace = new(reach.Time);
-    private readonly InputTurns _sessions = new();
-
-    /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
-    public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
-    {
-        string verb = RequestVerbs.Of(http.Request, info);
-        RequireKnown(info);
-        if (aggregated.Find(info) is { } api)
-        {
-            await ForwardAsync(http, info, user, verb, api, trace);
-            return;
-        }
-        ResourceDescriptor? known = resources.Current.Find(info.Group, info.Version, info.ResourceName);
-        // Each name that is counted is a series of metrics, so names that a client has made up are not.
-        if (known is not null && (info.Subresource.Length == 0 || known.Subresource(info.Subresource) is not null))
-            trace.Describe(verb, info);
-        Projection? projection = known is { Projections.Count: > 0 } ? FindProjection(http.Request, info, verb, known) : null;
-        AuthorizationAttributes allowed =
-            await AuthorizeAsync(http, projection is null ? info : info with { Subresource = projection.Name }, user, verb);
-        ResourceDescriptor resource = Check(known ?? await FindAddedAsync(info, http.RequestAborted), info);
-        bool write = RequestVerbs.IsWrite(verb) && resource.Subresource(info.Subresource)?.Type.Connects != true;
-        WriteQuery? query = write ? WriteQuery.Read(http.Request.Query, OptionsKind(verb), IsApply(http.Request)) : null;
-        RequestContext context = Context(http, info, user, verb, resource, query);
-        if (resource.Warning is { } warning)
-            context.AddWarning(warning);
-        using RequestShares.Share share = shares.Open(user, ShareOf(context));
-        context.Hold = write ? share.Hold : null;
-        byte[] body = write ? await RequestBody.ReadAsync(http.Request, share, reach.Time, http.RequestAborted) : [];
-        if (RequestVerbs.IsLongRunning(verb, info.Subresource))
-            share.EnterStream(RequestShares.WeightOfStream(http.Request.Query));
-        if (RequestVerbs.IsForwarded(info.Subresource))
-            await EnterForwardedAsync(http, share, user);
-        using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
-        context.Audit?.Handle(context, verb == "patch" ? body : [], context.IsApply);
-        var request = new ApiRequest(http, info, context, body)
-        {
-            Admitted = admitted,
-            Share = share,
-            Projection = projection,
-            Authorization = (authorizer, allowed),
-        };
-        Task handled = write && admitted is not null
-            ? _writes.RunAsync(context, admitted, () => WriteAsync(request, query))
-            : DispatchAsync(request, query);
-        await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
-    }
-
     /// <summary>An aggregated server can upgrade any request. Until it does, <see cref="AggregatedRequests"/> limits the time.</summary>
     internal bool IsAggregatedUpgrade(HttpRequest request) => request.Headers.Upgrade.Count > 0
         && RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info) && aggregated.Find(info) is not null;
 
+    public Task LimitTimeAsync(Exchange e, Handler next) =>
+        !IsAggregatedUpgrade(e.Http.Request) && RequestDeadline.Of(e.Http.Request) is { } timeout
+            ? RequestDeadline.RunAsync(e.Http, timeout, reach.Time, () => next(e))
+            : next(e);
+
+    /// <summary>Finds the verb, and who serves the resource. An unknown resource is reported only after authorization.</summary>
     /// <exception cref="StatusException">503: the server has just started, and does not know yet who serves the resource.</exception>
-    private void RequireKnown(RequestInfo info)
+    public void Route(Exchange e)
     {
+        RequestInfo info = e.Info;
+        e.Verb = RequestVerbs.Of(e.Http.Request, info);
         if (!resources.IsComplete() && resources.Current.Find(info.Group, info.Version, info.ResourceName) is null)
             throw ServedResources.Incomplete();
+        e.Aggregated = aggregated.Find(info);
+        if (e.Aggregated is not null || resources.Current.Find(info.Group, info.Version, info.ResourceName) is not { } known)
+            return;
+        e.Resource = known;
+
+        // Each name that is counted is a series of metrics, so names that a client has made up are not.
+        if (info.Subresource.Length == 0 || known.Subresource(info.Subresource) is not null)
+            e.Trace.Describe(e.Verb, info);
+        e.Projection = known.Projections.Count > 0 ? FindProjection(e.Http.Request, info, e.Verb, known) : null;
     }
 
-    private async Task WriteAsync(ApiRequest request, WriteQuery? query)
+    public async Task AuthorizeAsync(Exchange e, Handler next)
     {
-        request.Context.WaitForWebhook = _webhooks.For(request.Context, request.Admitted);
-        if (request is { Context.Verb: "create" or "update" or "patch", Admitted.IsSmall: true })
-            await _batcher.JoinAsync(request.Context);
-        await DispatchAsync(request, query);
+        RequestInfo info = e.Projection is null ? e.Info : e.Info with { Subresource = e.Projection.Name };
+        AuthorizationAttributes attributes = RequestAttributes.OfResource(e.Http.Request, info, e.User, e.Verb);
+        AuthorizationDecision decision = await authorizer.AuthorizeAsync(attributes, e.Http.RequestAborted);
+        AuditedRequest.Of(e.Http)?.Authorized(decision);
+        e.Allowed = decision.IsAllowed ? attributes : throw Refusals.Forbidden(attributes, decision.Reason);
+        if (e.Aggregated is null)
+            e.Resource ??= await resources.FindAddedAsync(info.Group, info.Version, info.ResourceName, e.Http.RequestAborted);
+        else if (e.Aggregated.Counts(info.ResourceName, info.Subresource))
+            e.Trace.Describe(e.Verb, info);
+        await next(e);
     }
 
-    private Task DispatchAsync(ApiRequest request, WriteQuery? query)
+    /// <summary>Reads the options of a write, and creates the context that verbs, strategies and admission work with.</summary>
+    public void CreateContext(Exchange e)
     {
-        DocumentRules.Hold(request.Context, request.Body);
-        return dispatcher.DispatchAsync(request, query);
+        if (e.Aggregated is not null)
+            return;
+        ResourceDescriptor resource = Check(e.Resource, e.Info);
+        if (RequestVerbs.IsWrite(e.Verb) && resource.Subresource(e.Info.Subresource)?.Type.Connects != true)
+            e.Query = WriteQuery.Read(e.Http.Request.Query, OptionsKind(e.Verb), IsApply(e.Http.Request));
+        e.Context = Context(e.Http, e.Info, e.User, e.Verb, resource, e.Query);
+        if (AuditedRequest.Of(e.Http) is { } audited)
+            e.Context.Features.Set(audited);
+        if (resource.Warning is { } warning)
+            e.Context.AddWarning(warning);
     }
 
-    internal static string? ShareOf(RequestContext c) =>
-        RequestVerbs.IsWrite(c.Verb) && RequestShares.IsControlPlane(c.User) ? $"in {c.Namespace}"
-        : c.Resource.Strategy is CustomResourceStrategy ? "custom" : null;
+    /// <summary>The body is read before the request takes seats, so that a slow client occupies none.</summary>
+    public async Task ReadBodyAsync(Exchange e, Handler next)
+    {
+        if (e.Query is not null)
+            e.Body = await RequestBody.ReadAsync(e.Http.Request, e.Context!.Memory, reach.Time, e.Http.RequestAborted);
+        await next(e);
+    }
 
-    /// <summary>A webhook that hangs would occupy all seats of a component that uses all resources, and of the controller manager, which
-    /// creates hundreds of pods at a time. Conversions for readers, and bodies, have memory limits of their own.</summary>
-    internal static bool MayWaitWithoutSeats(RequestContext c) => c is { Verb: "create", User.Name: ControllerManager }
-        || (c.Resource.StoredAs?.Converter is not null && RequestShares.IsComponent(c.User));
+    /// <summary>A watch of this server needs seats until its first events are sent. Other requests that last long need none.</summary>
+    public async Task TakeSeatsAsync(Exchange e, Handler next)
+    {
+        RequestContext? c = e.Context;
+        using AdmittedRequest? admitted = e.IsLongRunning && c?.Verb != "watch" ? null
+            : c is null ? await flows.EnterAsync(e.Http, Flow(e), seats: 1)
+            : await flows.EnterAsync(e.Http, Flow(e), costs.SeatsOf(e.Http.Request, c, e.Body), costs.ExtraWorkOf(c));
+        e.Admitted = admitted;
+        c?.Audit?.Handle(c, e.Verb == "patch" ? e.Body : [], c.IsApply);
+        await next(e);
+    }
+
+    /// <summary>The last stage: the verb, or the aggregated server.</summary>
+    public Task DispatchAsync(Exchange e) => e.Context is not { } c
+        ? aggregated.HandleAsync(e.Http, e.Aggregated!, e.User, e.IsLongRunning)
+        : dispatcher.DispatchAsync(new ApiRequest(e.Http, e.Info, c, e.Body)
+        {
+            Admitted = e.Admitted,
+            Projection = e.Projection,
+            Authorization = c.IsStrict ? (authorizer, e.Allowed!) : null,
+        }, e.Query);
 
     /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>
     private static Projection? FindProjection(HttpRequest request, RequestInfo info, string verb, ResourceDescriptor resource)
@@ -125,69 +118,11 @@ public sealed class ResourceRequests(
         return projection;
     }
 
-    /// <summary>A watch needs seats until its first events are sent. Other requests that last long need none.</summary>
-    private async ValueTask<AdmittedRequest?> AdmitAsync(HttpContext http, RequestInfo info, RequestContext c, byte[] body) =>
-        c.Verb != "watch" && RequestVerbs.IsLongRunning(c.Verb, c.Subresource)
-            ? null
-            : await flows.EnterAsync(http, Flow(info, c.User, c.Verb), costs.SeatsOf(http.Request, c, body), costs.ExtraWorkOf(c));
-
-    private Task EnterForwardedAsync(HttpContext http, RequestShares.Share share, UserInfo user)
+    private static FlowRequest Flow(Exchange e)
     {
-        share.EnterForwarded();
-        _sessions.Limit(http, RequestShares.KeyOf(user));
-        return _pace.WaitAsync(user, http.RequestAborted);
-    }
-
-    private async Task ForwardAsync(HttpContext http, RequestInfo info, UserInfo user, string verb, AggregatedApi api, RequestTrace trace)
-    {
-        await AuthorizeAsync(http, info, user, verb);
-        if (api.Counts(info.ResourceName, info.Subresource))
-            trace.Describe(verb, info);
-        bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource);
-        using RequestShares.Share share = shares.Open(user, "aggregated");
-        await EnterForwardedAsync(http, share, user);
-        if (isStream || http.Request.Headers.Upgrade.Count > 0)
-            share.EnterStream();
-        using AdmittedRequest? admitted = isStream ? null : await flows.EnterAsync(http, Flow(info, user, verb), seats: 1);
-        Task forwarded = aggregated.HandleAsync(http, api, user, isStream);
-        await (admitted?.WaitForOtherServerAsync(forwarded, reach.Time) ?? forwarded);
-    }
-
-    private static FlowRequest Flow(RequestInfo info, UserInfo user, string verb)
-    {
+        RequestInfo info = e.Info;
         string resource = info.Subresource.Length == 0 ? info.ResourceName : $"{info.ResourceName}/{info.Subresource}";
-        return new FlowRequest(user, verb, info.Group, resource, info.Namespace, "");
-    }
-
-    private ValueTask<ResourceDescriptor?> FindAddedAsync(RequestInfo info, CancellationToken cancellationToken) =>
-        resources.FindAddedAsync(info.Group, info.Version, info.ResourceName, cancellationToken);
-
-    private async ValueTask<AuthorizationAttributes> AuthorizeAsync(HttpContext http, RequestInfo info, UserInfo user, string verb)
-    {
-        AuthorizationAttributes attributes = Attributes(http.Request, info, user, verb);
-        AuthorizationDecision decision = await authorizer.AuthorizeAsync(attributes, http.RequestAborted);
-        AuditedRequest.Of(http)?.Authorized(decision);
-        return decision.IsAllowed ? attributes : throw Refusals.Forbidden(attributes, decision.Reason);
-    }
-
-    internal static AuthorizationAttributes Attributes(HttpRequest request, RequestInfo info, UserInfo user, string verb)
-    {
-        bool collection = verb is "list" or "watch" or "deletecollection";
-        return new AuthorizationAttributes
-        {
-            User = user,
-            Verb = verb,
-            IsResourceRequest = true,
-            Group = info.Group,
-            Version = info.Version,
-            Resource = info.ResourceName,
-            Subresource = info.Subresource,
-            Namespace = info is { Group: "", ResourceName: "namespaces" } ? info.Name : info.Namespace,
-            Name = info.Name.Length > 0 ? info.Name : verb is "list" or "watch" ? SelectedName(request) : "",
-            Path = request.Path.Value ?? "",
-            FieldSelector = collection ? ListQuery.Text(request.Query, "fieldSelector") : null,
-            LabelSelector = collection ? ListQuery.Text(request.Query, "labelSelector") : null,
-        };
+        return new FlowRequest(e.User, e.Verb, info.Group, resource, info.Namespace, "");
     }
 
     /// <exception cref="StatusException">404: there is no such resource, or it is not found at this path.</exception>
@@ -222,13 +157,9 @@ public sealed class ResourceRequests(
             Writer = reach.Writer,
             Services = reach.Services,
             Cancellation = http.RequestAborted,
-            Audit = AuditedRequest.Of(http),
+            IsStrict = reach.IsStrict,
         };
     }
-
-    /// <summary>A list or watch that selects one name is authorized like a request for that name.</summary>
-    private static string SelectedName(HttpRequest request) =>
-        FieldSelector.RequiredValue(ListQuery.Text(request.Query, "fieldSelector"), "metadata.name") ?? "";
 
     private static bool IsApply(HttpRequest request) => ObjectBody.MediaType(request.ContentType ?? "") == PatchMediaTypes.ApplyYaml;
 
@@ -242,4 +173,8 @@ public sealed class ResourceRequests(
 }
 
 /// <summary>The services that every request context provides.</summary>
-public sealed record ServerReach(TimeProvider Time, IObjectReader Objects, IObjectWriter Writer, IServiceProvider Services);
+public sealed record ServerReach(TimeProvider Time, IObjectReader Objects, IObjectWriter Writer, IServiceProvider Services)
+{
+    /// <inheritdoc cref="RequestContext.IsStrict"/>
+    public bool IsStrict { get; init; } = true;
+}

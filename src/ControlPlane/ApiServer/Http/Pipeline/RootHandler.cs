@@ -2,6 +2,8 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -20,7 +22,7 @@ public sealed class RootHandler(ServedResources served, AggregatedApis aggregate
             .Concat(aggregated.Current.Select(api => $"/apis/{api.Group}/{api.Version}"))
             .SelectMany(version => (string[])[version[..version.LastIndexOf('/')], version])
             .Union(Others, StringComparer.Ordinal).Order(StringComparer.Ordinal);
-        byte[] body = ObjectCodec.ToBytes(new JsonObject { ["paths"] = new JsonArray([.. paths.Select(path => (JsonNode)path)]) });
+        byte[] body = ObjectJson.ToBytes(new JsonObject { ["paths"] = new JsonArray([.. paths.Select(path => (JsonNode)path)]) });
         await BodyWriter.WriteAsync(http, StatusCodes.Status200OK, new ResponseFormat(false, ObjectForm.Full, Pretty: true), body);
         return true;
     }

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
@@ -23,8 +23,8 @@ public sealed class TokenKeysHandler : IPathHandler
         string[] files = options.ServiceAccountKeyFiles.Length > 0 ? options.ServiceAccountKeyFiles
             : options.ServiceAccountSigningKeyFile.Length > 0 ? [options.ServiceAccountSigningKeyFile] : [];
         TokenKey[] keys = [.. files.SelectMany(TokenKey.FromFile)];
-        _keySet = ObjectCodec.ToBytes(new JsonObject { ["keys"] = new JsonArray([.. keys.Select(k => (JsonNode)k.ToJwk())]) });
-        _configuration = ObjectCodec.ToBytes(new JsonObject
+        _keySet = ObjectJson.ToBytes(new JsonObject { ["keys"] = new JsonArray([.. keys.Select(k => (JsonNode)k.ToJwk())]) });
+        _configuration = ObjectJson.ToBytes(new JsonObject
         {
             ["issuer"] = issuer,
             ["jwks_uri"] = options.ServiceAccountJwksUri is { Length: > 0 } uri ? uri : $"https://{address}{KeysPath}",

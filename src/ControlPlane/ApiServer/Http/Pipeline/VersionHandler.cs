@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
-using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
@@ -11,7 +12,7 @@ public sealed class VersionHandler : IPathHandler
 {
     public const string GitVersion = "v1.36.0";
 
-    private readonly byte[] _body = ObjectCodec.ToBytes(new JsonObject
+    private readonly byte[] _body = ObjectJson.ToBytes(new JsonObject
     {
         ["major"] = "1",
         ["minor"] = "36",

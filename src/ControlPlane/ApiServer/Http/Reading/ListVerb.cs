@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
@@ -10,7 +9,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>GET of a collection.</summary>
-public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders readers)
+public sealed class ListVerb(CacheSet caches, Compactor compactor, IResponseTracker? readers)
 {
     private const string ContinueExpired =
         "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue "
@@ -29,7 +28,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
 
     public async Task SendAsync(ApiRequest request, ResponseFormat format, ListPage page)
     {
-        using IDisposable? tracked = readers.Track(request, () => page.Items.Sum(o => o.Footprint));
+        using IDisposable? tracked = readers?.Track(request, () => page.Items.Sum(o => o.Footprint));
         await ListResponse.WriteAsync(request, format, page);
     }
 

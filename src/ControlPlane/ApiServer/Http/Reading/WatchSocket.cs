@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net.WebSockets;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Hosting.Streams;
 
@@ -14,7 +15,7 @@ internal sealed class WatchSocket : IAsyncDisposable
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The client's frames are read slowly, so that they cost little.</summary>
-    public static readonly TimeSpan ReceivePause = TimeSpan.FromMilliseconds(100);
+
 
     private readonly CancellationTokenSource _closed = new();
     private readonly Pipe _lines = new();
@@ -37,7 +38,7 @@ internal sealed class WatchSocket : IAsyncDisposable
     public static async Task<WatchSocket> AcceptAsync(HttpContext http, TimeProvider time)
     {
         string protocol = WebSocketUpgrade.Offers(http).FirstOrDefault(o => !BearerTokenAuthenticator.IsToken(o) && IsPrintable(o)) ?? "";
-        Task<WebSocket> accepting = WebSocketUpgrade.AcceptAsync(http, protocol, ReceivePause);
+        Task<WebSocket> accepting = WebSocketUpgrade.AcceptAsync(http, protocol, LogSocket.ReceivePause);
         await AdmittedRequest.WaitForClientAsync(http, accepting, time);
         return new WatchSocket(http, await accepting, time);
 

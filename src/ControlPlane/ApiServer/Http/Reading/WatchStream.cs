@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -76,16 +75,16 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         StoredObject served = SkipsConversion ? item.Object : await request.Resource.ToServedAsync(item.Object, request.Aborted);
         served = request.Projection?.Of(served) ?? served;
         bool isCopied = _protobuf is not null || format.Form != ObjectForm.Full;
-        if (isCopied && served.Json.Length > BodySender.PieceBytes && request.Share is { } share)
-            await WriteInTurnAsync(share, item, served);
+        if (isCopied && served.Json.Length > BodySender.PieceBytes && request.Context.Features.Get<IEncodingScheduler>() is { } turns)
+            await WriteInTurnAsync(turns, item, served);
         else
             await WriteAsync(item, served);
     }
 
     /// <summary>Waiting for a turn counts as waiting for the client, because the user's other watches keep their turns while their
     /// clients do not read.</summary>
-    private Task WriteInTurnAsync(RequestShares.Share share, WatchItem item, StoredObject served) => AdmittedRequest.WaitForClientAsync(
-        request.Http, share.EncodeAsync(() => WriteAsync(item, served), request.Aborted), request.Context.Time);
+    private Task WriteInTurnAsync(IEncodingScheduler turns, WatchItem item, StoredObject served) => AdmittedRequest.WaitForClientAsync(
+        request.Http, turns.EncodeAsync(() => WriteAsync(item, served), request.Aborted), request.Context.Time);
 
     private async ValueTask WriteAsync(WatchItem item, StoredObject served)
     {

@@ -3,13 +3,10 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
-using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
@@ -18,18 +15,15 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 /// GET with <c>watch=true</c>: a stream of events, in JSON one per line or WebSocket message, until the client disconnects, the
 /// timeout expires or the server stops.
 /// </summary>
-public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime lifetime, SlowReaders readers)
+public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime lifetime, IResponseTracker? readers)
 {
     private const int MinTimeoutSeconds = 1800;
 
     /// <summary>A watch can last for days, so it must end when its user loses the permission.</summary>
     private static readonly TimeSpan AuthorizationLifetime = TimeSpan.FromSeconds(2);
 
-    private readonly WatchPace _pace = new(time);
-
-    /// <summary>Limits concurrent writes per connection to save memory: queued events are shared, but each watch buffers its own copy
-    /// of the events that it has written.</summary>
-    private readonly LimitedTurns _turns = new(atOnce: 8, TimeSpan.FromMilliseconds(20), time);
+    /// <summary>Null if each watch sends its events at once.</summary>
+    public IWatchScheduler? Scheduler { get; init; }
 
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
@@ -58,7 +52,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
                 await caches.BackfillAsync(cache, since, stop.Token);
             using CacheWatcher watcher = await BeginAsync(request, query, filter, output, stop.Token);
             request.Admitted?.Dispose();
-            using IDisposable? tracked = readers.Track(request, () => watcher.HeldBytes);
+            using IDisposable? tracked = readers?.Track(request, () => watcher.HeldBytes);
             await PumpAsync(request, watcher, output, query, cache, stop.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -90,7 +84,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         try
         {
             long bytes = first.Sum(CacheWatcher.SizeOf);
-            using IDisposable? tracked = readers.Track(request, () => bytes + watcher.HeldBytes);
+            using IDisposable? tracked = readers?.Track(request, () => bytes + watcher.HeldBytes);
             // Convert in batches up to the memory limit. The remaining objects are converted as they are sent.
             if (request.Resource.StoredAs?.Converter is not null && !output.SkipsConversion)
                 await request.Resource.ToServedPrefixAsync([.. first.Select(i => i.Object).OfType<StoredObject>()], stop);
@@ -143,10 +137,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
                         return; // the client is told why when it watches again
                     authorized = time.GetTimestamp();
                 }
-                long bytes = watcher.QueuedBytes;
-                // Turns are short, and a wait that can be cancelled costs more.
-                await _turns.RunAsync(connection, send, CancellationToken.None);
-                await _pace.AfterSendAsync(bytes);
+                await (Scheduler?.SendAsync(connection, watcher.QueuedBytes, send) ?? send());
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

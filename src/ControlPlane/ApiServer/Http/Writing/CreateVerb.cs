@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Registry;
@@ -27,7 +26,7 @@ public sealed class CreateVerb(ObjectRegistry registry, IAdmissionGate admission
     private async ValueTask<ApiObject> AnswerAsync(ApiRequest request, ApiObject obj)
     {
         obj.Metadata.RemoveTimestamps();
-        DocumentRules.Default(request.Resource, obj, cancellationToken: request.Aborted);
+        DocumentRules.Default(request.Resource, obj, c: request.Context);
         FieldManager.Store(obj.Edit(), registry.Fields.Owners(request.Context, obj, null));
         IReadOnlyList<FieldError> errors = SchemaValidator.Validate(obj.Document, request.Resource.Schema);
         if (errors.Count > 0)

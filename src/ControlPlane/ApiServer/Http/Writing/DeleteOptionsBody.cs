@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -13,15 +14,13 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Writing;
 /// <summary>Reads DeleteOptions from the body or, if that is empty, from the query.</summary>
 public static class DeleteOptionsBody
 {
-    private static readonly GroupKind Kind = new("meta.k8s.io", "DeleteOptions");
-
     /// <exception cref="StatusException">400, 415; 422: options that contradict each other.</exception>
     public static DeleteOptions Read(ApiRequest request)
     {
         DeleteOptions options = request.Body.Length > 0
             ? Decode(ObjectBody.MediaType(request), request.Body)
             : FromQuery(request.Http.Request.Query, isNamed: request.Context.Name.Length > 0);
-        Check(options);
+        OptionRules.Check(options);
         return options;
     }
 
@@ -56,19 +55,4 @@ public static class DeleteOptionsBody
     private static Preconditions? PreconditionsOf(string uid, string version) => uid.Length == 0 && version.Length == 0
         ? null
         : new Preconditions { Uid = uid.Length > 0 ? uid : null, ResourceVersion = version.Length > 0 ? version : null };
-
-    /// <exception cref="StatusException">422.</exception>
-    public static void Check(DeleteOptions options)
-    {
-        var errors = new List<FieldError>();
-        if (options.OrphanDependents is not null && options.PropagationPolicy is not null)
-            errors.Add(FieldError.Invalid(FieldPath.Of("propagationPolicy"), options.PropagationPolicy,
-                "orphanDependents and deletionPropagation cannot be both set"));
-        if (options.PropagationPolicy is not (null or "Foreground" or "Background" or "Orphan"))
-            errors.Add(FieldError.NotSupported(FieldPath.Of("propagationPolicy"), options.PropagationPolicy,
-                ["Foreground", "Background", "Orphan", "nil"]));
-        WriteQuery.CheckDryRun(options.DryRun ?? [], errors);
-        if (errors.Count > 0)
-            throw ApiErrors.Invalid(Kind, "", errors);
-    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.Machinery.Api.Errors;

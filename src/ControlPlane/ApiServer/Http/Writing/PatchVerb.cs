@@ -86,7 +86,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     private static async ValueTask<ApiObject> AppliedAsync(ApiRequest request, ApiObject? old, JsonObject config, FieldWrite write,
         bool force, string wanted)
     {
-        JsonObject document = old is not null && request.Resource.OtherVersions(request.Context.Hold, request.Aborted) is { } versions
+        JsonObject document = old is not null && request.Resource.OtherVersions(request.Context.Memory, request.Aborted) is { } versions
             ? await FieldManager.ApplyAsync(old.Document, config, write, force, versions)
             : FieldManager.Apply(old?.Document, config, write, force);
         AppliedNulls.Drop(document, write.Schema);

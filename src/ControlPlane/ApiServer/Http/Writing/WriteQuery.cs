@@ -1,6 +1,6 @@
-using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -19,18 +19,12 @@ public readonly record struct WriteQuery(bool DryRun, string FieldManager, Field
         string manager = ListQuery.Text(query, "fieldManager");
         bool? force = query.ContainsKey("force") ? ListQuery.Flag(query, "force") : null;
         List<FieldError> errors = [];
-        CheckDryRun(dryRun, errors);
+        OptionRules.CheckDryRun(dryRun, errors);
         if (optionsKind == "PatchOptions" || manager.Length > 0)
             errors.AddRange(FieldManagerNames.Validate(manager, isApply, force is not null));
         if (errors.Count > 0)
             throw ApiErrors.Invalid(kind, "", errors);
         FieldValidation validation = BodyDecoder.ParseFieldValidation(ListQuery.Text(query, "fieldValidation"), kind);
         return new WriteQuery(dryRun.Length > 0, manager, validation, force);
-    }
-
-    internal static void CheckDryRun(IReadOnlyList<string> values, List<FieldError> errors)
-    {
-        if (values.Any(v => v != "All"))
-            errors.Add(FieldError.NotSupported(FieldPath.Of("dryRun"), new JsonArray([.. values.Select(v => (JsonNode)v)]), ["All"]));
     }
 }

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Admission;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -14,7 +15,7 @@ internal static class HiddenWrites
 
     /// <summary>Other writes of components, such as creating a pod, are made on behalf of users and stay visible.</summary>
     public static bool Contains(AdmissionAttributes a, RequestNamespace space) =>
-        (RecordsState(a) || FinishesPodDeletion(a)) && RequestShares.IsComponent(a.User)
+        (RecordsState(a) || FinishesPodDeletion(a)) && Callers.IsComponent(a.User)
         && space.Object?.As<Namespace>().Annotations.GetValueOrDefault(Annotation) == "true";
 
     private static bool RecordsState(AdmissionAttributes a) =>

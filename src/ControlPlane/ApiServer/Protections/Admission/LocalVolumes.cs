@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -11,8 +12,6 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Admission;
 /// one on that node. The policy <c>mk-local-provisioner</c> checks the volume's name and content, but cannot look up its claim.</summary>
 internal static class LocalVolumes
 {
-    public const string Provisioner = "system:serviceaccount:kube-system:mk-local-provisioner";
-
     public static async ValueTask CheckAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
         if (a.Operation != AdmissionOperation.Create || !a.Is("", "persistentvolumes")) return;

@@ -1,7 +1,13 @@
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Connections;
 
@@ -12,6 +18,14 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Connections;
 /// <param name="mostBytes">For the requests of one client.</param>
 public sealed class OpenRequests(long mostBytes)
 {
+    public static readonly Limit Memory = new("open-requests-per-user", ApiLimits.UserOpenBytes, "bytes")
+    {
+        Rule = "The memory of one user's HTTP/2 requests, with their headers, until their responses have been sent. Clients "
+            + "without valid credentials count as one user. Beyond this, connections of the user are closed. Administrators"
+            + " are exempt.",
+        InKubernetes = "Only the streams of each connection are limited.",
+    };
+
     /// <summary>What a request takes without its headers.</summary>
     internal const int RequestBytes = 8 * 1024;
 
@@ -58,6 +72,30 @@ public sealed class OpenRequests(long mostBytes)
         }
     }
 
+    /// <summary>The first stage. A request that fails before its user is known counts as anonymous.</summary>
+    public async Task CountRefusedAsync(Exchange e, Handler next)
+    {
+        try
+        {
+            await next(e);
+        }
+        catch (Exception error) when (error is StatusException || !e.Http.RequestAborted.IsCancellationRequested)
+        {
+            if (!e.IsIdentified && error is not (ConnectionResetException or ConnectionAbortedException))
+                Add(e.Http, Callers.KeyOf(UserInfo.Anonymous));
+            throw;
+        }
+    }
+
+    /// <summary>The stage after the user is known, and before anything is written to the response.</summary>
+    public void Count(Exchange e)
+    {
+        if (!e.User.InGroup(UserInfo.Masters))
+            Add(e.Http, Callers.KeyOf(e.User));
+        if (!e.IsOpen && e.Http.Features.Get<PacedInput>() is { IsOfComponent: false } connection)
+            connection.IsOfComponent = Callers.IsComponent(e.User);
+    }
+
     /// <summary>Counts the request until it is complete. An HTTP/1.1 connection has one request at a time anyway.</summary>
     /// <param name="key">Identifies the client.</param>
     public void Add(HttpContext http, string key)
@@ -77,6 +115,8 @@ public sealed class OpenRequests(long mostBytes)
                 DropHeaders(http);
             return Task.CompletedTask;
         });
+        if (closing is not null)
+            Memory.Reached();
         closing?.ForEach(connection => connection.Abort());
 
         void End()

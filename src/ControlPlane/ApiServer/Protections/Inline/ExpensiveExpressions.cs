@@ -12,6 +12,17 @@ internal static class ExpensiveExpressions
     /// <summary>The cost at which an evaluation is stopped and restarted in the queue for expensive work.</summary>
     public const long TrialCost = 50_000;
 
+    extension(RequestContext c)
+    {
+        /// <summary>The cost of all policies and match conditions so far, plus the bytes of their parameters and of the objects that they
+        /// have changed. It decides whether the request takes turns with other expensive ones, and is not limited.</summary>
+        public long PolicyCost
+        {
+            get => c.Features.Get<Spent>()?.Cost ?? 0;
+            set => c.Features.Set(new Spent(value));
+        }
+    }
+
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
     public static CelOutcome Evaluate(
         string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent, CancellationToken cancellationToken) =>
@@ -30,4 +41,6 @@ internal static class ExpensiveExpressions
     private static CelOutcome InTurn(
         string ns, CelProgram program, CelValue[] inputs, long costLimit, CancellationToken cancellationToken) =>
         LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken), cancellationToken);
+
+    private sealed record Spent(long Cost);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
@@ -14,17 +15,17 @@ internal static class ExpensiveSchemas
 
     public static string NamespaceOf(JsonObject document) => new ApiObject(document).Metadata.Namespace;
 
-    /// <param name="hold">Counts a large object toward the user's memory limit before it is queued.</param>
+    /// <param name="memory">Counts a large object toward the user's memory limit before it is queued.</param>
     /// <returns>Whether anything was written.</returns>
     /// <exception cref="OperationCanceledException">The request has ended before its turn.</exception>
     public static bool Default(
-        JsonObject document, SchemaNode schema, Action<long>? hold = null, CancellationToken cancellationToken = default)
+        JsonObject document, SchemaNode schema, IRequestMemory? memory = null, CancellationToken cancellationToken = default)
     {
         var budget = new SchemaBudget(ManySteps);
         bool filled = Defaulter.Apply(document, schema, budget);
         if (!budget.IsExceeded)
             return filled;
-        hold?.Invoke(ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0));
+        memory?.Hold(ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0));
         return LongWork.Decoding.InTurn(NamespaceOf(document), () => Defaulter.Apply(document, schema), cancellationToken) || filled;
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
 
@@ -7,6 +8,15 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
 /// the pool gets threads for those that wait, so that other requests and the responses of the store do not time out.</summary>
 internal sealed class LongWork(SemaphoreSlim turns)
 {
+    public static readonly Limit Running = new("expensive-work", 1, "tasks")
+    {
+        Amount = "one task for each processor, and half of them for one namespace",
+        Rule = "Four kinds of work take turns, each on its own: expensive CEL and schema checks, defaults of large custom "
+            + "objects, printing of large responses, and parsing of texts above 128 KiB. The others wait. This stays on "
+            + "with --protections=false, and is shared by the whole process.",
+        InKubernetes = "The Go scheduler interrupts long work.",
+    };
+
     /// <summary>The size above which JSON must be parsed with <see cref="Parse"/>.</summary>
     public const int LargeTextBytes = 128 * 1024;
 
@@ -73,6 +83,8 @@ internal sealed class LongWork(SemaphoreSlim turns)
         SpareThreads.Change(1);
         try
         {
+            if (share?.CurrentCount == 0 || turns.CurrentCount == 0)
+                Running.Reached();
             share?.Wait(cancellationToken);
             hasShare = true;
             turns.Wait(cancellationToken);

@@ -10,9 +10,6 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
 /// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
 internal sealed class UnsharedConnections : DelegatingHandler
 {
-    /// <summary>Identifies the tenant of a request to a pod or kubelet. Handshakes and reads are throttled per tenant.</summary>
-    public static readonly HttpRequestOptionsKey<string> Tenant = new(nameof(Tenant));
-
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
@@ -60,7 +57,7 @@ internal sealed class UnsharedConnections : DelegatingHandler
     }
 
     private static string TenantOf(SocketsHttpConnectionContext context) =>
-        context.InitialRequestMessage.Options.TryGetValue(Tenant, out string? tenant) ? tenant : "";
+        context.InitialRequestMessage.Options.TryGetValue(ReverseProxy.Tenant, out string? tenant) ? tenant : "";
 
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context,
         Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>> connect, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 
@@ -8,21 +9,23 @@ public sealed class CredentialLog(ILogger log, TimeProvider time)
 {
     private const int LinesPerSecond = 10;
 
-    private readonly Lock _gate = new();
-    private long _second;
-    private long _refused;
+    public static readonly Limit Lines = new("log-of-invalid-credentials", LinesPerSecond, "lines per second")
+    {
+        Rule = "The log lines about refused credentials. The others are counted.",
+        InKubernetes = "Each is logged.",
+    };
+
+    private readonly KeyedRate<bool> _lines = new(Lines, LinesPerSecond, TimeSpan.FromSeconds(1) / LinesPerSecond, time);
+    private long _omitted;
 
     public void Refused(string reason)
     {
-        long omitted = 0, second = time.GetUtcNow().ToUnixTimeSeconds();
-        lock (_gate)
+        if (!_lines.TryTake(true))
         {
-            if (second != _second)
-                (omitted, _refused, _second) = (_refused - LinesPerSecond, 0, second);
-            if (++_refused > LinesPerSecond)
-                return;
+            Interlocked.Increment(ref _omitted);
+            return;
         }
-        if (omitted > 0)
+        if (Interlocked.Exchange(ref _omitted, 0) is > 0 and var omitted)
             ApiLog.UnauthenticatedOmitted(log, omitted);
         ApiLog.Unauthenticated(log, reason);
     }

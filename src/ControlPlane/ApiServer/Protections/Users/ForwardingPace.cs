@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 
@@ -9,13 +9,17 @@ internal sealed class ForwardingPace(TimeProvider time)
 {
     public const int PerSecond = 50;
 
-    private readonly KeyedLocks _starts = new(PerSecond);
-
-    public async Task WaitAsync(UserInfo user, CancellationToken cancellationToken)
+    public static readonly Limit Starts = new("forwarding-rate-per-user", PerSecond, "requests per second")
     {
-        if (user.InGroup(UserInfo.Masters) || RequestShares.IsControlPlane(user))
-            return;
-        IDisposable start = await _starts.EnterAsync(RequestShares.KeyOf(user), cancellationToken);
-        _ = Task.Delay(TimeSpan.FromSeconds(1), time, CancellationToken.None).ContinueWith(_ => start.Dispose(), TaskScheduler.Default);
-    }
+        Rule = "The requests of one user to aggregated APIs, kubelets and proxies, for each API server. The others wait. "
+            + "Administrators and the control plane are exempt.",
+        InKubernetes = "Only priority and fairness limits requests.",
+    };
+
+    private readonly KeyedRate<string> _starts = new(Starts, PerSecond, TimeSpan.FromSeconds(1) / PerSecond, time);
+
+    public Task WaitAsync(UserInfo user, CancellationToken cancellationToken) =>
+        user.InGroup(UserInfo.Masters) || Callers.IsControlPlane(user)
+            ? Task.CompletedTask
+            : _starts.WaitAsync(Callers.KeyOf(user), cancellationToken).AsTask();
 }

@@ -1,9 +1,10 @@
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 
@@ -11,23 +12,45 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 /// Administrators (<c>system:masters</c>) are not limited. Requests over the limit are refused at once with <c>Retry-After</c>.</summary>
 public sealed class RequestShares
 {
-    private const string AccountPrefix = "system:serviceaccount:";
-    private readonly Lock _gate = new();
-    private readonly Dictionary<string, UserLoad> _users = new(StringComparer.Ordinal);
-    private readonly FairShares<string> _forwarded = new(ApiLimits.ForwardedRequests);
-
-    /// <summary>The pending requests of one user. Guarded by the gate.</summary>
-    internal sealed class UserLoad
+    public static readonly Limit Pending = new("requests-per-user", ApiLimits.UserRequests, "requests")
     {
-        public int Streams { get; set; }
+        Rule = "The requests of one user that are not complete, streams included. More get 429. Administrators are exempt.",
+        InKubernetes = "Only priority and fairness limits requests.",
+    };
 
-        public long BodyBytes { get; set; }
+    public static readonly Limit Streams = new("streams-per-user", ApiLimits.UserStreams, "streams")
+    {
+        Rule = "The watches, logs and sessions of one user. A watch counts once more for each 128 characters of its label "
+            + "selector, and each 512 of its field selector. More get 429. Administrators are exempt.",
+        InKubernetes = "No limit.",
+    };
 
-        public SemaphoreSlim Encodings => field ??= new SemaphoreSlim(ApiLimits.UserEncodings);
+    public static readonly Limit Bodies = new("request-memory-per-user", ApiLimits.UserBodyBytes, "bytes")
+    {
+        Rule = "The bodies of one user that are being received or worked on. A custom object, or one that goes to a webhook,"
+            + " counts with the memory of its copies. More get 429. Administrators are exempt.",
+        InKubernetes = "Each body is limited to 3 MiB, as here.",
+    };
 
-        /// <summary>The number of requests that refer to this.</summary>
-        public int Holders { get; set; }
-    }
+    public static readonly Limit Forwarded = new("forwarded-requests", ApiLimits.ForwardedRequests, "requests")
+    {
+        Rule = "The requests of all users that are being forwarded to kubelets, pods and aggregated APIs. A user may have a "
+            + "quarter of what is free. More get 429. Administrators are exempt.",
+        InKubernetes = "No limit.",
+    };
+
+    public static readonly Limit Encodings = new("large-events-per-user", ApiLimits.UserEncodings, "events")
+    {
+        Rule = "The events above 63 KiB that the watches of one user are sending as protobuf, tables or metadata. The others"
+            + " wait.",
+        InKubernetes = "No limit.",
+    };
+
+    private readonly SharedBudget<string> _pending = new(Pending, Machinery.Limits.Share.PerHolder);
+    private readonly SharedBudget<string> _streams = new(Streams, Machinery.Limits.Share.PerHolder);
+    private readonly SharedBudget<string> _bodies = new(Bodies, Machinery.Limits.Share.PerHolder);
+    private readonly SharedBudget<string> _forwarded = new(Forwarded, Machinery.Limits.Share.OfWhatIsFree());
+    private readonly KeyedConcurrency _encodings = new(Encodings);
 
     /// <summary>Starts counting a request for its user. Dispose the result when the request is complete.</summary>
     /// <param name="extension">Components have a separate share for each value: they watch all resources and write in all namespaces, and
@@ -36,33 +59,10 @@ public sealed class RequestShares
     public Share Open(UserInfo user, string? extension = null)
     {
         if (user.InGroup(UserInfo.Masters))
-            return new Share(this, null, "");
-        string key = extension is not null && IsComponent(user) ? $"{KeyOf(user)} {extension}" : KeyOf(user);
-        lock (_gate)
-        {
-            if (!_users.TryGetValue(key, out UserLoad? load))
-                _users[key] = load = new UserLoad();
-            if (load.Holders >= ApiLimits.UserRequests)
-                throw ApiErrors.TooManyRequests();
-            load.Holders++;
-            return new Share(this, load, key);
-        }
-    }
-
-    /// <summary>Whose share a request counts towards. The proxy and the add-ons are the same users on all nodes, and a stolen node must not
-    /// use up what the others need, so their certificates and nodes are told apart. A node can get any number of certificates, and whoever
-    /// may edit a namespace any number of service accounts, so these count as one user.</summary>
-    public static string KeyOf(UserInfo user)
-    {
-        if (user.InGroup(NodeIdentity.Group))
-            return user.Name;
-        if (user.Extra.TryGetValue(UserInfo.CredentialId, out IReadOnlyList<string>? id) && id is [['X', '5', '0', '9', ..] certificate])
-            return certificate;
-        if (!user.Name.StartsWith(AccountPrefix, StringComparison.Ordinal))
-            return user.Name;
-        if (!IsComponent(user))
-            return user.Name[..user.Name.LastIndexOf(':')];
-        return user.Extra.GetValueOrDefault(UserInfo.NodeOfToken) is [var node] ? $"{user.Name}@{node}" : user.Name;
+            return new Share(this, null);
+        string key = extension is not null && Callers.IsComponent(user) ? $"{Callers.KeyOf(user)} {extension}" : Callers.KeyOf(user);
+        Take(_pending, key, 1);
+        return new Share(this, key);
     }
 
     /// <summary>How many streams a request counts as. The selectors of all watches are compared with each change on the one loop that
@@ -70,103 +70,74 @@ public sealed class RequestShares
     public static int WeightOfStream(IQueryCollection query) =>
         1 + (ListQuery.Text(query, "labelSelector").Length / 128) + (ListQuery.Text(query, "fieldSelector").Length / 512);
 
-    public static bool IsComponent(UserInfo user) =>
-        user.Name.StartsWith("system:kube-", StringComparison.Ordinal) || user.InGroup(NodeIdentity.Group)
-            || user.InGroup("system:serviceaccounts:kube-system") || IsControlPlane(user);
-
-    /// <summary>Whether the user is the scheduler or a controller. Tokens that a node can obtain for its pods do not qualify.</summary>
-    public static bool IsControlPlane(UserInfo user) =>
-        user.Name is "system:kube-scheduler" or "system:kube-controller-manager" or "system:cloud-controller-manager"
-        || (user.InGroup("system:serviceaccounts:kube-system") && !user.Extra.ContainsKey(UserInfo.NodeOfToken));
-
-    /// <summary>The usage of one request. Not thread-safe.</summary>
-    public sealed class Share : IDisposable
+    private static void Take(SharedBudget<string> budget, string key, long amount)
     {
-        private readonly RequestShares _shares;
-        private readonly UserLoad? _load;
-        private readonly string _key;
-        private int _streams;
-        private long _bodyBytes;
-        private IDisposable? _socket;
+        if (!budget.TryAdd(key, amount))
+            throw ApiErrors.TooManyRequests(budget.Limit.Explain("Too many requests, please try again later."));
+    }
 
-        internal Share(RequestShares shares, UserLoad? load, string key) => (_shares, _load, _key) = (shares, load, key);
+    /// <summary>The usage of one request. Thread-safe, because the deletion of a collection works on several objects at a time.</summary>
+    public sealed class Share : IRequestMemory, IEncodingScheduler, IDisposable
+    {
+        private readonly Lock _gate = new();
+        private readonly RequestShares _shares;
+
+        /// <summary>Null if the request is exempt, or complete.</summary>
+        private string? _key;
+        private long _streams, _bodyBytes, _sockets;
+
+        internal Share(RequestShares shares, string? key) => (_shares, _key) = (shares, key);
 
         /// <summary>Counts the request as a stream, or as several.</summary>
         /// <exception cref="StatusException">429.</exception>
-        public void EnterStream(int weight = 1)
-        {
-            if (_load is null)
-                return;
-            lock (_shares._gate)
-            {
-                if (_load.Streams + weight > ApiLimits.UserStreams)
-                    throw ApiErrors.TooManyRequests();
-                _load.Streams += weight;
-                _streams = weight;
-            }
-        }
+        public void EnterStream(int weight = 1) => Add(_shares._streams, weight, ref _streams);
 
         /// <summary>Counts the request as one that is forwarded to another server, for which it needs a socket.</summary>
         /// <exception cref="StatusException">429.</exception>
-        public void EnterForwarded()
-        {
-            if (_load is not null)
-                _socket = _shares._forwarded.TryTake(_key) ?? throw ApiErrors.TooManyRequests();
-        }
+        public void EnterForwarded() => Add(_shares._forwarded, 1, ref _sockets);
 
-        /// <summary>Counts further bytes of the body until the request is complete.</summary>
-        /// <exception cref="StatusException">429.</exception>
-        public void Receive(long bytes)
-        {
-            if (_load is null || bytes == 0)
-                return;
-            lock (_shares._gate)
-            {
-                if (_load.BodyBytes + bytes > ApiLimits.UserBodyBytes)
-                    throw ApiErrors.TooManyRequests();
-                _load.BodyBytes += bytes;
-                _bodyBytes += bytes;
-            }
-        }
+        public void Receive(long bytes) => Add(_shares._bodies, bytes, ref _bodyBytes);
 
-        /// <summary>Counts the weight of a custom object, or of one that goes to a webhook, in place of the body.</summary>
-        /// <exception cref="StatusException">429.</exception>
         public void Hold(long weight)
         {
-            // The deletion of a collection works on several objects at a time.
-            lock (_shares._gate)
-                Receive(Math.Max(weight - _bodyBytes, 0));
+            lock (_gate)
+                Receive(weight - _bodyBytes);
         }
 
-        /// <summary>Does work that keeps a copy of a large object until the client has read it. Only a few of one user do that at the
-        /// same time; the others wait.</summary>
         public async Task EncodeAsync(Func<ValueTask> work, CancellationToken cancellationToken)
         {
-            SemaphoreSlim? turns;
-            lock (_shares._gate)
-                turns = _load?.Encodings;
-            await (turns?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
-            try
-            {
+            using (await _shares._encodings.EnterAsync(_key, cancellationToken))
                 await work();
-            }
-            finally
-            {
-                turns?.Release();
-            }
         }
 
         public void Dispose()
         {
-            if (_load is null)
-                return;
-            _socket?.Dispose();
-            lock (_shares._gate)
+            lock (_gate)
             {
-                _load.Streams -= _streams;
-                _load.BodyBytes -= _bodyBytes;
-                if (--_load.Holders == 0)
-                    _shares._users.Remove(_key);
+                if (_key is not { } key)
+                    return;
+                _key = null;
+                Release(_shares._streams, _streams);
+                Release(_shares._bodies, _bodyBytes);
+                Release(_shares._forwarded, _sockets);
+                Release(_shares._pending, 1);
+
+                void Release(SharedBudget<string> budget, long amount)
+                {
+                    if (amount > 0)
+                        budget.Add(key, -amount);
+                }
+            }
+        }
+
+        private void Add(SharedBudget<string> budget, long amount, ref long own)
+        {
+            lock (_gate)
+            {
+                if (_key is null || amount <= 0)
+                    return;
+                Take(budget, _key, amount);
+                own += amount;
             }
         }
     }

@@ -1,6 +1,8 @@
+using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 
@@ -8,16 +10,25 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 /// webhook that hangs in some of them would otherwise block their requests for all others.</summary>
 internal sealed class WebhookWaits(TimeProvider time)
 {
-    /// <summary>Each call can need a socket, so further ones keep their seats. <see cref="RequestContext.Hold"/> limits memory.</summary>
-    private readonly FairShares<string> _calls = new(1000);
-
-    /// <summary>Returns the request's <see cref="RequestContext.WaitForWebhook"/>.</summary>
-    public Func<Task, Task>? For(RequestContext c, AdmittedRequest? admitted) =>
-        admitted is not null && RequestShares.IsComponent(c.User) ? call => WaitAsync(call, c.Namespace, admitted) : null;
-
-    private async Task WaitAsync(Task call, string ns, AdmittedRequest admitted)
+    public static readonly Limit Calls = new("webhook-calls-without-seats", 1000, "calls")
     {
-        using IDisposable? slot = _calls.TryTake(ns);
-        await (slot is null ? call : admitted.WaitForOtherServerAsync(call, time));
+        Rule = "Writes of components give up their seats after waiting a second for an admission webhook. Each call can need"
+            + " a socket, so a namespace may have a quarter of what is free. Further ones keep their seats.",
+        InKubernetes = "A request keeps its seats while it waits for a webhook.",
+    };
+
+    private readonly SharedBudget<string> _calls = new(Calls, Share.OfWhatIsFree());
+
+    /// <returns>Null if the request keeps its seats.</returns>
+    public IWebhookWait? For(RequestContext c, AdmittedRequest admitted) =>
+        Callers.IsComponent(c.User) ? new Wait(_calls, c.Namespace, admitted, time) : null;
+
+    private sealed class Wait(SharedBudget<string> calls, string ns, AdmittedRequest admitted, TimeProvider time) : IWebhookWait
+    {
+        public async Task WaitAsync(Task response)
+        {
+            using IDisposable? slot = calls.TryTake(ns);
+            await (slot is null ? response : admitted.WaitForOtherServerAsync(response, time));
+        }
     }
 }

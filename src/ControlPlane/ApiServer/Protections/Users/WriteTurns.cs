@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 
@@ -8,16 +9,25 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
 /// thread pool, every step of another user's request would wait for all of them.</summary>
 internal sealed class WriteTurns(int processors, TimeProvider time)
 {
-    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
+    public static readonly Limit Running = new("running-writes-per-user", 8, "writes")
+    {
+        Amount = "for each processor, 8 small writes, one above 16 KiB, and half a one above 48 KiB",
+        Rule = "The writes of one user in one namespace that run at the same time. The others wait; a turn takes at most a "
+            + "quarter of a second, or a second for a large write. Administrators and components are exempt.",
+        InKubernetes = "Only priority and fairness limits requests.",
+    };
 
-    private readonly LimitedTurns _small = new(8 * processors, Turn, time);
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LargeTurn = TimeSpan.FromSeconds(1);
+
+    private readonly KeyedConcurrency _small = new(Running, 8 * processors);
 
     /// <summary>Writes that run together must finish within a turn. Otherwise more would start, and slow them down further.</summary>
-    private readonly LimitedTurns _medium = new(processors, Turn, time);
+    private readonly KeyedConcurrency _medium = new(Running, processors);
 
     /// <summary>The size of a body with aliases or copies is unknown until it has been expanded, and expanding more bodies than there are
     /// processors would only waste memory and delay other users.</summary>
-    private readonly LimitedTurns _large = new((processors + 1) / 2, TimeSpan.FromSeconds(1), time);
+    private readonly KeyedConcurrency _large = new(Running, (processors + 1) / 2);
 
     /// <summary>The request is parked while it waits for its turn, which its user can delay with other writes.</summary>
     public Task RunAsync(RequestContext c, AdmittedRequest admitted, Func<Task> write)
@@ -48,10 +58,10 @@ internal sealed class WriteTurns(int processors, TimeProvider time)
     {
         if (IsExempt(c, seats))
             return write();
-        LimitedTurns turns = seats == 1 ? _small : seats < FlowGate.SeatsOfLargeRequest ? _medium : _large;
+        var (turns, turn) = seats == 1 ? (_small, Turn) : seats < FlowGate.SeatsOfLargeRequest ? (_medium, Turn) : (_large, LargeTurn);
         // Turns are per namespace, so that one tenant's slow webhook does not delay an operator that serves all tenants.
-        return turns.RunAsync($"{c.Namespace} {RequestShares.KeyOf(c.User)}", write, c.Cancellation);
+        return turns.RunAsync($"{c.Namespace} {Callers.KeyOf(c.User)}", write, turn, time, c.Cancellation);
     }
 
-    private static bool IsExempt(RequestContext c, int seats) => seats == 0 || RequestShares.IsComponent(c.User);
+    private static bool IsExempt(RequestContext c, int seats) => seats == 0 || Callers.IsComponent(c.User);
 }

@@ -2,12 +2,12 @@ using System.Threading.Channels;
 using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Writes;
 
@@ -15,8 +15,24 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Writes;
 /// Prevents one client from filling the store, which would block writes for everyone. When space runs low, the users who add the most are
 /// rejected first. Like the limits on requests, this applies to each server separately. Administrators are exempt.
 /// </summary>
-public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider time)
+public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider time) : IPutGuard
 {
+    public static readonly Limit Growth = new("store-growth-per-user", 0, "bytes")
+    {
+        Amount = "a share of the remaining space",
+        Rule = "What a user can add once objects use half of the store's quota: see Running out of space in backups.md. More"
+            + " gets 403. Administrators are exempt.",
+        InKubernetes = "All writes are accepted until the store is full, and then none.",
+    };
+
+    public static readonly Limit LargeWrites = new("writes-to-a-nearly-full-store", SmallWrite, "bytes")
+    {
+        Amount = "a thousandth of the free space, or 2 KiB",
+        Rule = "A write while the store is seven eighths full. A larger one gets 429 until the store has been compacted. "
+            + "Administrators are exempt.",
+        InKubernetes = "All writes are accepted until the store is full, and then none.",
+    };
+
     /// <summary>When the store is nearly full, the free space must be at least this many times the size of a write.</summary>
     private const long SpareWrites = 1000;
 
@@ -77,17 +93,18 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
             return;
         int growth = obj.Json.Length - (old?.Json.Length ?? 0);
         GrowthKind kind = KindOf(c.Resource, isSmallUpdate: old is not null && growth <= SmallGrowth);
-        if (growth <= 0 || (kind == GrowthKind.SmallUpdate && RequestShares.IsControlPlane(c.User)))
+        if (growth <= 0 || (kind == GrowthKind.SmallUpdate && Callers.IsControlPlane(c.User)))
             return;
-        var account = new GrowthAccount(RequestShares.KeyOf(c.User), obj.Metadata.Namespace, kind);
+        var account = new GrowthAccount(Callers.KeyOf(c.User), obj.Metadata.Namespace, kind);
         if (_ledger.TryAdd(account, (caches.For(c.Resource).Folder, obj.Metadata.Name, obj.Json.Length), growth,
             (Room: (size.Quota / 4 * 3) - objects, Minimum: size.Quota / MinimumShareDivisor)))
             return;
         if (isEstimate)
-            throw ApiErrors.TooManyRequests("the store may be short of space, and its objects are still being counted", Interval.Seconds);
-        throw ApiErrors.Forbidden(DocumentRules.Name(c.Resource), obj.Metadata.Name,
+            throw ApiErrors.TooManyRequests(
+                Growth.Refuse("the store may be short of space, and its objects are still being counted"), Interval.Seconds);
+        throw ApiErrors.Forbidden(DocumentRules.Name(c.Resource), obj.Metadata.Name, Growth.Refuse(
             $"the store is short of space: objects take {objects / MiB:0} MiB of its {size.Quota / MiB:0} MiB, "
-            + $"and user \"{c.User.Name}\" cannot add {growth} more bytes here until objects are deleted");
+            + $"and user \"{c.User.Name}\" cannot add {growth} more bytes here until objects are deleted"));
     }
 
     /// <summary>Every write adds to the history. Large ones have to wait for a compaction, so that there is room for small ones.</summary>
@@ -97,12 +114,15 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
         if (_usage?.Size is { IsNearlyFull: true } size && bytes > Math.Max(SmallWrite, size.Free / SpareWrites)
             && !user.InGroup(UserInfo.Masters))
         {
-            throw ApiErrors.TooManyRequests($"the store is nearly full: {size.Free / MiB:0} MiB of its {size.Quota / MiB:0} MiB are free, "
-                + $"so a write of {bytes} bytes has to wait until it has been compacted or defragmented", Interval.Seconds);
+            throw ApiErrors.TooManyRequests(LargeWrites.Refuse(
+                $"the store is nearly full: {size.Free / MiB:0} MiB of its {size.Quota / MiB:0} MiB are free, "
+                + $"so a write of {bytes} bytes has to wait until it has been compacted or defragmented"), Interval.Seconds);
         }
         if (Interlocked.Add(ref _bytesUntilDue, -bytes) < 0)
             _due.Writer.TryWrite(true);
     }
+
+    void IPutGuard.BeforePut(RequestContext c, int bytes) => Take(c.User, bytes);
 
     internal void Update(StoreSize size)
     {

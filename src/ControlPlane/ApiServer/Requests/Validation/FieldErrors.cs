@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Requests.Validation;
 
@@ -16,6 +17,26 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
 
     /// <summary>Whether the object is refused whatever is stored. Only then may later checks be skipped.</summary>
     public bool IsRefused => Exists(e => !e.OnlyIfNew);
+
+    /// <summary>See <see cref="RequestContext.IsStrict"/>.</summary>
+    public bool IsStrict => request?.IsStrict ?? true;
+
+    /// <summary>Adds an error if a count exceeds one of <see cref="OwnLimits"/>.</summary>
+    /// <param name="each">How much of the limit each item takes.</param>
+    /// <returns>Whether it does.</returns>
+    public bool TooMany(FieldPath path, int? count, Limit limit, int each = 1) =>
+        IsStrict && count > limit.Max / each && Exceeded(FieldError.TooMany(path, count.Value, (int)limit.Max / each), limit);
+
+    /// <summary>As above, for a count that is not the length of a list.</summary>
+    /// <param name="detail">The text before and after the number of the limit.</param>
+    public bool TooMany(FieldPath path, int? count, Limit limit, (string Before, string After) detail) =>
+        IsStrict && count > limit.Max && Exceeded(FieldError.Forbidden(path, $"{detail.Before} {limit.Max} {detail.After}"), limit);
+
+    private bool Exceeded(FieldError error, Limit limit)
+    {
+        Add(error with { Detail = limit.Refuse(error.Detail) });
+        return true;
+    }
 
     public void Required(FieldPath path, string detail = "") => Add(FieldError.Required(path, detail));
 

@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
@@ -9,15 +8,12 @@ namespace MiniKube.ControlPlane.ApiServer.Requests.Validation;
 /// <summary>Validation of labels and label selectors in specs.</summary>
 public static class SelectorRules
 {
-    private const int MaxLabels = ApiLimits.SelectorTerms / 2;
-
     public static bool IsEmpty(LabelSelector? selector) =>
         selector is null || ((selector.MatchLabels?.Count ?? 0) == 0 && (selector.MatchExpressions?.Count ?? 0) == 0);
 
     public static void Check(LabelSelector? selector, FieldPath path, FieldErrors errors)
     {
-        if (selector?.Terms > ApiLimits.SelectorTerms)
-            errors.Forbidden(path, $"may not have more than {ApiLimits.SelectorTerms} keys and values");
+        errors.TooMany(path, selector?.Terms, OwnLimits.SelectorTerms, ("may not have more than", "keys and values"));
         Labels(selector?.MatchLabels, path.Child("matchLabels"), errors);
         IReadOnlyList<LabelSelectorRequirement> expressions = selector?.MatchExpressions ?? [];
         for (int i = 0; i < expressions.Count; i++)
@@ -26,8 +22,7 @@ public static class SelectorRules
 
     public static void Labels(IReadOnlyDictionary<string, string>? labels, FieldPath path, FieldErrors errors)
     {
-        if (labels?.Count > MaxLabels)
-            errors.Add(FieldError.TooMany(path, labels.Count, MaxLabels));
+        errors.TooMany(path, labels?.Count, OwnLimits.SelectorLabels);
         foreach ((string key, string value) in labels ?? new Dictionary<string, string>())
         {
             errors.Rule(path, key, NameRules.QualifiedName(key));

@@ -10,9 +10,6 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 /// <summary>What a definition has to fulfil: its names, group, scope and versions. The schemas have <see cref="SchemaRules"/>.</summary>
 internal static class DefinitionRules
 {
-    /// <summary>Each has a document in OpenAPI. Kubernetes has no limit.</summary>
-    private const int MostVersions = 100;
-
     private static readonly FieldPath Spec = FieldPath.Of("spec");
     private static readonly FieldPath Names = Spec.Child("names");
     private static readonly FieldPath Versions = Spec.Child("versions");
@@ -96,11 +93,8 @@ internal static class DefinitionRules
     private static void CheckVersions(CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? was, FieldErrors errors,
         CancellationToken cancellationToken)
     {
-        if (spec.Versions.Count > MostVersions)
-        {
-            errors.Add(FieldError.TooMany(Versions, spec.Versions.Count, MostVersions));
+        if (errors.TooMany(Versions, spec.Versions.Count, OwnLimits.DefinitionVersions))
             return;
-        }
         if (spec.Versions.Count > 0 && spec.Versions.DistinctBy(v => v.Name).Count() < spec.Versions.Count)
             errors.Invalid(Versions, Summary(spec), "must contain unique version names");
         if (spec.Versions.Count(v => v.Storage) != 1)

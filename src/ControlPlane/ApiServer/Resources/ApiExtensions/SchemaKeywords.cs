@@ -9,7 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors)
 {
     /// <summary>Each is looked up in every element of a list, several times for each write. Kubernetes has no limit.</summary>
-    private const int MostListKeys = 16, LongestListKeys = 1024;
+    private const int LongestListKeys = 1024;
 
     private static readonly string[] Types = ["array", "boolean", "integer", "number", "object", "string"];
 
@@ -97,12 +97,9 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
         FieldPath keysPath = path.Child("x-kubernetes-list-map-keys");
         FieldPath itemPath = path.Child("items");
         IReadOnlyList<string> keys = schema.ListMapKeys ?? [];
-        if (keys.Count > MostListKeys)
-        {
-            errors.Add(FieldError.TooMany(keysPath, keys.Count, MostListKeys));
+        if (errors.TooMany(keysPath, keys.Count, OwnLimits.ListKeys))
             return;
-        }
-        if (keys.Sum(key => key.Length) > LongestListKeys)
+        if (errors.IsStrict && keys.Sum(key => key.Length) > LongestListKeys)
             errors.Invalid(keysPath, keys, $"must not have more than {LongestListKeys} characters in total");
         if (keys.Count == 0)
             errors.Required(keysPath, "must not be empty if x-kubernetes-list-type is map");

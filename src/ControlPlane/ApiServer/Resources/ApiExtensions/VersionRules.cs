@@ -18,9 +18,6 @@ internal static class VersionRules
     private const int LongestWarning = 256;
     private const string NoDot = "must be a simple json path starting with .";
 
-    /// <summary>Each is sought in every object of a list. Kubernetes has no limit.</summary>
-    private const int MostColumns = 100;
-
     private static readonly ApiKindAttribute AnyKind = new("", "v1", "Any");
     private static readonly string[] ColumnTypes = ["boolean", "date", "integer", "number", "string"];
     private static readonly string[] ColumnFormats = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
@@ -34,8 +31,7 @@ internal static class VersionRules
         CheckWarning(version, path.Child("deprecationWarning"), errors);
         CheckScale(version.Subresources?.Scale, At("subresources").Child("scale"), errors);
         IReadOnlyList<CustomResourceColumnDefinition> columns = version.AdditionalPrinterColumns ?? [];
-        if (columns.Count > MostColumns)
-            errors.Add(FieldError.TooMany(At("additionalPrinterColumns"), columns.Count, MostColumns));
+        errors.TooMany(At("additionalPrinterColumns"), columns.Count, OwnLimits.PrinterColumns);
         for (int i = 0; i < columns.Count; i++)
             CheckColumn(columns[i], At("additionalPrinterColumns").Index(i), errors);
         FieldPath schema = (isSame("schema") ? FieldPath.Of("spec", "validation") : path.Child("schema")).Child("openAPIV3Schema");

@@ -26,9 +26,6 @@ public static class StatefulSetResource
 /// <summary>The parts of a stateful set that determine names and storage are immutable.</summary>
 public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 {
-    /// <summary>Each takes a request of the controller for each pod.</summary>
-    private const int MaxClaimTemplates = 50;
-
     private const string OnlyThese =
         "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', "
             + "'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
@@ -82,8 +79,9 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
     protected override void Validate(RequestContext c, StatefulSet obj, FieldErrors errors)
     {
         CheckSpec(obj, errors);
-        errors.Each(Spec.Child("volumeClaimTemplates"), obj.Spec?.VolumeClaimTemplates, MaxClaimTemplates,
-            (at, claim) => ClaimRules.Check(claim.Spec ?? new PersistentVolumeClaimSpec(), at.Child("spec"), errors));
+        if (!errors.TooMany(Spec.Child("volumeClaimTemplates"), obj.Spec?.VolumeClaimTemplates?.Count, OwnLimits.ClaimTemplates))
+            errors.Each(Spec.Child("volumeClaimTemplates"), obj.Spec?.VolumeClaimTemplates,
+                (at, claim) => ClaimRules.Check(claim.Spec ?? new PersistentVolumeClaimSpec(), at.Child("spec"), errors));
         CheckClaimNames(obj.Spec, errors);
     }
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Printing;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using static MiniKube.ControlPlane.ApiServer.Printing.TableColumns;
@@ -70,7 +70,7 @@ public sealed class HorizontalPodAutoscalerV1Table : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        JsonObject converted = HorizontalPodAutoscalerForm.ToV2(ObjectCodec.Parse(json));
+        JsonObject converted = HorizontalPodAutoscalerForm.ToV2(ObjectJson.Parse(json));
         _table.Print(Encoding.UTF8.GetBytes(converted.ToJsonString()), cells);
     }
 }

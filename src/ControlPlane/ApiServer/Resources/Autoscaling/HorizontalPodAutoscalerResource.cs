@@ -33,10 +33,6 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
     private const int DefaultUtilization = 80;
     private const int Period = 15;
 
-    /// <summary>Each is a request every 15 seconds, and a few workers serve all autoscalers of the cluster. Kubernetes has no limit.
-    /// </summary>
-    private const int MostMetrics = 100;
-
     protected override HorizontalPodAutoscaler Default(HorizontalPodAutoscaler obj)
     {
         if (obj.Spec is not { } spec)
@@ -65,8 +61,7 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
         }
         AutoscalerRules.CheckSize(spec.MinReplicas, spec.MaxReplicas, errors);
         AutoscalerRules.CheckTarget(spec.ScaleTargetRef, Spec.Child("scaleTargetRef"), errors);
-        if (spec.Metrics?.Count > MostMetrics)
-            errors.Add(FieldError.TooMany(Spec.Child("metrics"), spec.Metrics.Count, MostMetrics));
+        errors.TooMany(Spec.Child("metrics"), spec.Metrics?.Count, OwnLimits.AutoscalerMetrics);
         for (int i = 0; i < (spec.Metrics?.Count ?? 0); i++)
             MetricRules.Check(spec.Metrics![i], Spec.Child("metrics").Index(i), errors);
         AutoscalerRules.CheckBehavior(spec.Behavior?.ScaleUp, Spec.Child("behavior").Child("scaleUp"), errors);

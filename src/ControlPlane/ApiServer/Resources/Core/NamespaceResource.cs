@@ -1,8 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Admission;
-using MiniKube.ControlPlane.ApiServer.Protections.Writes;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api;
@@ -94,10 +93,8 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
 
     protected override void Validate(RequestContext c, Namespace obj, FieldErrors errors)
     {
-        if (obj.Annotations.TryGetValue(NamespaceSizeLimit.Annotation, out string? size) && NamespaceSizeLimit.Parse(size) is null)
-            errors.Invalid(FieldPath.Of("metadata", "annotations").Key(NamespaceSizeLimit.Annotation), size, NamespaceSizeLimit.Rule);
-        if (obj.Annotations.GetValueOrDefault(HiddenWrites.Annotation) is not (null or "true" or "false") and var hides)
-            errors.Invalid(FieldPath.Of("metadata", "annotations").Key(HiddenWrites.Annotation), hides, "must be \"true\" or \"false\"");
+        if (c.IsStrict)
+            NamespaceAnnotations.Check(obj, errors);
         foreach (string finalizer in obj.Spec?.Finalizers ?? [])
         {
             errors.Rule(Spec.Child("finalizers"), finalizer, NameRules.QualifiedName(finalizer));

@@ -32,9 +32,6 @@ public static class NodeResource
 /// <summary>A kubelet creates its node with a status. The address ranges and the provider id can be set only once.</summary>
 public sealed class NodeStrategy : DefaultingStrategy<Node>
 {
-    /// <summary>The scheduler reads all resources of a node whenever one of them changes.</summary>
-    private const int MostResources = 1000;
-
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
         Selectable.Of("spec.unschedulable=false");
 
@@ -43,7 +40,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
-        var errors = new FieldErrors();
+        var errors = new FieldErrors(c);
         NodeStatus? status = obj.As<Node>().Status;
         CheckResources(status, errors);
         DeclaredFeatureRules.Check(status?.DeclaredFeatures ?? [], errors);
@@ -100,8 +97,8 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
 
     private static void CheckResources(NodeStatus? status, FieldErrors errors)
     {
-        foreach (var (member, amounts) in ResourceLists(status).Where(list => list.Amounts?.Count > MostResources))
-            errors.Add(FieldError.TooMany(FieldPath.Of("status", member), amounts!.Count, MostResources));
+        foreach (var (member, amounts) in ResourceLists(status))
+            errors.TooMany(FieldPath.Of("status", member), amounts?.Count, OwnLimits.NodeResources);
         foreach (var (member, amounts) in ResourceLists(status))
             foreach (var (name, amount) in amounts?.Where(amount => amount.Value.Sign < 0) ?? [])
                 errors.InvalidIfNew(FieldPath.Of("status", member, name), amount, "must be greater than or equal to 0");

@@ -53,7 +53,7 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
         CancellationToken cancellationToken)
     {
         Service service = obj.As<Service>();
-        if (service.Spec is null or { Ports.Count: > ServiceRules.MaxPorts } || old.As<Service>().Spec is not { } before)
+        if (service.Spec is null || ServiceRules.HasTooManyPorts(c, service.Spec) || old.As<Service>().Spec is not { } before)
             return null; // validation refuses it
         ServiceSpec spec = ServiceDefaults.Of(ServiceCarryOver.Apply(service.Spec, before));
         return await FillAsync(c, obj, service, spec, before, cancellationToken);

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Printing;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -13,7 +13,7 @@ public sealed class EventTable : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        JsonObject core = EventForm.ToCore(ObjectCodec.Parse(json));
+        JsonObject core = EventForm.ToCore(ObjectJson.Parse(json));
         Core.EventTable.PrintEvent(ApiJson.FromDocument<Event>(core), cells);
     }
 }

@@ -23,12 +23,6 @@ public static class NetworkPolicyResource
 /// <summary>The policy types of a network policy default to those of its rules.</summary>
 public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
 {
-    /// <summary>Each needs a packet filter rule on every node.</summary>
-    private const int MaxItems = 1000;
-
-    /// <summary>Each needs a rule, too, and every peer can have so many.</summary>
-    private const int MaxExceptions = 100;
-
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
@@ -67,8 +61,8 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
     private static void Rule(IReadOnlyList<NetworkPolicyPort>? ports, IReadOnlyList<NetworkPolicyPeer>? peers, string peersName,
         FieldPath path, FieldErrors errors)
     {
-        Limit(ports?.Count, MaxItems, path.Child("ports"), errors);
-        Limit(peers?.Count, MaxItems, path.Child(peersName), errors);
+        errors.TooMany(path.Child("ports"), ports?.Count, OwnLimits.PolicyItems);
+        errors.TooMany(path.Child(peersName), peers?.Count, OwnLimits.PolicyItems);
         for (int i = 0; i < (ports?.Count ?? 0); i++)
             Port(ports![i], path.Child("ports").Index(i), errors);
         for (int i = 0; i < (peers?.Count ?? 0); i++)
@@ -101,7 +95,7 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
             return;
         FieldPath at = path.Child("ipBlock");
         Cidr(block.Cidr, at.Child("cidr"), errors);
-        Limit(block.Except?.Count, MaxExceptions, at.Child("except"), errors);
+        errors.TooMany(at.Child("except"), block.Except?.Count, OwnLimits.PolicyExceptions);
         IPNetwork? whole = NameRules.Cidr(block.Cidr) is null ? IPNetwork.Parse(block.Cidr) : null;
         errors.Each(at.Child("except"), block.Except, (place, except) =>
         {
@@ -115,12 +109,6 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
         whole is not { } cidr || (cidr.Contains(part.BaseAddress) && part.PrefixLength > cidr.PrefixLength)
             ? null
             : "must be a strict subset of `cidr`";
-
-    private static void Limit(int? count, int limit, FieldPath path, FieldErrors errors)
-    {
-        if (count > limit)
-            errors.Add(FieldError.TooMany(path, count.Value, limit));
-    }
 
     private static void Cidr(string text, FieldPath path, FieldErrors errors)
     {

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
@@ -23,15 +24,7 @@ public sealed class PriorityClassStrategy : TypedStrategy<PriorityClass>
 {
     private const int HighestForUsers = 1_000_000_000;
 
-    private static readonly Dictionary<string, int> System = new(StringComparer.Ordinal)
-    {
-        ["system-node-critical"] = 2_000_001_000,
-        ["system-cluster-critical"] = 2_000_000_000,
-    };
-
     public override bool TracksGeneration => true;
-
-    public static bool IsSystem(string name) => System.ContainsKey(name);
 
     /// <summary>The generation stays at 1.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
@@ -44,7 +37,7 @@ public sealed class PriorityClassStrategy : TypedStrategy<PriorityClass>
             errors.Required(FieldPath.Of("preemptionPolicy"));
         if (obj.Name.StartsWith("system-", StringComparison.Ordinal))
         {
-            if (!System.TryGetValue(obj.Name, out int value) || value != obj.Value || obj.GlobalDefault == true)
+            if (!PriorityPlugin.SystemClasses.TryGetValue(obj.Name, out int value) || value != obj.Value || obj.GlobalDefault == true)
                 errors.Forbidden(FieldPath.Of("metadata", "name"),
                     "priority class names with 'system-' prefix are reserved for system use only. error: " + Why(obj));
         }
@@ -61,7 +54,7 @@ public sealed class PriorityClassStrategy : TypedStrategy<PriorityClass>
     }
 
     private static string Why(PriorityClass obj) =>
-        !System.TryGetValue(obj.Name, out int value) ? $"{obj.Name} is not a known system priority class"
+        !PriorityPlugin.SystemClasses.TryGetValue(obj.Name, out int value) ? $"{obj.Name} is not a known system priority class"
         : value != obj.Value ? $"value of {obj.Name} PriorityClass must be {value}"
         : $"globalDefault of {obj.Name} PriorityClass must be false";
 }

@@ -48,7 +48,7 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
     /// <exception cref="StatusException">422: the requested address or port is in use or out of range. 500: the range is full.</exception>
     public async ValueTask<ServiceSpec> FillAsync(ServiceSpec spec, ServiceSpec? old, CancellationToken cancellationToken)
     {
-        if (spec.Ports?.Count > ServiceRules.MaxPorts)
+        if (ServiceRules.HasTooManyPorts(context, spec))
             return spec; // validation refuses it
         ServiceSpec filled = ServiceTypes.NeedsClusterIp(spec) ? await WithIpsAsync(spec, old, cancellationToken) : spec;
         if (filled.Type is "NodePort" or "LoadBalancer")

@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Errors;
@@ -13,12 +14,6 @@ internal static class ServiceRules
 {
     private const int MaxAffinitySeconds = 86_400;
 
-    /// <summary>Each port needs several packet filter rules on every node.</summary>
-    public const int MaxPorts = 1000;
-
-    /// <summary>Each source range needs a rule for each port.</summary>
-    private const int MaxRangeRules = 5000;
-
     public static void Check(ServiceSpec spec, FieldPath path, FieldErrors errors)
     {
         IReadOnlyList<ServicePort> ports = spec.Ports ?? [];
@@ -28,8 +23,7 @@ internal static class ServiceRules
             ExternalName(spec, path, errors);
         else
             Addresses(spec, path, errors);
-        if (ports.Count > MaxPorts)
-            errors.Add(FieldError.TooMany(path.Child("ports"), ports.Count, MaxPorts));
+        errors.TooMany(path.Child("ports"), ports.Count, OwnLimits.ServicePorts);
         Ports(ports, spec, path.Child("ports"), errors);
         SelectorRules.Labels(spec.Selector, path.Child("selector"), errors);
         if (spec.SessionAffinityConfig?.ClientIP?.TimeoutSeconds is <= 0 or > MaxAffinitySeconds)
@@ -119,11 +113,10 @@ internal static class ServiceRules
             errors.Duplicate(path, port.Name);
     }
 
-    public static void LimitSourceRanges(ServiceSpec? spec, int count, FieldPath path, FieldErrors errors)
-    {
-        if (MaxRangeRules / Math.Max(1, spec?.Ports?.Count ?? 0) is var most && count > most)
-            errors.Add(FieldError.TooMany(path, count, most));
-    }
+    public static bool HasTooManyPorts(RequestContext c, ServiceSpec spec) => c.IsStrict && spec.Ports?.Count > OwnLimits.ServicePorts.Max;
+
+    public static void LimitSourceRanges(ServiceSpec? spec, int count, FieldPath path, FieldErrors errors) =>
+        errors.TooMany(path, count, OwnLimits.SourceRanges, each: Math.Max(1, spec?.Ports?.Count ?? 0));
 
     private static void Outside(ServiceSpec spec, FieldPath path, FieldErrors errors)
     {

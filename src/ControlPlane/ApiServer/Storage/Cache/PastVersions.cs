@@ -1,18 +1,22 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Cache;
 
 /// <summary>Versions of objects that the cache no longer has, as long as a request uses them. Requests for the same version share it, and only
 /// a few are read from the store at a time. So the memory that they take depends on the store's history, and not on the number of
 /// requests.</summary>
-#pragma warning disable CA1001 // the semaphore's wait handle is never used, so there is nothing to dispose of
 internal sealed class PastVersions
-#pragma warning restore CA1001
 {
-    private const int Readers = 8;
+    private static readonly Limit Readers = new("reads-of-past-versions", 8, "reads")
+    {
+        Rule = "The earlier versions of objects of one kind that are read from the store at the same time, for lists at a "
+            + "past revision. The others wait.",
+        InKubernetes = "No limit.",
+    };
 
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _readers = new(Readers);
+    private readonly KeyedConcurrency _readers = new(Readers);
     private readonly Dictionary<(string Key, long Version), WeakReference<StoredObject>> _known = [];
     private int _nextSweep = 1000;
 
@@ -22,8 +26,7 @@ internal sealed class PastVersions
     {
         if (Find(key, version) is { } known)
             return known;
-        await _readers.WaitAsync(cancellationToken);
-        try
+        using (await _readers.EnterAsync("", cancellationToken))
         {
             if (Find(key, version) is { } meanwhile)
                 return meanwhile;
@@ -31,10 +34,6 @@ internal sealed class PastVersions
             if (found is not null)
                 Add(key, version, found);
             return found;
-        }
-        finally
-        {
-            _readers.Release();
         }
     }
 

@@ -1,6 +1,5 @@
-using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Catalogue;
 using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Encryption;
@@ -65,9 +64,10 @@ internal sealed class EncryptionRules
             $"{invalid}: these objects are stored using the 'events' API group in etcd. Use 'events' instead");
         if (text == "*.*") return (Any, Any);
         Require(!group.Contains('*'), field, $"{invalid}: encrypting the same resource across groups is not supported");
-        ResourceDescriptor[] builtIn = [.. ResourceTable.All.Where(r => r.Group == group && r.Virtual is null)];
+        // Kinds that are never stored, such as reviews, cannot be watched.
+        ResourceType[] builtIn = [.. BuiltInResources.All.Where(r => r.Group == group && r.Verbs.Contains("watch"))];
         bool isKnown = builtIn.Length > 0
-            ? resource == Any || builtIn.Any(r => r.Resource == resource)
+            ? resource == Any || builtIn.Any(r => r.Plural == resource)
             : group.Contains('.') && (resource == Any || (resource.Length > 0 && !resource.Contains('*')));
         Require(isKnown, field, $"{invalid}: the server does not store such a resource");
         return (resource, group);

@@ -1,0 +1,40 @@
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Protections.Connections;
+using MiniKube.ControlPlane.ApiServer.Protections.Users;
+using MiniKube.ControlPlane.ApiServer.Tuning;
+using MiniKube.Machinery.Api;
+
+namespace MiniKube.ControlPlane.ApiServer.Composition;
+
+/// <summary>The way of every request through the server.</summary>
+public static class RequestStages
+{
+    /// <param name="protections">Whether to include the stages that are marked as MiniKube's own.</param>
+    public static IReadOnlyList<Stage> All(
+        CallerStages caller, PathRequests paths, ResourceRequests resources, TimeProvider time, bool protections)
+    {
+        var (open, users, batcher) = (new OpenRequests(ApiLimits.UserOpenBytes), new UserLimits(time), new WriteBatcher());
+        return
+        [
+            .. Own(new("memory of refused requests", open.CountRefusedAsync)),
+            new("timeout", resources.LimitTimeAsync),
+            new("authentication", caller.AuthenticateAsync),
+            new("audit", caller.AuditAsync),
+            new("impersonation", caller.ImpersonateAsync),
+            .. Own(Stage.Of("memory of open requests", open.Count)),
+            new("health, discovery and other paths", paths.AnswerAsync),
+            Stage.Of("routing", resources.Route),
+            new("authorization", resources.AuthorizeAsync),
+            Stage.Of("context", resources.CreateContext),
+            .. Own(new("share of the user", users.CountAsync)),
+            new("body", resources.ReadBodyAsync),
+            new("priority and fairness", resources.TakeSeatsAsync),
+            .. Own(new("seats of slow and large requests", users.WatchSeatsAsync)),
+            .. Own(new("turns of writes", users.TakeTurnAsync)),
+            new("batches of writes", batcher.JoinAsync),
+            new("verb", (exchange, _) => resources.DispatchAsync(exchange)),
+        ];
+
+        Stage[] Own(Stage stage) => protections ? [stage] : [];
+    }
+}

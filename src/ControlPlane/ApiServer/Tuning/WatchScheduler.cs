@@ -1,0 +1,27 @@
+using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.Machinery.Limits;
+
+namespace MiniKube.ControlPlane.ApiServer.Tuning;
+
+/// <summary>Lets busy watches collect events (<see cref="WatchPace"/>), and only a few of one connection write at a time.</summary>
+internal sealed class WatchScheduler(TimeProvider time) : IWatchScheduler
+{
+    public static readonly Limit Writers = new("writing-watches-per-connection", 8, "watches")
+    {
+        Rule = "Queued events are shared, but each watch buffers its own copy of those that it has written. The others wait;"
+            + " a turn takes at most 20 ms.",
+        InKubernetes = "No limit.",
+    };
+
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(20);
+
+    private readonly WatchPace _pace = new(time);
+    private readonly KeyedConcurrency _turns = new(Writers);
+
+    public async Task SendAsync(string connection, long bytes, Func<Task> send)
+    {
+        // Turns are short, and a wait that can be cancelled costs more.
+        await _turns.RunAsync(connection, send, Turn, time, CancellationToken.None);
+        await _pace.AfterSendAsync(bytes);
+    }
+}

@@ -1,0 +1,159 @@
+using Etcdserverpb;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
+using MiniKube.Machinery.Grpc.Server;
+
+namespace MiniKube.ApiServer.Tests.Storage.Cache;
+
+/// <summary>A dead feed beside a living store is the server's own trouble; a dead store is not.</summary>
+public sealed class CacheFreshnessTests : IAsyncLifetime
+{
+    private readonly StoreStandIn _store = new();
+    private readonly CancellationTokenSource _end = new();
+    private WebApplication? _app;
+    private StoreConnection? _connection;
+    private StoreFeed? _feed;
+    private CacheFreshness? _freshness;
+    private Task _following = Task.CompletedTask;
+
+    public async Task InitializeAsync()
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton(_store);
+        builder.Services.AddSingleton<KvStandIn>();
+        builder.Services.AddSingleton<WatchStandIn>();
+        builder.Services.AddGrpc();
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(
+            k => k.UseGrpcLimits().Listen(System.Net.IPAddress.Loopback, 0, l => l.Protocols = HttpProtocols.Http2));
+        _app = builder.Build();
+        _app.UseRouting();
+        _app.MapGrpcService<KvStandIn>();
+        _app.MapGrpcService<WatchStandIn>();
+        await _app.StartAsync();
+        var options = new StoreOptions { Servers = [_app.Urls.First()], ReadBudget = TimeSpan.FromMilliseconds(300) };
+        _connection = new StoreConnection(options, TimeProvider.System);
+        _feed = new StoreFeed(_connection, TimeProvider.System, NullLogger.Instance) { OnChange = _ => { }, OnGap = _ => { } };
+        var revisions = new RevisionReader(new StoreClient(_connection, options), () => _feed.Revision);
+        _freshness = new CacheFreshness(_feed, _connection.Health, revisions, TimeProvider.System)
+        {
+            Grace = TimeSpan.Zero,
+        };
+        _following = _feed.RunAsync(_end.Token);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _following;
+        _connection!.Dispose();
+        await _app!.DisposeAsync();
+        _end.Dispose();
+    }
+
+    [Fact]
+    public async Task A_dead_feed_is_told_while_the_store_answers_and_no_longer_when_it_is_back()
+    {
+        await EventuallyAsync(reason => reason is null);
+        _store.WatchWorks = false;
+        _store.EndWatches();
+        _store.Revision = 9;
+        var reason = await EventuallyAsync(reason => reason is not null);
+        Assert.Matches(
+            "^the watch on the store has been interrupted for [0-9]+s: .*no watching today.*; the caches are at revision 5, the store is at 9$",
+            reason);
+        Assert.Null(await _freshness!.StoreTroubleAsync(default));
+        _store.WatchWorks = true;
+        await EventuallyAsync(reason => reason is null);
+    }
+
+    [Fact]
+    public async Task A_feed_that_is_open_and_brings_nothing_is_told_once_a_reader_missed_something()
+    {
+        await EventuallyAsync(reason => reason is null);
+        await EventuallyAsync(_ => _feed!.Absence == TimeSpan.Zero);
+        _store.Revision = 9;
+        Assert.Null(await _freshness!.FeedTroubleAsync(default));
+        _feed!.Missed(9);
+        Assert.Equal("the watch on the store lags behind; the caches are at revision 5, the store is at 9",
+            await _freshness.FeedTroubleAsync(default));
+    }
+
+    [Fact]
+    public async Task A_member_that_brings_nothing_is_left_for_one_that_does()
+    {
+        await EventuallyAsync(_ => _feed!.Absence == TimeSpan.Zero);
+        _store.Revision = 9;
+        Assert.True(await _feed!.CatchUpAsync(9, TimeSpan.FromSeconds(30), default));
+    }
+
+    [Fact]
+    public async Task Without_the_store_it_is_the_stores_trouble_alone()
+    {
+        await EventuallyAsync(reason => reason is null);
+        _store.Refuses = "etcdserver: no leader";
+        _store.WatchWorks = false;
+        _store.EndWatches();
+        await Assert.ThrowsAsync<RpcException>(
+            () => new StoreClient(_connection!,
+                new StoreOptions { Servers = [_app!.Urls.First()], ReadBudget = TimeSpan.FromMilliseconds(300) }).CurrentRevisionAsync(
+                    default));
+        Assert.Null(await _freshness!.FeedTroubleAsync(default));
+        Assert.Contains("no leader", await _freshness.StoreTroubleAsync(default));
+    }
+
+    private async Task<string?> EventuallyAsync(Func<string?, bool> wanted)
+    {
+        while (true)
+        {
+            var reason = await _freshness!.FeedTroubleAsync(default);
+            if (wanted(reason) && _feed!.Started.IsCompleted) return reason;
+            await Task.Delay(20, _end.Token);
+        }
+    }
+
+    private sealed class StoreStandIn
+    {
+        private TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public long Revision { get; set; } = 5;
+
+        public bool WatchWorks { get; set; } = true;
+
+        public string? Refuses { get; set; }
+
+        public Task Ended => _ended.Task;
+
+        public void EndWatches() =>
+            Interlocked.Exchange(ref _ended, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    }
+
+    private sealed class KvStandIn(StoreStandIn store) : KV.KVBase
+    {
+        public override Task<RangeResponse> Range(RangeRequest request, ServerCallContext context) =>
+            store.Refuses is { } why
+                ? throw new RpcException(new Status(StatusCode.Unavailable, why))
+                : Task.FromResult(new RangeResponse { Header = new ResponseHeader { Revision = store.Revision } });
+    }
+
+    private sealed class WatchStandIn(StoreStandIn store) : Watch.WatchBase
+    {
+        public override async Task Watch(IAsyncStreamReader<WatchRequest> requests, IServerStreamWriter<WatchResponse> responses,
+            ServerCallContext context)
+        {
+            if (store.WatchWorks)
+            {
+                await responses.WriteAsync(new WatchResponse { Created = true, Header = new ResponseHeader { Revision = store.Revision } });
+                await responses.WriteAsync(new WatchResponse { Header = new ResponseHeader { Revision = store.Revision } });
+                await store.Ended.WaitAsync(context.CancellationToken);
+            }
+
+            throw new RpcException(new Status(StatusCode.Unavailable, "no watching today"));
+        }
+    }
+}
