@@ -19,7 +19,6 @@ public sealed partial class HostedServiceTests
         ["PatternCache"] = "caches compiled patterns",
         ["SharedValues"] = "interns immutable values",
         ["GatheringConnection"] = "numbers connections for the log",
-        ["ContainerdLease"] = "remembers leases by their unique names",
         ["HandshakeStream"] = "divides the processors, which belong to the process",
         ["SpareThreads"] = "counts the threads that it has added to the pool of the process",
         ["DeferredJson"] = "counts memory, which belongs to the process",
