@@ -22,7 +22,7 @@ public sealed partial class DocumentTests
         "src/ControlPlane/ApiServer/CustomResources/CustomResourceStrategy.cs",
 
         // Nor has the beta version of a definition.
-        "src/ControlPlane/ApiServer/Resources/ApiExtensions/BetaDefinition.cs",
+        "src/ControlPlane/ApiServer/Storage/BetaDefinition.cs",
     ];
 
     /// <summary>Objects whose kind has a record are read through it. Only code for objects of any kind works on documents.</summary>
@@ -45,7 +45,7 @@ public sealed partial class DocumentTests
             .Select(page => $"{page.File}: {page.Words} words"));
     }
 
-    private static IEnumerable<string> Pages(DirectoryInfo folder) => folder.EnumerateFiles("*.md").Select(file => file.FullName)
+    internal static IEnumerable<string> Pages(DirectoryInfo folder) => folder.EnumerateFiles("*.md").Select(file => file.FullName)
         .Concat(folder.EnumerateDirectories()
             .Where(child => child.LinkTarget is null && !child.Name.StartsWith('.') && !ForeignFolders.Contains(child.Name))
             .SelectMany(Pages));

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protections.Admission;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 
@@ -87,7 +88,8 @@ public sealed class RbacEscalationTests
         var mutated = Requests.Json(Empty);
         mutated[member] = JsonNode.Parse(value);
         ObjectChange.Set(write, new ApiObject(mutated), write.Resource.Schema);
-        var plugin = new RbacEscalation(new RbacAuthorizer(_objects), new FixedAuthorizer(AuthorizationDecision.Allow()));
+        var plugin = new MutatedGrants(
+            new RbacEscalation(new RbacAuthorizer(_objects), new FixedAuthorizer(AuthorizationDecision.Allow())), new(_objects));
         var error = await Record.ExceptionAsync(() => plugin.ValidateAsync(write, default).AsTask());
         Assert.Equal(code, (error as StatusException)?.Code);
     }

@@ -270,11 +270,12 @@ public sealed partial class WebhookTests : IAsyncLifetime
         """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"cm","namespace":"default"},"data":{"k":"v"}}""", isAudited: isAudited);
 
     private MutatingWebhooks Mutating() => new(_objects, Nobody, () => Served, FakeWebhook.Clients(_objects), TimeProvider.System,
-        NullLogger.Instance);
+        NullLogger.Instance)
+    { IsHidden = HiddenWrites.Contains };
 
     private Task ValidateAsync(AdmissionAttributes write) =>
         new ValidatingWebhooks(_objects, Nobody, () => Served, FakeWebhook.Clients(_objects), new ListLog(_logged))
-            .ValidateAsync(write, default).AsTask();
+        { IsHidden = HiddenWrites.Contains }.ValidateAsync(write, default).AsTask();
 
     private static FixedAuthorizer Nobody { get; } = new(AuthorizationDecision.NoOpinion());
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Protections.Users;
@@ -216,9 +217,17 @@ public sealed class FlowConfigurationTests
         var request = new FlowRequest(Requests.User("ann", "system:authenticated"), "create", "", "configmaps", "a", "");
         int before = Threads();
 
-        using (await gate.EnterAsync(new DefaultHttpContext(), request, seats: 1)) Assert.Equal(before, Threads());
-        using (await gate.EnterAsync(new DefaultHttpContext(), request, seats: 4)) Assert.Equal(before + 1, Threads());
+        using (await EnterAsync(seats: 1)) Assert.Equal(before, Threads());
+        using (await EnterAsync(seats: 4)) Assert.Equal(before + 1, Threads());
         Assert.Equal(before, Threads());
+
+        async Task<AdmittedRequest> EnterAsync(int seats)
+        {
+            var exchange = new Exchange(new DefaultHttpContext(), null!);
+            exchange.Admitted = await gate.EnterAsync(exchange.Http, request, seats);
+            await new UserLimits(TimeProvider.System).WatchSeatsAsync(exchange, _ => Task.CompletedTask);
+            return exchange.Admitted;
+        }
 
         static int Threads()
         {

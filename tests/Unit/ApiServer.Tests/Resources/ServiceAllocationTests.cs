@@ -152,7 +152,8 @@ public sealed class ServiceAllocationTests
         JsonObject service = Service("a",
             new() { ["ports"] = new JsonArray([.. Enumerable.Range(1, 1001).Select(i => (JsonNode)Port($"p{i}", i, "TCP"))]) });
 
-        Assert.Equal("spec.ports: Too many: 1001: must have at most 1000 items", await Strategies.CreateErrorsAsync(Context("a"), service));
+        Assert.Equal("spec.ports: Too many: 1001: must have at most 1000 items (MiniKube's limit ports-per-service: 1,000 ports)",
+            await Strategies.CreateErrorsAsync(Context("a"), service));
     }
 
     [Fact]

@@ -111,7 +111,8 @@ public sealed class StoredAddressTests
         string ranges = string.Join(',', Enumerable.Repeat("10.0.0.0/8", 2501));
         ApiObject annotated = Stored(c, Spec, $", annotations: {{service.beta.kubernetes.io/load-balancer-source-ranges: '{ranges}'}}");
 
-        Assert.EndsWith("must have at most 2500 items", await Strategies.UpdateErrorsAsync(c, annotated, Stored(c, Spec)));
+        Assert.EndsWith("must have at most 2500 items (MiniKube's limit source-range-rules: 5,000 rules)",
+            await Strategies.UpdateErrorsAsync(c, annotated, Stored(c, Spec)));
     }
 
     private static RequestContext Context(string resource, string subresource = "") =>

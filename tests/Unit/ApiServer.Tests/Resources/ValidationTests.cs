@@ -66,7 +66,7 @@ public sealed class ValidationTests
 
     [Theory]
     [InlineData(100, "")]
-    [InlineData(101, "spec.affinity.podAntiAffinity: Too many: 101: must have at most 100 items")]
+    [InlineData(101, "spec.affinity.podAntiAffinity: Too many: 101: must have at most 100 items (MiniKube's limit affinity-terms: 100 terms)")]
     public async Task The_terms_that_the_scheduler_compares_with_every_pod_are_limited(int terms, string expected)
     {
         var term = new JsonObject { ["topologyKey"] = "zone", ["labelSelector"] = new JsonObject() };
@@ -79,9 +79,11 @@ public sealed class ValidationTests
 
     [Theory]
     [InlineData(250, 100, 1999, "")]
-    [InlineData(251, 1, 1, "spec.containers: Too many: 251: must have at most 250 items")]
-    [InlineData(1, 101, 1, "spec.containers: Forbidden: may not name more than 100 different resources")]
-    [InlineData(1, 1, 2000, "spec.topologySpreadConstraints[0].labelSelector: Forbidden: may not have more than 2000 keys and values")]
+    [InlineData(251, 1, 1, "spec.containers: Too many: 251: must have at most 250 items (MiniKube's limit containers-per-pod: 250 containers)")]
+    [InlineData(1, 101, 1, "spec.containers: Forbidden: may not name more than 100 different resources"
+        + " (MiniKube's limit resources-per-pod: 100 names)")]
+    [InlineData(1, 1, 2000, "spec.topologySpreadConstraints[0].labelSelector: Forbidden: may not have more than 2000 keys and values"
+        + " (MiniKube's limit selector-terms: 2,000 keys and values)")]
     public async Task What_multiplies_the_work_of_others_is_limited(int containers, int resources, int values, string expected)
     {
         static string Many(int count, string text) => string.Join(',', Enumerable.Range(0, count).Select(i => text.Replace("#", $"{i}")));
@@ -151,7 +153,8 @@ public sealed class ValidationTests
         var container = new JsonObject { ["resizePolicy"] = new JsonArray([.. Enumerable.Range(0, 10_001).Select(_ => new JsonObject())]) };
         var pod = new ApiObject(new JsonObject { ["spec"] = new JsonObject { ["containers"] = new JsonArray(container) } });
         var refusal = Assert.Throws<StatusException>(() => DocumentRules.Default(StoredObjects.Pods, pod));
-        Assert.EndsWith("a list of 10001 items, limit is 10000", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith("a list of 10001 items, limit is 10000 (MiniKube's limit items-per-list: 10,000 items)", refusal.Message,
+            StringComparison.Ordinal);
         DocumentRules.Default(StoredObjects.Pods, pod.Copy(), old: pod);
     }
 

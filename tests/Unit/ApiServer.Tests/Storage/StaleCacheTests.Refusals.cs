@@ -39,6 +39,7 @@ public sealed partial class StaleCacheTests
         var strategy = new Allocating();
         RequestContext context = Context(StoredObjects.ConfigMaps with { Strategy = strategy });
         context.AdmittedNamespace = new() { Metadata = new() { ResourceVersion = "100" } };
+        context.ConfirmNamespace = (_, _) => Assert.Fail("the namespace cannot be read");
 
         var refusal = await Assert.ThrowsAsync<StatusException>(
             () => _storage.Registry.CreateAsync(context, Named("new"), NoAdmission.Instance, default));

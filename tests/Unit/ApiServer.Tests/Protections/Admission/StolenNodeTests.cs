@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protections.Admission;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
@@ -14,7 +15,7 @@ namespace MiniKube.ApiServer.Tests.Protections.Admission;
 /// <summary>Restrictions on nodes that Kubernetes does not have.</summary>
 public sealed class StolenNodeTests
 {
-    private readonly NodeRestriction _restriction = new(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));
+    private readonly StolenNodes _restriction = new(new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion())));
 
     private readonly InMemoryObjects _objects = new InMemoryObjects()
         .With("", "namespaces", """{"metadata":{"name":"default"}}""")

@@ -139,6 +139,28 @@ public sealed class RequestSharesTests
     }
 
     [Fact]
+    public void ARefusalNamesItsLimit()
+    {
+        using RequestShares.Share share = _shares.Open(Account("x"));
+
+        Assert.EndsWith("(MiniKube's limit request-memory-per-user: 12 MiB)",
+            Assert.Throws<StatusException>(() => share.Receive(ApiLimits.UserBodyBytes + 1)).Message, StringComparison.Ordinal);
+        Assert.EndsWith("(MiniKube's limit streams-per-user: 2,000 streams)",
+            Assert.Throws<StatusException>(() => share.EnterStream(ApiLimits.UserStreams + 1)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void WhatACompleteRequestReportsIsNotCounted()
+    {
+        RequestShares.Share complete = _shares.Open(Account("x"));
+        complete.Dispose();
+        complete.Hold(ApiLimits.UserBodyBytes);
+        using RequestShares.Share next = _shares.Open(Account("x"));
+
+        Assert.Null(Record.Exception(() => next.Receive(ApiLimits.UserBodyBytes)));
+    }
+
+    [Fact]
     public void EveryCertificateOfAUserHasItsOwnShare()
     {
         using var authority = CertificateAuthority.Create("ca");
