@@ -2,6 +2,7 @@ using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.Hosting.Tests;
 
+#pragma warning disable CS0618 // released programs use this wrapper
 public sealed class FairSharesTests
 {
     private readonly FairShares<int> _shares = new(1000);

@@ -5,6 +5,7 @@ namespace MiniKube.Machinery.Hosting.Health;
 /// <summary>Divides a limited number of slots, such as sockets, among holders that do not trust each other. Each may hold a quarter of what
 /// is free, which is a fifth of all if it is alone. So a few holders together cannot take everything. Thread-safe.</summary>
 /// <param name="divisor">Each holder is limited to the number of free slots divided by this value.</param>
+[Obsolete("Use MiniKube.Machinery.Limits.SharedBudget with Share.OfWhatIsFree.")]
 public sealed class FairShares<THolder>(int most, int divisor = 4) where THolder : notnull
 {
     // The limit is the caller's, so it is not one of those in the manual.

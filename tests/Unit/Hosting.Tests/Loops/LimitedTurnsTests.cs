@@ -3,6 +3,7 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Hosting.Tests.Loops;
 
+#pragma warning disable CS0618 // released programs use this wrapper
 public sealed class LimitedTurnsTests
 {
     [Fact]
