@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 
 namespace MiniKube.Architecture.Tests;
 
@@ -21,7 +23,7 @@ public sealed partial class ApiServerLayerTests() : LayerTests(Root, InOrder(
         "Admission/ResourceQuotaPlugin.cs", "Http/Pipeline/ResourceRequests.cs", "Registry/DocumentRules.cs", "Registry/FieldTracking.cs",
         "Registry/ServerWriter.cs", "Requests/RequestContext.cs", "Requests/Validation/FieldErrors.cs",
         "Resources/ApiExtensions/SchemaKeywords.cs", "Resources/Core/NamespaceResource.cs", "Resources/Pods/PodBinding.cs",
-        "Resources/Pods/PodSpecRules.cs", "Resources/Services/ServiceRules.cs",
+        "Resources/Pods/PodSpecRules.cs", "Resources/Pods/PodStrategy.cs", "Resources/Services/ServiceRules.cs",
     ];
 
     protected override IReadOnlyDictionary<string, string> InlineChecks { get; } = new Dictionary<string, string>

@@ -16,6 +16,7 @@ public sealed class LimitsPageTests
         - An error that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`.
         - Each component counts how often a limit has refused, delayed or dropped something, in `minikube_limit_reached_total{limit="NAME"}`.
         - Limits apply to each process separately. A user is a name or a client certificate; the service accounts of a namespace count as one.
+        - In the API server, components have further shares for custom resources and aggregated APIs, and the control plane for each namespace that it writes in.
         - `--protections=false` turns off those of the API server and the controller manager, except for turns at expensive work, which only delay.
 
         """;
@@ -25,7 +26,7 @@ public sealed class LimitsPageTests
         ("ApiServer", "API server"), ("Store", "Store"), ("Scheduler", "Scheduler"), ("ControllerManager", "Controller manager"),
         ("CloudControllerManager", "Cloud controller manager"), ("Controllers", "Controllers of both managers"), ("Kubelet", "Kubelet"),
         ("Proxy", "Proxy"), ("Dns", "DNS"), ("Metrics", "Metrics server"), ("Storage", "Local provisioner"), ("Console", "Console"),
-        ("Client", "Clients of the API"), ("Hosting", "Every component"),
+        ("Client", "Clients of the API"), ("Hosting", "Every component"), ("Cluster", "Clusters of mk up"),
     ];
 
     private static readonly Lazy<List<Row>> Rows = new(() => [.. Repository.SourceProjects().SelectMany(p => Declared(p.Name, p.File))]);

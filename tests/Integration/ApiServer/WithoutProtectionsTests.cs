@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
@@ -51,6 +50,13 @@ public sealed class WithoutProtectionsTests
             new JsonObject { ["metadata"] = metadata });
 
         Assert.Equal(protections ? 413 : 201, large.Code);
+
+        var owners = new JsonArray([.. Enumerable.Range(0, 101)
+            .Select(i => new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Node", ["name"] = "n", ["uid"] = $"uid-{i}" })]);
+        Answer shared = await server.SendAsync(HttpMethod.Post, $"{Default}/configmaps",
+            new JsonObject { ["metadata"] = new JsonObject { ["name"] = "shared", ["ownerReferences"] = owners } });
+
+        Assert.Equal(protections ? 422 : 201, shared.Code);
     }
 
     private static async Task CheckNodesAsync(RunningApiServer server, bool protections)

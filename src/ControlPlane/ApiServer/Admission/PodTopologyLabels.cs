@@ -11,6 +11,7 @@ public sealed class PodTopologyLabels : IMutatingAdmission
 {
     public const string PluginName = "PodTopologyLabels";
 
+    /// <summary>The labels that are copied from the node into a binding.</summary>
     internal static IReadOnlyList<string> Keys { get; } = [WellKnownLabels.Zone, WellKnownLabels.Region];
 
     public string Name => PluginName;

@@ -74,7 +74,10 @@ public static class RequestParts
         int seats = options.MaxRequestsInFlight + options.MaxMutatingRequestsInFlight;
         var configuration = new FlowConfiguration(Stored("flowschemas"), Stored("prioritylevelconfigurations"), dispatcher,
             new FlowMetrics(metrics), status, seats > 0 ? seats : UnlimitedSeats);
-        return new FlowGate(configuration, dispatcher, time);
+        return new FlowGate(configuration, dispatcher, time)
+        {
+            ShareRefusal = options.Protections ? UserLimits.Seats.Explain("Too many requests, please try again later.") : null,
+        };
 
         Func<ObjectSnapshot?> Stored(string resource)
         {

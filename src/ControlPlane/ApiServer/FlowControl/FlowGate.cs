@@ -10,6 +10,9 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
 {
     internal const int SeatsOfLargeRequest = 4;
 
+    /// <summary>The message for a request that is refused because of <see cref="SeatDispatcher.UserShare"/>.</summary>
+    public string? ShareRefusal { get; init; }
+
     /// <summary>Returns when the request may be served. Its seats are in use until the result is disposed.</summary>
     /// <param name="extraWork">Work that the request causes after its response, such as events for watches.</param>
     /// <exception cref="StatusException">429.</exception>
@@ -61,7 +64,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         catch (SeatRefusedException e)
         {
             series.Reject(e.Reason);
-            throw ApiErrors.TooManyRequests();
+            throw e.IsAtShare && ShareRefusal is not null ? ApiErrors.TooManyRequests(ShareRefusal) : ApiErrors.TooManyRequests();
         }
         finally
         {

@@ -37,4 +37,7 @@ public sealed class Seat : IDisposable
 public sealed class SeatRefusedException(string reason) : Exception(reason)
 {
     public string Reason => Message;
+
+    /// <summary>Whether the user had all seats that <see cref="SeatDispatcher.UserShare"/> allows.</summary>
+    public bool IsAtShare { get; init; }
 }

@@ -79,9 +79,9 @@ public sealed class SeatDispatcher(TimeProvider time)
             if (mayStart && level.Waiting == 0)
                 Start(request, now);
             else if (request.Queue is null)
-                throw new SeatRefusedException("concurrency-limit");
+                throw new SeatRefusedException("concurrency-limit") { IsAtShare = isAtLimit };
             else if (!request.IsReleased && request.Queue.Waiting.Count >= level.Limits.QueueLength)
-                throw new SeatRefusedException("queue-full");
+                throw new SeatRefusedException("queue-full") { IsAtShare = isAtLimit };
             else
                 Wait(request);
             if (mayStart && request.Waiting is not null)
@@ -105,8 +105,10 @@ public sealed class SeatDispatcher(TimeProvider time)
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
+            bool isAtLimit;
             lock (_gate)
             {
+                isAtLimit = IsAtLimit(request);
                 if (request.Node is not null)
                     request.Level.Dequeue(request, Now());
                 else if (e is TimeoutException)
@@ -116,7 +118,7 @@ public sealed class SeatDispatcher(TimeProvider time)
                 StartWaiting();
             }
             if (e is TimeoutException)
-                throw new SeatRefusedException("time-out");
+                throw new SeatRefusedException("time-out") { IsAtShare = isAtLimit };
             throw;
         }
     }

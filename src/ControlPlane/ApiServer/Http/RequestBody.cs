@@ -13,11 +13,12 @@ public static class RequestBody
 {
     private const long MostDropped = 4L * ApiLimits.BodyBytes;
 
+    /// <param name="grace">In place of <see cref="ApiLimits.BodyGrace"/>.</param>
     /// <exception cref="StatusException">413: the body is too large; 408: it arrives too slowly; 429: the user sends too much at once; 400:
     /// it is malformed.</exception>
     /// <exception cref="ConnectionAbortedException">The client has disconnected.</exception>
     public static async ValueTask<byte[]> ReadAsync(HttpRequest request, IRequestMemory? memory, TimeProvider time,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken, TimeSpan? grace = null)
     {
         if (request.ContentLength > ApiLimits.BodyBytes)
             throw await TooLargeAsync(request, time, cancellationToken);
@@ -27,7 +28,7 @@ public static class RequestBody
         {
             while (true)
             {
-                TimeSpan left = ApiLimits.BodyGrace
+                TimeSpan left = (grace ?? ApiLimits.BodyGrace)
                     + TimeSpan.FromSeconds((double)received / ApiLimits.BodyBytesPerSecond) - time.GetElapsedTime(begun);
                 ReadResult read = await NextAsync(request.BodyReader, left, time, cancellationToken);
                 long length = read.Buffer.Length;

@@ -211,7 +211,7 @@ public static class DocumentRules
 
     private static List<FieldError> Common(RequestContext c, ApiObject obj, Func<string, string?> checkName) =>
         [.. ObjectMetaValidator.Validate(obj.Document, c.Resource.Namespaced, checkName,
-            anyFinalizer: c.Resource.Schema.IsStructural || c.Resource.Group == "apiextensions.k8s.io")];
+            anyFinalizer: c.Resource.Schema.IsStructural || c.Resource.Group == "apiextensions.k8s.io", limitsOwners: c.IsStrict)];
 
     private static void Throw(RequestContext c, ApiObject obj, List<FieldError> errors)
     {

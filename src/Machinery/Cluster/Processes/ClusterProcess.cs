@@ -1,5 +1,6 @@
 using System.Globalization;
 using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Protections;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Processes;
@@ -14,7 +15,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     /// follows; if that fails, it is tried again for as long as the process has a record. Users and pods can make a process log a lot, so
     /// its log is emptied at 64 MiB, and the last 8 MiB are kept.
     /// </summary>
-    private const string Keeper = """
+    private static readonly string Keeper = $$"""
         log=$1 stopped=$2 mk=$3 state=$4 name=$5 record=$6; shift 6
         "$@" >>"$log" 2>&1 </dev/null &
         pid=$!; echo $pid
@@ -22,7 +23,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         trim() {
           trap 'kill $!; exit' TERM
           while [ -e /proc/$pid ]; do
-            [ "$(stat -c %s "$log")" -lt 67108864 ] || { tail -c 8M "$log" >"$log.1"; : >"$log"; }
+            [ "$(stat -c %s "$log")" -lt {{ProcessLimits.Log.Max}} ] || { tail -c 8M "$log" >"$log.1"; : >"$log"; }
             sleep 10 & wait $!
           done
         }

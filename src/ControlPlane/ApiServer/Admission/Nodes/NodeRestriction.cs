@@ -45,7 +45,8 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
                 break;
             case ("storage.k8s.io", "csinodes", _): DemandOwnName(a, node, "CSINode"); break;
             case ("certificates.k8s.io", "certificatesigningrequests", ""): CheckSigningRequest(a, node); break;
-        }    }
+        }
+    }
 
     private static async ValueTask PodAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)
     {

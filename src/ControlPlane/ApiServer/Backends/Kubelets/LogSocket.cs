@@ -9,6 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 /// <summary>Sends a log over a WebSocket, for clients such as browsers that can read no endless response.</summary>
 internal static class LogSocket
 {
+    /// <summary>The client's frames are read slowly, so that they cost little.</summary>
     public static readonly TimeSpan ReceivePause = TimeSpan.FromMilliseconds(100);
 
     private const string Binary = "binary.k8s.io";

@@ -18,18 +18,16 @@ public sealed class CallerStages(IAuthenticator authenticator, Impersonation imp
     /// <summary>Is told why a credential was refused. The client is not.</summary>
     public Action<string> Refused { get; init; } = _ => { };
 
-    public async Task AuthenticateAsync(Exchange e, Handler next)
+    public async ValueTask AuthenticateAsync(Exchange e)
     {
         HttpRequest request = e.Http.Request;
         e.IsOpen = PathRequests.IsHealthOrVersion(request) && IsOpen(request.Path) && !Impersonation.IsRequested(request);
-        if (!e.IsOpen)
-        {
-            AuthenticationResult result = await authenticator.AuthenticateAsync(e.Http, e.Http.RequestAborted);
-            if (result is { Error: { } reason, User: null })
-                Refused(reason);
-            e.User = result.User ?? throw ApiErrors.Unauthorized();
-        }
-        await next(e);
+        if (e.IsOpen)
+            return;
+        AuthenticationResult result = await authenticator.AuthenticateAsync(e.Http, e.Http.RequestAborted);
+        if (result is { Error: { } reason, User: null })
+            Refused(reason);
+        e.User = result.User ?? throw ApiErrors.Unauthorized();
     }
 
     /// <summary>Open paths are answered first, so that they work while the audit backend does not.</summary>
@@ -47,7 +45,7 @@ public sealed class CallerStages(IAuthenticator authenticator, Impersonation imp
         }
     }
 
-    public async Task ImpersonateAsync(Exchange e, Handler next)
+    public async ValueTask ImpersonateAsync(Exchange e)
     {
         if (!e.IsOpen)
         {
@@ -59,6 +57,5 @@ public sealed class CallerStages(IAuthenticator authenticator, Impersonation imp
             e.Trace.User = e.User.Name;
         }
         e.IsIdentified = true;
-        await next(e);
     }
 }

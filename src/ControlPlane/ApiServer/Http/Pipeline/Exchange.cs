@@ -21,6 +21,19 @@ public sealed record Stage(string Name, Func<Exchange, Handler, Task> RunAsync)
         return next(exchange);
     });
 
+    /// <summary>A stage that may wait, and then passes the request on. It keeps nothing for the rest of the request.</summary>
+    public static Stage OfAsync(string name, Func<Exchange, ValueTask> run) => new(name, (exchange, next) =>
+    {
+        ValueTask running = run(exchange);
+        return running.IsCompletedSuccessfully ? next(exchange) : ContinueAsync(running, exchange, next);
+
+        static async Task ContinueAsync(ValueTask running, Exchange exchange, Handler next)
+        {
+            await running;
+            await next(exchange);
+        }
+    });
+
     public static Handler Chain(IEnumerable<Stage> stages) =>
         stages.Reverse().Aggregate((Handler)(_ => Task.CompletedTask), (next, stage) => exchange => stage.RunAsync(exchange, next));
 }

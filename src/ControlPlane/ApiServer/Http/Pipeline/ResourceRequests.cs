@@ -18,6 +18,9 @@ public sealed class ResourceRequests(
     ServedResources resources, AggregatedRequests aggregated, IAuthorizer authorizer, ResourceDispatcher dispatcher, FlowGate flows,
     RequestCosts costs, ServerReach reach)
 {
+    /// <summary>The time that Kubernetes allows for a request, including its body.</summary>
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
     /// <summary>An aggregated server can upgrade any request. Until it does, <see cref="AggregatedRequests"/> limits the time.</summary>
     internal bool IsAggregatedUpgrade(HttpRequest request) => request.Headers.Upgrade.Count > 0
         && RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info) && aggregated.Find(info) is not null;
@@ -46,7 +49,7 @@ public sealed class ResourceRequests(
         e.Projection = known.Projections.Count > 0 ? FindProjection(e.Http.Request, info, e.Verb, known) : null;
     }
 
-    public async Task AuthorizeAsync(Exchange e, Handler next)
+    public async ValueTask AuthorizeAsync(Exchange e)
     {
         RequestInfo info = e.Projection is null ? e.Info : e.Info with { Subresource = e.Projection.Name };
         AuthorizationAttributes attributes = RequestAttributes.OfResource(e.Http.Request, info, e.User, e.Verb);
@@ -57,7 +60,6 @@ public sealed class ResourceRequests(
             e.Resource ??= await resources.FindAddedAsync(info.Group, info.Version, info.ResourceName, e.Http.RequestAborted);
         else if (e.Aggregated.Counts(info.ResourceName, info.Subresource))
             e.Trace.Describe(e.Verb, info);
-        await next(e);
     }
 
     /// <summary>Reads the options of a write, and creates the context that verbs, strategies and admission work with.</summary>
@@ -76,11 +78,10 @@ public sealed class ResourceRequests(
     }
 
     /// <summary>The body is read before the request takes seats, so that a slow client occupies none.</summary>
-    public async Task ReadBodyAsync(Exchange e, Handler next)
+    public async ValueTask ReadBodyAsync(Exchange e)
     {
-        if (e.Query is not null)
-            e.Body = await RequestBody.ReadAsync(e.Http.Request, e.Context!.Memory, reach.Time, e.Http.RequestAborted);
-        await next(e);
+        if (e is { Query: not null, Context: { } c })
+            e.Body = await RequestBody.ReadAsync(e.Http.Request, c.Memory, reach.Time, e.Http.RequestAborted, c.IsStrict ? null : Minute);
     }
 
     /// <summary>A watch of this server needs seats until its first events are sent. Other requests that last long need none.</summary>

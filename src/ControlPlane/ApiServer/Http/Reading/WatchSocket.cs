@@ -14,9 +14,6 @@ internal sealed class WatchSocket : IAsyncDisposable
 {
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>The client's frames are read slowly, so that they cost little.</summary>
-
-
     private readonly CancellationTokenSource _closed = new();
     private readonly Pipe _lines = new();
     private readonly HttpContext _http;

@@ -18,8 +18,8 @@ internal static class ExpensiveExpressions
         /// have changed. It decides whether the request takes turns with other expensive ones, and is not limited.</summary>
         public long PolicyCost
         {
-            get => c.Features.Get<Spent>()?.Cost ?? 0;
-            set => c.Features.Set(new Spent(value));
+            get => CostOf(c).Value;
+            set => CostOf(c).Value = value;
         }
     }
 
@@ -42,5 +42,18 @@ internal static class ExpensiveExpressions
         string ns, CelProgram program, CelValue[] inputs, long costLimit, CancellationToken cancellationToken) =>
         LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit, cancellationToken: cancellationToken), cancellationToken);
 
-    private sealed record Spent(long Cost);
+    /// <summary>A derived context does not share the cost of its parent, because several can run at the same time.</summary>
+    private static Cost CostOf(RequestContext c)
+    {
+        if (c.Features.Get<Cost>() is not { } cost || cost.Context != c)
+            c.Features.Set(cost = new Cost(c));
+        return cost;
+    }
+
+    private sealed class Cost(RequestContext context)
+    {
+        public RequestContext Context => context;
+
+        public long Value { get; set; }
+    }
 }

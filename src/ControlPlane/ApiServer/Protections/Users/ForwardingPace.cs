@@ -16,10 +16,14 @@ internal sealed class ForwardingPace(TimeProvider time)
         InKubernetes = "Only priority and fairness limits requests.",
     };
 
-    private readonly KeyedRate<string> _starts = new(Starts, PerSecond, TimeSpan.FromSeconds(1) / PerSecond, time);
+    /// <summary>Each start takes a turn for a second. A token bucket would allow twice as many in the first second.</summary>
+    private readonly KeyedConcurrency _starts = new(Starts);
 
-    public Task WaitAsync(UserInfo user, CancellationToken cancellationToken) =>
-        user.InGroup(UserInfo.Masters) || Callers.IsControlPlane(user)
-            ? Task.CompletedTask
-            : _starts.WaitAsync(Callers.KeyOf(user), cancellationToken).AsTask();
+    public async Task WaitAsync(UserInfo user, CancellationToken cancellationToken)
+    {
+        if (user.InGroup(UserInfo.Masters) || Callers.IsControlPlane(user))
+            return;
+        IDisposable start = await _starts.EnterAsync(Callers.KeyOf(user), cancellationToken);
+        _ = Task.Delay(TimeSpan.FromSeconds(1), time, CancellationToken.None).ContinueWith(_ => start.Dispose(), TaskScheduler.Default);
+    }
 }

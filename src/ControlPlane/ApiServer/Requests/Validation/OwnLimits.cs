@@ -58,6 +58,12 @@ public static class OwnLimits
         InKubernetes = NoLimit,
     };
 
+    public static readonly Limit LabelKeys = new("match-label-keys", 100, "keys")
+    {
+        Rule = "The matchLabelKeys, and the mismatchLabelKeys, of an affinity term or a spread constraint. More get 422.",
+        InKubernetes = NoLimit,
+    };
+
     public static readonly Limit ServicePorts = new("ports-per-service", 1000, "ports")
     {
         Rule = "Each port needs several packet filter rules on every node. More get 422.",

@@ -23,7 +23,12 @@ public static class ObjectMetaValidator
     /// <param name="nameRule">The kind's rule for names, one of <see cref="NameRules"/>.</param>
     /// <param name="anyFinalizer">Finalizers need no domain, as in definitions and custom resources.</param>
     public static IEnumerable<FieldError> Validate(JsonObject obj, bool namespaced, Func<string, string?> nameRule,
-        bool anyFinalizer = false)
+        bool anyFinalizer = false) => Validate(obj, namespaced, nameRule, anyFinalizer, limitsOwners: true);
+
+    /// <summary>As above.</summary>
+    /// <param name="limitsOwners">False to allow any number and length of owner references, as Kubernetes does.</param>
+    public static IEnumerable<FieldError> Validate(JsonObject obj, bool namespaced, Func<string, string?> nameRule,
+        bool anyFinalizer, bool limitsOwners)
     {
         var path = FieldPath.Of("metadata");
         if (obj["metadata"] is not JsonObject meta)
@@ -32,7 +37,8 @@ public static class ObjectMetaValidator
             yield break;
         }
 
-        foreach (var e in Names(meta, namespaced, nameRule, path).Concat(AllButNames(meta, path, anyFinalizer))) yield return e;
+        foreach (var e in Names(meta, namespaced, nameRule, path).Concat(AllButNames(meta, path, anyFinalizer, limitsOwners)))
+            yield return e;
     }
 
     /// <summary>Checks the type and the metadata of an object inside a custom resource. It needs no name.</summary>
@@ -52,11 +58,11 @@ public static class ObjectMetaValidator
         foreach (var e in AllButNames(meta, path, anyFinalizer: true)) yield return e;
     }
 
-    private static IEnumerable<FieldError> AllButNames(JsonObject meta, FieldPath path, bool anyFinalizer)
+    private static IEnumerable<FieldError> AllButNames(JsonObject meta, FieldPath path, bool anyFinalizer, bool limitsOwners = true)
     {
         foreach (var e in Labels(meta["labels"] as JsonObject, path.Child("labels"))) yield return e;
         foreach (var e in Annotations(meta["annotations"] as JsonObject, path.Child("annotations"))) yield return e;
-        foreach (var e in Owners(meta["ownerReferences"] as JsonArray, path.Child("ownerReferences"))) yield return e;
+        foreach (var e in Owners(meta["ownerReferences"] as JsonArray, path.Child("ownerReferences"), limitsOwners)) yield return e;
         foreach (var e in Finalizers(meta["finalizers"] as JsonArray, path.Child("finalizers"), anyFinalizer)) yield return e;
         if (meta["generation"] is { } g && Int(g) < 0)
             yield return FieldError.Invalid(path.Child("generation"), Int(g), "must be greater than or equal to 0");
@@ -130,9 +136,9 @@ public static class ObjectMetaValidator
         if (size > AnnotationsMax) yield return FieldError.TooLong(path, AnnotationsMax);
     }
 
-    private static IEnumerable<FieldError> Owners(JsonArray? owners, FieldPath path)
+    private static IEnumerable<FieldError> Owners(JsonArray? owners, FieldPath path, bool isLimited)
     {
-        if (owners?.Count > OwnersMax)
+        if (isLimited && owners?.Count > OwnersMax)
         {
             yield return FieldError.TooMany(path, owners.Count, OwnersMax);
             yield break;
@@ -147,7 +153,8 @@ public static class ObjectMetaValidator
                 if (Text(owner, field).Length == 0)
                     yield return FieldError.Invalid(path.Child(field), "",
                         field == "apiVersion" ? "version must not be empty" : "must not be empty");
-                if (Text(owner, field).Length > OwnerFieldMax) yield return FieldError.TooLong(path.Child(field), OwnerFieldMax);
+                if (isLimited && Text(owner, field).Length > OwnerFieldMax)
+                    yield return FieldError.TooLong(path.Child(field), OwnerFieldMax);
             }
 
             if (Text(owner, "kind") == "Event" && Text(owner, "apiVersion") == "v1")

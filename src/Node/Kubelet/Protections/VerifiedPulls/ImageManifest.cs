@@ -53,7 +53,11 @@ public sealed record ImageManifest(byte[] Config, IReadOnlyList<Layer> Layers)
         var (entries, diffIds) = (manifest["layers"].Items, ImageJson.Parse(config)["rootfs"]["diff_ids"].Items);
         if (entries.Length != diffIds.Length) throw new InvalidDataException("mismatched image rootfs and manifest layers");
         if (entries.Length is 0 or > ContainerdSnapshots.MaxLayers)
-            throw new InvalidDataException(LayerCount.Refuse($"an image must have between 1 and {LayerCount.Max} layers"));
+        {
+            var problem = $"an image must have between 1 and {LayerCount.Max} layers";
+            throw new InvalidDataException(entries.Length == 0 ? problem : LayerCount.Refuse(problem));
+        }
+
         var layers = new List<Layer>();
         foreach (var (entry, diffId) in entries.Zip(diffIds))
         {
