@@ -55,6 +55,30 @@ public sealed class DeleteCollectionTests
         Assert.Equal(left, (await server.GetAsync("/api/v1/namespaces/default/configmaps")).Names.Count());
     }
 
+    [Fact]
+    public async Task AdmissionSeesARequestWithoutAName()
+    {
+        const string Admission = "/apis/admissionregistration.k8s.io/v1", ConfigMaps = "/api/v1/namespaces/default/configmaps";
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync();
+        await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
+        await server.CreateConfigMapAsync("a");
+        await server.SendAsync(HttpMethod.Post, $"{Admission}/validatingadmissionpolicies", JsonNode.Parse("""
+            {"metadata":{"name":"p"},"spec":{
+             "matchConstraints":{"resourceRules":[
+              {"apiGroups":[""],"apiVersions":["v1"],"operations":["DELETE"],"resources":["configmaps"]}]},
+             "validations":[{"expression":"has(request.name)","messageExpression":"'not with ' + oldObject.metadata.name"}]}}
+            """));
+        await server.SendAsync(HttpMethod.Post, $"{Admission}/validatingadmissionpolicybindings",
+            JsonNode.Parse("""{"metadata":{"name":"b"},"spec":{"policyName":"p","validationActions":["Deny"]}}"""));
+        await server.GetAsync($"{Admission}/validatingadmissionpolicybindings"); // waits for the cache that admission reads
+
+        Answer refused = await server.SendAsync(HttpMethod.Delete, ConfigMaps);
+
+        Assert.EndsWith("denied request: not with a", (string?)refused.Body["message"], StringComparison.Ordinal);
+        Assert.Equal(200, (await server.SendAsync(HttpMethod.Delete, $"{ConfigMaps}/a")).Code);
+        Assert.Equal(403, (await server.SendAsync(HttpMethod.Delete, "/apis/scheduling.k8s.io/v1/priorityclasses")).Code);
+    }
+
     private static ApiRequest Request(StorageParts storage, ResourceDescriptor resource)
     {
         Assert.True(RequestInfo.TryParse("/api/v2/namespaces/default/configmaps", out RequestInfo info));

@@ -62,6 +62,43 @@ public sealed class OtherVersionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Nobody_owns_the_replicas_after_an_update_of_the_scale_to_zero()
+    {
+        const string Owned = $$"""{"apiVersion":"example.com/v1","kind":"App","metadata":{"name":"a"},"spec":{{Spec}}}""";
+        await DefineAndCreateAsync();
+
+        await SendAsync(HttpMethod.Patch, $"{App}/scale", Scale(0), Merge);
+        await SendAsync(HttpMethod.Patch, $"{App}?fieldManager=owner", Owned, Apply);
+        Assert.Equal((1, "i"), await ReadAsync());
+
+        await SendAsync(HttpMethod.Patch, $"{App}/scale", Scale(2), Merge);
+        Assert.Equal(409, (await _server.SendAsync(HttpMethod.Patch, $"{App}?fieldManager=owner", JsonNode.Parse(Owned), Apply)).Code);
+
+        await SendAsync(HttpMethod.Patch, $"{App}?fieldManager=owner", """{"spec":{"replicas":0}}""", Merge);
+        Assert.Equal(409, (await _server.SendAsync(HttpMethod.Patch, $"{App}/scale?fieldManager=s", JsonNode.Parse(Scale(0)), Apply)).Code);
+    }
+
+    [Fact]
+    public async Task Fields_that_the_storage_version_lacks_are_dropped_unless_the_stored_object_has_them()
+    {
+        await DefineAndCreateAsync(onlyInV2: ""","zone":{"type":"string","default":"a"}""");
+        Assert.Equal("{}", (await _server.GetAsync(AppV2)).Body["spec"]!.ToJsonString());
+
+        Answer created = await SendAsync(HttpMethod.Post, AppV2[..^2],
+            """{"apiVersion":"example.com/v2","kind":"App","metadata":{"name":"b"},"spec":{"size":2}}""");
+        Answer patched = await SendAsync(HttpMethod.Patch, AppV2, """{"spec":{"size":2}}""", Merge);
+        Assert.Equal(("{}", "{}"), (created.Body["spec"]!.ToJsonString(), patched.Body["spec"]!.ToJsonString()));
+
+        JsonNode app = (await _server.GetAsync(App)).Body;
+        app["spec"] = JsonNode.Parse("""{"size":3,"zone":"b"}""");
+        await StoreAsync(app);
+        Assert.Equal(app["spec"]!.ToJsonString(), (await _server.GetAsync(AppV2)).Body["spec"]!.ToJsonString());
+        Assert.Equal(3, (int?)(await _server.GetAsync(AppV2[..^2])).Body["items"]![0]!["spec"]!["size"]);
+        Answer labelled = await SendAsync(HttpMethod.Patch, AppV2, """{"metadata":{"labels":{"a":"b"}}}""", Merge);
+        Assert.Equal(app["spec"]!.ToJsonString(), labelled.Body["spec"]!.ToJsonString());
+    }
+
+    [Fact]
     public async Task A_policy_for_another_version_keeps_the_fields_that_it_does_not_know()
     {
         await DefineAndCreateAsync();
@@ -128,15 +165,10 @@ public sealed class OtherVersionTests : IAsyncLifetime
         await DefineAndCreateAsync(conversion: AbsentWebhook);
         if (isMutated) await LabelByPolicyAsync("v1");
         JsonNode app = (await _server.GetAsync(App)).Body;
-        app["metadata"]!.AsObject().Remove("resourceVersion");
         app["spec"]!["free"] = JsonNode.Parse(isWide
             ? $"[{string.Join(',', Enumerable.Repeat(0, 200_000))}]"
             : new string('[', ApiLimits.ObjectDepth - 1) + new string(']', ApiLimits.ObjectDepth - 1), default, ApiJson.ReadingDocuments);
-        await new KV.KVClient(_etcd.Channel).PutAsync(new PutRequest
-        {
-            Key = ByteString.CopyFromUtf8("/registry/example.com/apps/default/a"),
-            Value = ByteString.CopyFromUtf8(app.ToJsonString()),
-        });
+        await StoreAsync(app);
 
         app = (await _server.GetAsync(App)).Body;
         if (isWide) app["spec"]!.AsObject().Remove("image");
@@ -147,6 +179,16 @@ public sealed class OtherVersionTests : IAsyncLifetime
 
     private static string Scale(int replicas) =>
         $$$"""{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"a"},"spec":{"replicas":{{{replicas}}}}}""";
+
+    private async Task StoreAsync(JsonNode app)
+    {
+        app["metadata"]!.AsObject().Remove("resourceVersion");
+        await new KV.KVClient(_etcd.Channel).PutAsync(new PutRequest
+        {
+            Key = ByteString.CopyFromUtf8("/registry/example.com/apps/default/a"),
+            Value = ByteString.CopyFromUtf8(app.ToJsonString()),
+        });
+    }
 
     private async Task<(int? Replicas, string? Image)> ReadAsync()
     {
@@ -168,12 +210,12 @@ public sealed class OtherVersionTests : IAsyncLifetime
         await _server.GetAsync($"{Admission}/mutatingadmissionpolicybindings"); // waits for the cache that admission reads
     }
 
-    private async Task DefineAndCreateAsync(string mapType = "granular", string conversion = "null")
+    private async Task DefineAndCreateAsync(string mapType = "granular", string conversion = "null", string onlyInV2 = "")
     {
         await SendAsync(HttpMethod.Post, Definitions, $$$"""
             {"metadata":{"name":"apps.example.com"},"spec":{"group":"example.com","scope":"Namespaced",
              "names":{"plural":"apps","kind":"App"},"conversion":{{{conversion}}},
-             "versions":[{{{Version("v1", "replicas", OnlyInV1)}}},{{{Version("v2", "size", "")}}}]}}
+             "versions":[{{{Version("v1", "replicas", OnlyInV1)}}},{{{Version("v2", "size", onlyInV2)}}}]}}
             """);
         await foreach (var (_, definition) in _server.WatchAsync($"{Definitions}?watch=true&timeoutSeconds=60"))
         {

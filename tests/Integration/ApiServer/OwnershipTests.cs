@@ -28,6 +28,28 @@ public sealed class OwnershipTests
     }
 
     [Fact]
+    public async Task APodKeepsTheFieldOfADisabledFeatureOnlyIfItIsStoredWithIt()
+    {
+        const string Group = """{"spec":{"schedulingGroup":{"podGroupName":"g"}}}""", Merge = "application/merge-patch+json";
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync();
+        await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
+        await server.SendAsync(HttpMethod.Post, $"{Namespace}/serviceaccounts", JsonNode.Parse("""{"metadata":{"name":"default"}}"""));
+        await server.SendAsync(HttpMethod.Post, $"{Namespace}/pods", JsonNode.Parse("""
+            {"metadata":{"name":"p"},"spec":{"schedulingGroup":{"podGroupName":"g"},"containers":[{"name":"c","image":"i"}]}}
+            """));
+        JsonObject pod = (await server.SendAsync(HttpMethod.Patch, $"{Namespace}/pods/p", JsonNode.Parse(Group), Merge)).Body;
+        Assert.Equal((1, null), ((int?)pod["metadata"]!["generation"], pod["spec"]!["schedulingGroup"]));
+
+        pod["spec"]!["schedulingGroup"] = new JsonObject { ["podGroupName"] = "g" };
+        (await Etcdctl.RunAsync([$"--endpoints={etcd.Address}", "put", "/registry/pods/default/p", pod.ToJsonString()])).Require();
+        Answer read = await server.GetAsync($"{Namespace}/pods/p");
+        Answer labelled = await server.SendAsync(HttpMethod.Patch, $"{Namespace}/pods/p",
+            JsonNode.Parse("""{"metadata":{"labels":{"a":"b"}}}"""), Merge);
+
+        Assert.All([read, labelled], answer => Assert.Equal("g", (string?)answer.Body["spec"]!["schedulingGroup"]?["podGroupName"]));
+    }
+
+    [Fact]
     public async Task OwnersAreLimitedToTenUpdatersAndNeverMakeAnObjectTooLarge()
     {
         await using EtcdProcess etcd = await EtcdProcess.StartAsync();

@@ -47,7 +47,8 @@ public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
     public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         if (!attributes.Is(Group, "priorityclasses")) return;
-        if (attributes.Operation == AdmissionOperation.Delete && SystemClasses.ContainsKey(attributes.Name))
+        if (attributes.Operation == AdmissionOperation.Delete
+            && SystemClasses.ContainsKey(attributes.OldObject?.Metadata.Name ?? attributes.Name))
             throw attributes.Forbidden("this is a system priority class and cannot be deleted");
         if (attributes.Object?.As<PriorityClass>() is not { GlobalDefault: true } added) return;
         var other = await DefaultAsync(attributes, cancellationToken);

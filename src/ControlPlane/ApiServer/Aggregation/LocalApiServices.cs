@@ -33,7 +33,7 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
     private static Dictionary<string, APIService> Wanted(ObjectSnapshot definitions)
     {
         IEnumerable<(string Group, string Version)> custom = KnownDefinition.All(definitions)
-            .Where(d => d.Object.Status.Has(DefinitionStatus.Established) && !DefinitionServing.IsBuiltIn(d))
+            .Where(d => d.Object.Status.IsServed() && !DefinitionServing.IsBuiltIn(d))
             .SelectMany(d => d.Spec.Versions.Where(v => v.Served).Select(v => (d.Spec.Group, v.Name)));
         return ResourceTable.All.Select(r => (r.Group, r.Version)).Distinct().Select(v => Of(v.Group, v.Version, "onstart"))
             .Concat(custom.Distinct().Select(v => Of(v.Group, v.Version, "true")))

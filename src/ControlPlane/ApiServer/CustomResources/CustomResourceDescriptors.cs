@@ -36,18 +36,22 @@ internal static class CustomResourceDescriptors
         ResourceDescriptor Describe(CustomResourceDefinitionVersion version, IReadOnlyList<ResourceDescriptor> others)
         {
             ResourceType type = types[$"{spec.Group}/{version.Name}"];
-            return Of(definition, type, version, FormOf(type, types, storedVersion, converter), others);
+            var strategy = new CustomResourceStrategy(definition.Metadata!, type, Selectable.Of([.. type.SelectableFields]))
+            {
+                OtherStorageVersion = converter is null && !version.Storage ? types[storedVersion] : null,
+            };
+            return Of(definition, type, version, strategy, FormOf(type, types, storedVersion, converter), others);
         }
     }
 
     private static ResourceDescriptor Of(
-        CustomResourceDefinition definition, ResourceType type, CustomResourceDefinitionVersion version, StoredForm form,
-        IReadOnlyList<ResourceDescriptor> unserved)
+        CustomResourceDefinition definition, ResourceType type, CustomResourceDefinitionVersion version, CustomResourceStrategy strategy,
+        StoredForm form, IReadOnlyList<ResourceDescriptor> unserved)
     {
         return new ResourceDescriptor
         {
             Type = type,
-            Strategy = new CustomResourceStrategy(definition.Metadata!, type, Selectable.Of([.. type.SelectableFields])),
+            Strategy = strategy,
             Printer = new CustomResourceTable(version.AdditionalPrinterColumns),
             Scale = version.Subresources?.Scale is { } scale ? PathsOf(scale, definition.Spec!) : new ScalePaths(),
             StatusKeepsMetadata = true,
@@ -64,7 +68,7 @@ internal static class CustomResourceDescriptors
         return $"{type.ApiVersion} {type.Kind} is deprecated{(isNewer ? $"; use {type.Group}/{best} {type.Kind}" : "")}";
     }
 
-    /// <summary>An object gets the defaults of the version in which it is stored before it is converted.</summary>
+    /// <summary>An object that is read gets the defaults of the version in which it is stored, and of no other.</summary>
     private static StoredForm FormOf(
         ResourceType type, Dictionary<string, ResourceType> types, string storedVersion, WebhookConverter? converter)
     {
@@ -75,6 +79,7 @@ internal static class CustomResourceDescriptors
             {
                 Version = storedVersion,
                 Converter = converter,
+                FromConverted = obj => Pruned(obj, type),
                 ServedVersions = [.. types.Values.Where(t => t.Verbs.Count > 0).Select(t => t.ApiVersion)],
                 SchemaOf = version => types.GetValueOrDefault(version)?.Schema,
             };
@@ -83,9 +88,13 @@ internal static class CustomResourceDescriptors
 
         JsonObject ReadWithoutWebhook(JsonObject obj)
         {
-            if (VersionOf(obj) is { } own && !ReferenceEquals(own, type))
+            ResourceType? own = VersionOf(obj);
+            if (ReferenceEquals(own, type))
+                return Read(obj, type);
+            // Unlike Kubernetes, does not prune with the object's own version: it may be stored with fields that only others have.
+            if (own is not null)
                 ExpensiveSchemas.Default(obj, own.Schema!);
-            return Read(obj, type);
+            return Pruned(obj, type);
         }
     }
 
@@ -129,13 +138,19 @@ internal static class CustomResourceDescriptors
             .ToDictionary(v => $"{spec.Group}/{v.Name}", v => Steps(v.Subresources!.Scale!.SpecReplicasPath), StringComparer.Ordinal),
     };
 
-    private static string[] Steps(string path) => path.Split('.', StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>As in Kubernetes, only dots have a meaning: an index is part of a name.</summary>
+    private static string[] Steps(string path) => path.Split('.')[1..];
 
     /// <summary>Objects may have been written under an earlier schema.</summary>
     private static JsonObject Read(JsonObject obj, ResourceType type)
     {
+        // A default may have unknown members in the metadata of an embedded resource.
+        return ExpensiveSchemas.Default(Pruned(obj, type), type.Schema!) ? Pruned(obj, type) : obj;
+    }
+
+    private static JsonObject Pruned(JsonObject obj, ResourceType type)
+    {
         Pruner.Prune(obj, type.Schema!);
-        ExpensiveSchemas.Default(obj, type.Schema!);
         return With(obj, type.ApiVersion);
     }
 

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 
@@ -28,6 +29,9 @@ public sealed class CustomResourceStrategy(
     private readonly Lazy<RuleTree?> _rules = new(() => RuleTree.Build(type.Schema!, FieldPath.Root, []));
 
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = fields;
+
+    /// <summary>The storage version, unless it is this version or a webhook converts to it.</summary>
+    public ResourceType? OtherStorageVersion { get; init; }
 
     public override bool TracksGeneration => true;
 
@@ -70,6 +74,14 @@ public sealed class CustomResourceStrategy(
         // Without the subresource, status is a member like any other.
         if (obj.Metadata.Generation == old.Metadata.Generation && !JsonNode.DeepEquals(obj.Document[Status], old.Document[Status]))
             obj.Metadata.Generation++;
+    }
+
+    /// <summary>Removes the fields that the storage version lacks. Unlike Kubernetes, an object that is stored with such fields keeps
+    /// them, so that an update loses no data.</summary>
+    public override void PrepareForStorage(ApiObject obj, ApiObject? old)
+    {
+        if (OtherStorageVersion?.Schema is { } schema && (old is null || Pruner.Prune(old.Document.DeepClone(), schema) == 0))
+            Pruner.Prune(obj.Edit(), schema);
     }
 
     public override IEnumerable<FieldError> Validate(RequestContext c, ApiObject obj) =>

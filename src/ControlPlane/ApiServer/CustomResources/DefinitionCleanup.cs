@@ -72,7 +72,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
     {
         int left = 0;
         string? failure = null;
-        if (definition.Object.Status.Has(DefinitionStatus.Established) && !DefinitionServing.IsBuiltIn(definition))
+        if (definition.Object.Status.IsServed() && !DefinitionServing.IsBuiltIn(definition))
         {
             if (serving.Find(definition) is not { } resource)
                 return false; // there may be objects

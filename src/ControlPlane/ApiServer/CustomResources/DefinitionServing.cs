@@ -30,7 +30,7 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
             if (definitions.LastChange < _applied || (definitions.LastChange == _applied && definitions.Unreadable.Count >= _unreadable))
                 return;
             var next = definitions.Readable.Range().Select(KnownDefinition.Of).OfType<KnownDefinition>()
-                .Where(d => d.Object.Status.Has(DefinitionStatus.Established))
+                .Where(d => d.Object.Status.IsServed())
                 .ToDictionary(d => d.Name, Update, StringComparer.Ordinal);
             foreach (var (name, entry) in _entries.Where(e => definitions.Unreadable.Find(e.Key) is not null))
                 next[name] = entry; // it cannot be decrypted, but it has not been deleted

@@ -28,10 +28,12 @@ public sealed partial class ObjectRegistry
         }),
         WriteStep.Of("strategy and validation", w =>
         {
+            w.Context.Resource.Strategy.DropDisabledFields(w.Incoming, null);
             w.Context.Resource.Strategy.PrepareForCreate(w.Context, w.Incoming);
             DocumentRules.ValidateCreate(w.Context, w.Incoming);
         }),
         new("validating admission", AdmitAsync),
+        WriteStep.Of("fields of the storage version", w => w.Context.Resource.Strategy.PrepareForStorage(w.Incoming, w.Old)),
         new(WriteStep.Storage, async w =>
         {
             w.IsStored = null;

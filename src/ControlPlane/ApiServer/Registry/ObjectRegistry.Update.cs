@@ -24,6 +24,7 @@ public sealed partial class ObjectRegistry
         }),
         new("validating admission", AdmitAsync),
         WriteStep.Of("owners of the result", SettleOwners),
+        WriteStep.Of("fields of the storage version", w => w.Context.Resource.Strategy.PrepareForStorage(w.Incoming, w.Old)),
         new(WriteStep.Storage, async w =>
         {
             w.IsStored = null;
@@ -147,6 +148,7 @@ public sealed partial class ObjectRegistry
     {
         if (request.Raw)
             return;
+        c.Resource.Strategy.DropDisabledFields(obj, old);
         if (c.Subresource.Length == 0)
             c.Resource.Strategy.PrepareForUpdate(c, obj, old);
         else

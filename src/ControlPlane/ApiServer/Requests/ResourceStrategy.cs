@@ -10,8 +10,9 @@ namespace MiniKube.ControlPlane.ApiServer.Requests;
 /// <summary>What a kind does that a schema cannot express. Stateless and shared by all requests. The defaults fit a kind without special
 /// behaviour; a kind overrides what differs. Objects belong to the request, except <c>old</c>, which must never be changed.</summary>
 /// <remarks>Order on create: <see cref="CreateStatus"/>, the defaults of the schema and <see cref="Default"/>, mutating admission, both
-/// defaults again, <see cref="BeginCreateAsync"/>, <see cref="PrepareForCreate"/>, validation of metadata and schema,
-/// <see cref="Validate"/>, validating admission, write. On update likewise, with the old object.</remarks>
+/// defaults again, <see cref="BeginCreateAsync"/>, <see cref="DropDisabledFields"/>, <see cref="PrepareForCreate"/>, validation of metadata
+/// and schema, <see cref="Validate"/>, validating admission, <see cref="PrepareForStorage"/>, write. On update likewise, with the old
+/// object.</remarks>
 public class ResourceStrategy
 {
     /// <summary>
@@ -52,6 +53,18 @@ public class ResourceStrategy
 
     /// <summary>The status that a new object is given in place of what the client sent; null keeps that.</summary>
     public virtual JsonObject? CreateStatus(RequestContext c) => c.Resource.Subresource("status") is null ? null : [];
+
+    /// <summary>Drops the fields of features that Kubernetes disables by default, unless the stored object uses them.</summary>
+    /// <param name="old">Null for a new object.</param>
+    public virtual void DropDisabledFields(ApiObject obj, ApiObject? old)
+    {
+    }
+
+    /// <summary>Removes what cannot be stored from an object that has passed validation and admission.</summary>
+    /// <param name="old">Null for a new object.</param>
+    public virtual void PrepareForStorage(ApiObject obj, ApiObject? old)
+    {
+    }
 
     /// <summary>Fills in what follows from the complete object.</summary>
     public virtual void PrepareForCreate(RequestContext c, ApiObject obj)

@@ -11,6 +11,9 @@ public sealed record StoredForm(string StoragePrefix, Func<JsonObject, JsonObjec
     /// objects, and caches keep the stored version. See <c>VersionConversion</c>.</summary>
     public IVersionConverter? Converter { get; init; }
 
+    /// <summary>With a webhook: prunes an object that it has converted. As in Kubernetes, the object gets no defaults.</summary>
+    public Func<JsonObject, JsonObject> FromConverted { get; init; } = static obj => obj;
+
     /// <summary>The apiVersion in which objects are written. Null if it is that of the resource, and cannot change.</summary>
     public string? Version { get; init; }
 

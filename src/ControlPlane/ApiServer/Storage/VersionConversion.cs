@@ -174,7 +174,8 @@ public static class VersionConversion
             document = await ConvertAsync(converter, document, to.GroupVersion, memory, cancellationToken);
         if (to.IsCustom) // it may have more defaults than the version for which the request got its seats
             memory?.Hold(ObjectWeight.Of(bytes: 0, JsonExtent.Of(document).Values * to.Schema.DefaultGrowth / from.Schema.DefaultGrowth));
-        document = to.StoredAs?.FromStored(document) ?? document;
+        if (to.StoredAs is { } target)
+            document = target.Converter is null ? target.FromStored(document) : target.FromConverted(document);
         memory?.Hold(ObjectWeight.Of(JsonExtent.Of(document)));
         return new ApiObject(document);
     }
@@ -293,7 +294,7 @@ public static class VersionConversion
 
     private static StoredObject Served(ResourceDescriptor resource, StoredObject obj, JsonObject converted)
     {
-        var served = new ApiObject(resource.StoredAs!.FromStored(converted));
+        var served = new ApiObject(resource.StoredAs!.FromConverted(converted));
         return new StoredObject
         {
             Key = obj.Key,

@@ -7,7 +7,8 @@ namespace MiniKube.Machinery.Api.Schema;
 /// of embedded resources: as in Kubernetes, malformed members are removed there, because no patch of the object could be decoded.</summary>
 public static class Pruner
 {
-    /// <summary>How many unknown members were removed. Members that are null but not nullable are removed too, as in a request.</summary>
+    /// <summary>How many unknown members were removed. Also removed, but not counted, are members that are null but not nullable,
+    /// and unknown members in the metadata of an embedded resource.</summary>
     public static int Prune(JsonNode? node, SchemaNode schema) => (node, schema.Shape) switch
     {
         (JsonObject obj, SchemaType.Object) => PruneObject(obj, schema),
@@ -56,7 +57,7 @@ public static class Pruner
         }
         // A patched object is decoded too. Any difference would count as a change, and be validated.
         embedded["metadata"] = decoded.Object;
-        return dropped + members - metadata.Count + decoded.Problems.Count;
+        return dropped + members - metadata.Count;
     }
 
     private static Decoded? TryDecode(JsonObject obj, SchemaNode schema)

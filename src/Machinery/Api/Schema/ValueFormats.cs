@@ -36,7 +36,7 @@ public static partial class ValueFormats
         "date" => DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _),
         "duration" => Duration.IsMatch(text) || WordDuration.TryParse(text, out _),
         "byte" => text.Length > 0 && Base64.IsValid(text) && !text.AsSpan().ContainsAny(" \t\r\n"),
-        "ipv4" => IPAddress.TryParse(text, out var v4) && v4.ToString() == text && !text.Contains(':', StringComparison.Ordinal),
+        "ipv4" => text.Contains('.', StringComparison.Ordinal) && IsLenientAddress(text),
         "ipv6" => text.Contains(':', StringComparison.Ordinal) && !text.AsSpan().ContainsAny('%', '[') && IPAddress.TryParse(text, out _),
         "cidr" => IsNetwork(text),
         "uuid" or "uuid3" or "uuid4" or "uuid5" => Uuid().IsMatch(text) && text.Replace("-", "", StringComparison.Ordinal) is var hex
@@ -90,10 +90,22 @@ public static partial class ValueFormats
     private static bool IsCardNumber(char[] digits) =>
         digits.Length is >= 13 and <= 16 && digits.Select((c, i) => (c - '0') * (1 + (i % 2))).Sum(n => n > 9 ? n - 9 : n) % 10 == 0;
 
+    /// <summary>An address of either family. As in Kubernetes, its numbers may have leading zeros.</summary>
+    private static bool IsLenientAddress(string text)
+    {
+        var plain = LeadingZeros().Replace(text, "");
+        return plain.Contains(':', StringComparison.Ordinal)
+            ? Fits(plain, "ipv6")
+            : IPAddress.TryParse(plain, out var v4) && v4.ToString() == plain;
+    }
+
+    [GeneratedRegex("(?<![0-9A-Fa-f])0+(?=[0-9A-Fa-f])")]
+    private static partial Regex LeadingZeros();
+
     private static bool IsNetwork(string text)
     {
         var slash = text.IndexOf('/', StringComparison.Ordinal);
-        return slash > 0 && char.IsAsciiDigit(text[^1]) && (Fits(text[..slash], "ipv4") || Fits(text[..slash], "ipv6"))
+        return slash > 0 && char.IsAsciiDigit(text[^1]) && IsLenientAddress(text[..slash])
             && int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var length)
             && length <= (text.Contains(':', StringComparison.Ordinal) ? 128 : 32);
     }

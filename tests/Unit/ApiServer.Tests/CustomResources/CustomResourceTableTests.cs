@@ -36,6 +36,18 @@ public sealed class CustomResourceTableTests
         Assert.Null(Row(json, string.Concat(Enumerable.Repeat("..a", 20)))[^1]);
     }
 
+    [Theory]
+    [InlineData(".l[1].t", """["b"]""")]
+    [InlineData(".l[+1].t", "[]")]
+    [InlineData(".l[?(@.on!=false)].t", """["b"]""")]
+    [InlineData(".l[?(@.on>false)].t", "[null]")]
+    public void A_path_has_the_cells_that_it_has_in_Kubernetes(string path, string cells)
+    {
+        JsonArray row = Row("""{"l":[{"t":"a","on":false},{"t":"b","on":true}]}""", path);
+        row.RemoveAt(0);
+        Assert.Equal(cells, row.ToJsonString());
+    }
+
     private static JsonArray Row(string json, params string[] paths)
     {
         using var row = new MemoryStream();

@@ -58,7 +58,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
         for (var i = 0; i < 2; i++)
         {
             var served = await _v2.ToServedAsync(stored, default);
-            Assert.Equal(["x:1:tcp", "y::tcp", "z:3:tcp"], served.Select(o => o.Parse()).Select(o => $"{o["host"]}:{o["port"]}:{o["mode"]}"));
+            Assert.Equal(["x:1:", "y::tcp", "z:3:"], served.Select(o => o.Parse()).Select(o => $"{o["host"]}:{o["port"]}:{o["mode"]}"));
             Assert.All(served, o => Assert.Equal("example.com/v2", (string)o.Parse()["apiVersion"]!));
         }
 
@@ -236,7 +236,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
     [Fact]
     public async Task A_list_ends_when_defaults_have_used_up_its_memory()
     {
-        var resource = _v2 with { StoredAs = _v2.StoredAs! with { FromStored = AddDefault } };
+        var resource = _v2 with { StoredAs = _v2.StoredAs! with { FromConverted = AddDefault } };
         StoredObject[] stored = [.. Enumerable.Range(0, 40).Select(i => Stored($"a{i}", "example.com/v1", "\"hostPort\":\"x:1\""))];
         var first = await resource.ToServedPrefixAsync(stored, default);
         Assert.Equal(stored[..32].Select(o => (o.Name, "x")), first.Select(o => (o.Name, o.Fields[0])));
@@ -273,7 +273,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
         return converted;
     };
 
-    /// <summary>Creates an object in v1. A policy for v2 removes its mode, and then copies the default of that to its port.</summary>
+    /// <summary>Creates an object in v1. A policy for v2 changes it, which adds the defaults, and then copies its mode to its port.</summary>
     private async Task<string> MutateAsync(string failurePolicy)
     {
         const string Group = "admissionregistration.k8s.io";
@@ -282,7 +282,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
         _objects.With(Group, "mutatingadmissionpolicies", $$"""
             {"metadata":{"name":"p"},"spec":{"failurePolicy":"{{failurePolicy}}","reinvocationPolicy":"Never",
              "matchConstraints":{"resourceRules":[{"apiGroups":["example.com"],"apiVersions":["v2"],"operations":["*"],"resources":["*"]}]},
-             "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":"[JSONPatch{op: 'remove', path: '/mode'}]"} },
+             "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":"[JSONPatch{op: 'add', path: '/port', value: '2'}]"} },
               {"patchType":"JSONPatch","jsonPatch":{"expression":"[JSONPatch{op: 'add', path: '/port', value: object.mode}]"} }]} }
             """);
         var write = new AdmissionAttributes

@@ -94,6 +94,49 @@ public sealed class AutoscalerAnnotationsTests
         Assert.Equal(expected, (string?)obj.Document["metadata"]!["annotations"]?["autoscaling.alpha.kubernetes.io/metrics"]);
     }
 
+    /// <summary>The annotations are those of kube-apiserver.</summary>
+    [Theory]
+    [InlineData("object", "'target':{'kind':'Service','name':'s'},'metricName':'m','targetValue':'0','averageValue':'1'",
+        "'describedObject':{'kind':'Service','name':'s'},'metric':{'name':'m'},'target':{'type':'AverageValue','averageValue':'1'}")]
+    [InlineData("object", "'target':{'kind':'Service','name':'s'},'metricName':'m','targetValue':'1'",
+        "'describedObject':{'kind':'Service','name':'s'},'metric':{'name':'m'},'target':{'type':'Value','value':'1'}")]
+    [InlineData("pods", "'metricName':'m','targetAverageValue':'2','selector':{'matchLabels':{'a':'b'}}",
+        "'metric':{'name':'m','selector':{'matchLabels':{'a':'b'}}},'target':{'type':'AverageValue','averageValue':'2'}")]
+    [InlineData("external", "'metricName':'m','metricSelector':{'matchLabels':{'a':'b'}},'targetValue':'3'",
+        "'metric':{'name':'m','selector':{'matchLabels':{'a':'b'}}},'target':{'type':'Value','value':'3'}")]
+    [InlineData("containerResource", "'name':'cpu','targetAverageUtilization':4,'container':'c'",
+        "'name':'cpu','container':'c','target':{'type':'Utilization','averageUtilization':4}")]
+    public void Metrics_have_the_form_of_v1_in_annotations(string source, string inV1, string inV2)
+    {
+        string Metrics(string members) => $"[{{'type':'T','{source}':{{{members}}}}}]".Replace('\'', '"');
+
+        JsonObject stored = HorizontalPodAutoscalerForm.ToV2(WithMetrics(Metrics(inV1)));
+        string annotation = Annotation(HorizontalPodAutoscalerForm.ToV1(stored), "metrics");
+
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Metrics(inV2)), stored["spec"]!["metrics"]), stored.ToJsonString());
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Metrics(inV1)), JsonNode.Parse(annotation)), annotation);
+    }
+
+    [Fact]
+    public void Behavior_and_current_metrics_have_the_form_of_v1_in_annotations()
+    {
+        const string Current = """[{"type":"Pods","pods":{"metricName":"m","currentAverageValue":"2"}}]""";
+        JsonObject obj = WithMetrics("[]");
+        JsonNode annotations = obj["metadata"]!["annotations"]!;
+        annotations["autoscaling.alpha.kubernetes.io/behavior"] = """{"ScaleUp":{"SelectPolicy":"Min","Tolerance":null}}""";
+        annotations["autoscaling.alpha.kubernetes.io/current-metrics"] = Current;
+
+        JsonObject stored = HorizontalPodAutoscalerForm.ToV2(obj), back = HorizontalPodAutoscalerForm.ToV1(stored);
+
+        Assert.Equal("Min", (string?)stored["spec"]!["behavior"]!["scaleUp"]!["selectPolicy"]);
+        Assert.Equal("2", (string?)stored["status"]!["currentMetrics"]![0]!["pods"]!["current"]!["averageValue"]);
+        Assert.Equal("""{"ScaleUp":{"SelectPolicy":"Min"}}""", Annotation(back, "behavior"));
+        Assert.Equal(Current, Annotation(back, "current-metrics"));
+    }
+
+    private static string Annotation(JsonObject obj, string name) =>
+        (string)obj["metadata"]!["annotations"]![$"autoscaling.alpha.kubernetes.io/{name}"]!;
+
     private static JsonObject WithMetrics(string metrics) => new()
     {
         ["apiVersion"] = "autoscaling/v1",

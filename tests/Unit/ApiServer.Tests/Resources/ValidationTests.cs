@@ -129,6 +129,8 @@ public sealed class ValidationTests
     [Theory]
     [InlineData("spec.host=a", true)]
     [InlineData("spec.host=b", false)]
+    [InlineData("status.podIPs=", true)]
+    [InlineData("status.podIPs=10.0.0.1", false)]
     public void Pods_can_be_selected_by_the_fields_that_Kubernetes_accepts(string selector, bool matches) => Assert.Equal(matches,
         new ObjectFilter(StoredObjects.Pods, "", Selector.Everything, FieldSelector.Parse(selector)).Matches(StoredObjects.Pod("p", "a")));
 

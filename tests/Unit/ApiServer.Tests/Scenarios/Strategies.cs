@@ -33,6 +33,7 @@ internal static class Strategies
         DocumentRules.Initialize(c, obj);
         DocumentRules.Default(c.Resource, obj);
         await c.Resource.Strategy.BeginCreateAsync(c, obj, CancellationToken.None);
+        c.Resource.Strategy.DropDisabledFields(obj, null);
         c.Resource.Strategy.PrepareForCreate(c, obj);
         return obj.Document;
     }
@@ -56,6 +57,7 @@ internal static class Strategies
         try
         {
             DocumentRules.Default(c.Resource, obj);
+            c.Resource.Strategy.DropDisabledFields(obj, old);
             if (c.Subresource.Length == 0)
             {
                 await c.Resource.Strategy.BeginUpdateAsync(c, obj, old, CancellationToken.None);

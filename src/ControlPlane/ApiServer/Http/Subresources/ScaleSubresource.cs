@@ -67,10 +67,14 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
         int? wanted = scale.As<Scale>().Spec?.Replicas;
         bool keepsReplicas = request.Context.IsApply && wanted is null;
         bool isChanged = !keepsReplicas && (wanted ?? 0) != (ScaleView.Of(obj, paths).Spec!.Replicas ?? 0);
+        // Zero is left out of a Scale. So in Kubernetes an apply of zero always adds the field, and an update to zero removes it.
+        isChanged |= request.Context.IsApply && wanted == 0;
         var ownership = new ScaleOwnership(registry.Fields.Write(request.Context), paths.SpecReplicasIn);
         JsonArray owners = request.Context.IsApply
             ? ownership.AfterApply(obj.Document, hasReplicas: !keepsReplicas, isChanged, query.Force == true)
             : ownership.AfterUpdate(obj.Document, isChanged);
+        if (isChanged && !request.Context.IsApply && wanted is null or 0)
+            owners.RemoveAll(owner => (string?)owner!["subresource"] == "scale");
         if (!keepsReplicas)
             ScaleView.Write(scale.As<Scale>(), obj, paths);
         FieldManager.Store(obj.Edit(), owners);

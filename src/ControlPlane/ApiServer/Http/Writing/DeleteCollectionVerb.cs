@@ -42,7 +42,8 @@ public sealed class DeleteCollectionVerb(ListVerb list, ObjectRegistry registry,
     {
         if (!failures.IsEmpty)
             return;
-        RequestContext one = request.Context.For("delete", obj.Namespace, obj.Name);
+        // As in Kubernetes, admission sees a request without a name. It finds the name in the old object.
+        RequestContext one = request.Context.For("delete", obj.Namespace, name: "");
         try
         {
             await registry.DeleteAsync(one, obj.Namespace, obj.Name, options, admission, stop);

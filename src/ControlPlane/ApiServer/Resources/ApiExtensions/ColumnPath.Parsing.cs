@@ -70,7 +70,7 @@ internal sealed partial class ColumnPath
         if (index is ['\'', .. var name, '\''] && !name.Contains('\''))
             return Parse("." + name)._steps;
         long?[] bounds = [.. (index == "*" ? ":" : index).Split(':').Select(Bound)];
-        if (bounds.Length > 3) throw new FormatException();
+        if (bounds.Length > 3 || index.Contains('+')) throw new FormatException();
         long start = bounds[0] ?? 0;
         return [Slice(start, bounds.Length > 1 ? bounds[1] : start == -1 ? null : start + 1, bounds.ElementAtOrDefault(2) ?? 1)];
 

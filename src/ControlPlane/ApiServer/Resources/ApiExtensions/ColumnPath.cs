@@ -95,6 +95,7 @@ internal sealed partial class ColumnPath
             bool? holds = right is null ? found?.Count > 0 : (found, right.Select(item, budget)) switch
             {
                 ([], _) or ([_], []) => false,
+                ([{ } a], _) when comparison is not ("==" or "!=") && a.GetValueKind() is JsonValueKind.True or JsonValueKind.False => null,
                 ([{ } a], [{ } b]) => Holds(comparison, Compare(a, b, budget)),
                 _ => null,
             };

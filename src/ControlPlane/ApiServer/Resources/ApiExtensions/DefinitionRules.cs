@@ -35,7 +35,7 @@ internal static class DefinitionRules
         CheckNames(names, errors);
         ConversionRules.Check(spec.Conversion, Spec.Child("conversion"), errors);
         if (old?.Spec is { } was)
-            CheckChange(spec, was, old.Status.Has(DefinitionStatus.Established), errors);
+            CheckChange(spec, was, old.Status.IsServed(), errors);
         CheckStoredVersions(definition, errors);
     }
 

@@ -10,6 +10,11 @@ public static class DefinitionStatus
     public const string Established = "Established";
     public const string NamesAccepted = "NamesAccepted";
     public const string Terminating = "Terminating";
+    public const string InvalidCaBundle = "InvalidCABundle";
+
+    /// <summary>As in Kubernetes, objects can be stored while only the caBundle keeps their definition from being established.</summary>
+    public static bool IsServed(this CustomResourceDefinitionStatus? status) =>
+        status?.Conditions?.Any(c => c.Type == Established && (c.Status == "True" || c.Reason == InvalidCaBundle)) == true;
 
     public static bool Has(this CustomResourceDefinitionStatus? status, string condition) =>
         status?.Conditions?.Any(c => c.Type == condition && c.Status == "True") == true;

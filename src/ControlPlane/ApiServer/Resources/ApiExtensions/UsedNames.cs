@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -76,9 +77,12 @@ internal sealed class UsedNames
             : definition.With(DefinitionStatus.NamesAccepted, true, "NoConflicts", "no conflicts found", now);
         if (definition.Status.Has(DefinitionStatus.Established))
             return definition; // objects may exist, so this is never taken back
-        return conflict is null
-            ? definition.With(DefinitionStatus.Established, true, "InitialNamesAccepted", "the initial names have been accepted", now)
-            : definition.With(DefinitionStatus.Established, false, "NotAccepted", "not all names are accepted", now);
+        if (conflict is not null && !definition.Status.IsServed())
+            return definition.With(DefinitionStatus.Established, false, "NotAccepted", "not all names are accepted", now);
+        return WebhookClientRules.IsBrokenBundle(definition.Spec!.Conversion?.Webhook?.ClientConfig?.CaBundle)
+            ? definition.With(DefinitionStatus.Established, false, DefinitionStatus.InvalidCaBundle,
+                "The conversion webhook CABundle is invalid", now)
+            : definition.With(DefinitionStatus.Established, true, "InitialNamesAccepted", "the initial names have been accepted", now);
     }
 
     /// <returns>The reason and the names in use, or an empty string.</returns>

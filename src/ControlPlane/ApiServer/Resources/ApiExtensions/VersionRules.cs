@@ -95,8 +95,8 @@ internal static class VersionRules
     {
         if (text.Length == 0)
             errors.Required(path);
-        else if (SimplePathComplaint(text) is { } malformed)
-            errors.Invalid(path, text, malformed);
+        else if (text[0] != '.')
+            errors.Invalid(path, text, NoDot);
         else if (!Array.Exists(under, u => text.StartsWith(u, StringComparison.Ordinal)))
             errors.Invalid(path, text, complaint);
     }

@@ -28,6 +28,8 @@ public sealed class DeploymentStrategyRules : DefaultingStrategy<Deployment>
 
     public override bool TracksGeneration => true;
 
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>

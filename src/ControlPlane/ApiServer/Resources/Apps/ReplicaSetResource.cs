@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -25,6 +26,14 @@ public static class ReplicaSetResource
 public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
 {
     public override bool TracksGeneration => true;
+
+    /// <summary>Unlike Kubernetes, leaves the template of a replica set that has a controller. A deployment that is stored with such a
+    /// field would not recognize its new replica set, and create others without end.</summary>
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old)
+    {
+        if (obj.As<ReplicaSet>().ControllerRef is null)
+            DisabledPodFeatures.OfWorkload.Drop(obj, old);
+    }
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 

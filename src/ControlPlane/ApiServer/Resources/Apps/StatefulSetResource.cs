@@ -34,6 +34,8 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 
     public override bool TracksGeneration => true;
 
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
     {
         StatefulSetSpec? spec = obj.As<StatefulSet>().Spec;

@@ -58,10 +58,11 @@ public static class HorizontalPodAutoscalerForm
         IReadOnlyDictionary<string, string> annotations = obj.Annotations;
         (string Name, string? Text)[] normalized =
         [
-            (Metrics, Text(OtherMetrics(annotations))),
+            (Metrics, Text("metrics", OtherMetrics(annotations))),
             (Behavior, Text(Parse<HorizontalPodAutoscalerSpec>(annotations, Behavior, "behavior")?.Behavior)),
-            (CurrentMetrics, Text(Parse<HorizontalPodAutoscalerStatus>(annotations, CurrentMetrics, "currentMetrics")?.CurrentMetrics)),
-            (Conditions, Text(Parse<HorizontalPodAutoscalerStatus>(annotations, Conditions, "conditions")?.Conditions)),
+            (CurrentMetrics, Text("currentMetrics",
+                Parse<HorizontalPodAutoscalerStatus>(annotations, CurrentMetrics, "currentMetrics")?.CurrentMetrics)),
+            (Conditions, Text("conditions", Parse<HorizontalPodAutoscalerStatus>(annotations, Conditions, "conditions")?.Conditions)),
         ];
         return Array.TrueForAll(normalized, a => a.Text == annotations.GetValueOrDefault(a.Name))
             ? obj
@@ -91,8 +92,9 @@ public static class HorizontalPodAutoscalerForm
             UnknownFields = obj.UnknownFields,
             Metadata = ChangeAnnotations(obj.Metadata,
             [
-                (Metrics, Text(metrics)), (Behavior, Text(obj.Spec?.Behavior)),
-                (CurrentMetrics, Text(obj.Status?.CurrentMetrics)), (Conditions, Text(obj.Status?.Conditions)),
+                (Metrics, Text("metrics", metrics)), (Behavior, Text(obj.Spec?.Behavior)),
+                (CurrentMetrics, Text("currentMetrics", obj.Status?.CurrentMetrics)),
+                (Conditions, Text("conditions", obj.Status?.Conditions)),
             ]),
             Spec = obj.Spec is null ? null : SpecToV1(obj.Spec, cpu),
             Status = obj.Status is null ? null : StatusToV1(obj.Status),
@@ -163,7 +165,7 @@ public static class HorizontalPodAutoscalerForm
         if (!annotations.TryGetValue(annotation, out string? text)) return null;
         try
         {
-            var partial = new JsonObject { [member] = JsonTree.Parse(Encoding.UTF8.GetBytes(text)) };
+            var partial = new JsonObject { [member] = AutoscalerAnnotations.ToV2(member, JsonTree.Parse(Encoding.UTF8.GetBytes(text))) };
             return ApiJson.FromDocument<T>(StrictDecoder.Decode(partial, SchemaRegistry.For<T>()).Object);
         }
         catch (Exception e) when (e is JsonException or DecodeException)
@@ -175,9 +177,13 @@ public static class HorizontalPodAutoscalerForm
     private static T? Retyped<T>(ApiRecord? record)
         where T : ApiRecord => record is null ? null : ApiJson.FromDocument<T>(ApiJson.ToDocument(record));
 
-    private static string? Text(ApiRecord? record) => record is null ? null : Encoding.UTF8.GetString(ApiJson.Serialize(record));
+    private static string? Text(HorizontalPodAutoscalerBehavior? behavior) =>
+        behavior is null ? null : AutoscalerAnnotations.ToV1("behavior", ApiJson.ToDocument(behavior))!.ToJsonString();
 
-    private static string? Text(IReadOnlyList<ApiRecord>? list) => list is null or [] ? null : $"[{string.Join(',', list.Select(Text))}]";
+    private static string? Text<T>(string member, IReadOnlyList<T>? list)
+        where T : ApiRecord => list is null or []
+        ? null
+        : AutoscalerAnnotations.ToV1(member, new JsonArray([.. list.Select(item => ApiJson.ToDocument(item))]))!.ToJsonString();
 
     /// <param name="changes">An annotation without a text is removed.</param>
     private static ObjectMeta? ChangeAnnotations(ObjectMeta? metadata, IEnumerable<(string Name, string? Text)> changes)

@@ -28,6 +28,8 @@ public sealed class CronJobStrategy : DefaultingStrategy<CronJob>
 
     public override bool TracksGeneration => true;
 
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfCronJob.Drop(obj, old);
+
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>

@@ -36,6 +36,8 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
             StringComparer.Ordinal)
         { ["status.successful"] = Selectable.Of("status.succeeded=0")["status.succeeded"] };
 
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)

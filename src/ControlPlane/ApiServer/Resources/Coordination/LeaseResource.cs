@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -17,9 +18,13 @@ public static class LeaseResource
 
 public sealed class LeaseStrategy : TypedStrategy<Lease>
 {
+    private static readonly DisabledFeature[] CoordinatedElection = [new("spec.strategy"), new("spec.preferredHolder")];
+
     public override bool AllowCreateOnUpdate => true;
 
     public override bool AllowUnconditionalUpdate => false;
+
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => Array.ForEach(CoordinatedElection, f => f.Drop(obj, old));
 
     protected override void Validate(RequestContext c, Lease obj, FieldErrors errors)
     {

@@ -42,10 +42,10 @@ public static class ClaimRules
             Source(source.ApiGroup, source.Kind, source.Name, path.Child("dataSource"), errors);
         if (spec.DataSourceRef is { } reference)
             Source(reference.ApiGroup, reference.Kind, reference.Name, path.Child("dataSourceRef"), errors);
-        // Kubernetes drops the whole reference unless an alpha feature is enabled, which would silently result in an empty volume.
-        if (spec.DataSourceRef?.Namespace is { Length: > 0 } ns)
-            errors.InvalidIfNew(path.Child("dataSourceRef").Child("namespace"), ns, "cross-namespace data sources are not supported");
-        if (spec is { DataSource: { } a, DataSourceRef: { } b } && (a.ApiGroup, a.Kind, a.Name) != (b.ApiGroup, b.Kind, b.Name))
+        errors.IfSet(path.Child("dataSourceRef").Child("namespace"), spec.DataSourceRef?.Namespace, NameRules.Dns1123Label);
+        if (spec is { DataSource: not null, DataSourceRef.Namespace.Length: > 0 })
+            errors.InvalidIfNew(path, new JsonObject(), "may not be specified when dataSourceRef.namespace is specified");
+        else if (spec is { DataSource: { } a, DataSourceRef: { } b } && (a.ApiGroup, a.Kind, a.Name) != (b.ApiGroup, b.Kind, b.Name))
             errors.Invalid(path, new JsonObject(), "must match dataSourceRef");
     }
 

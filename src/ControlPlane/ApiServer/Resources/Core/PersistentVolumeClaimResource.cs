@@ -33,19 +33,14 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         ClaimRules.CheckStatus(obj.As<PersistentVolumeClaim>().Status, FieldPath.Of("status"))
             .Concat(CheckClassAnnotation(obj.As<PersistentVolumeClaim>(), old.As<PersistentVolumeClaim>()));
 
-    protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) => ClaimRules.WithPhase(obj.Spec switch
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old)
     {
-        // dataSource is the older form of dataSourceRef, for sources in the same namespace.
-        { DataSource: { } source, DataSourceRef: null } spec => obj with
-        {
-            Spec = spec with { DataSourceRef = new() { ApiGroup = source.ApiGroup, Kind = source.Kind, Name = source.Name } },
-        },
-        { DataSource: null, DataSourceRef: { Namespace: null or "" } source } spec => obj with
-        {
-            Spec = spec with { DataSource = new() { ApiGroup = source.ApiGroup, Kind = source.Kind, Name = source.Name } },
-        },
-        _ => obj,
-    });
+        PersistentVolumeClaim claim = obj.As<PersistentVolumeClaim>();
+        if (claim.Spec is { } spec and not { DataSource: null, DataSourceRef: null })
+            obj.Set(claim with { Spec = DataSources.InBothForms(DataSources.Supported(spec, old?.As<PersistentVolumeClaim>().Spec)) });
+    }
+
+    protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) => ClaimRules.WithPhase(obj);
 
     protected override void Validate(RequestContext c, PersistentVolumeClaim obj, FieldErrors errors) =>
         ClaimRules.Check(obj.Spec ?? new PersistentVolumeClaimSpec(), Spec, errors);
@@ -56,7 +51,7 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
         errors.AddRange(CheckClassAnnotation(obj, old));
-        PersistentVolumeClaimSpec allowed = was;
+        PersistentVolumeClaimSpec allowed = DataSources.InBothForms(was);
         if (string.IsNullOrEmpty(was.VolumeName))
             allowed = allowed with { VolumeName = now.VolumeName };
         if (was.StorageClassName is null && (!HasAnnotation(old) || now.StorageClassName == old.StorageClass))

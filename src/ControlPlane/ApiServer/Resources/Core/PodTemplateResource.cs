@@ -22,6 +22,8 @@ public sealed class PodTemplateStrategy : DefaultingStrategy<PodTemplate>
 {
     public override bool TracksGeneration => true;
 
+    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfPodTemplate.Drop(obj, old);
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
         PodWarnings.Of(obj.As<PodTemplate>().Template, FieldPath.Root);
 

@@ -106,8 +106,6 @@ internal static class SliceRules
         errors.Each(path.Child("consumesCounters"), device.ConsumesCounters, MostConsumptions,
             (at, use) => Counters(at, "counterSet", use.CounterSet, use.Counters, errors), use => use.CounterSet);
         DeviceRules.BindingConditions(path, device.BindingConditions ?? [], device.BindingFailureConditions ?? [], errors);
-        if (device.NodeAllocatableResourceMappings?.Count > 0)
-            errors.Forbidden(path.Child("nodeAllocatableResourceMappings"), "the feature DRANodeAllocatableResources is not supported");
     }
 
     private static void Named<T>(FieldPath path, IReadOnlyDictionary<string, T>? values, FieldErrors errors, Action<FieldPath, T> check)
@@ -123,9 +121,8 @@ internal static class SliceRules
     {
         var count = new object?[] { attribute.IntValue, attribute.BoolValue, attribute.StringValue, attribute.VersionValue }
             .Count(v => v is not null);
-        if (attribute is not { IntValues: null, BoolValues: null, StringValues: null, VersionValues: null })
-            errors.Forbidden(path, "the feature DRAListTypeAttributes is not supported");
-        else if (count == 0) errors.Invalid(path, "", "exactly one value must be specified");
+        if (count == 0 && attribute is { IntValues: null, BoolValues: null, StringValues: null, VersionValues: null })
+            errors.Invalid(path, "", "exactly one value must be specified");
         if (attribute.StringValue?.Length > LongestValue) errors.Add(FieldError.TooLong(path.Child("string"), LongestValue));
         if (attribute.VersionValue?.Length > LongestValue) errors.Add(FieldError.TooLong(path.Child("version"), LongestValue));
         else if (attribute.VersionValue is { } version && !DeviceSelection.IsVersion(version))
