@@ -28,9 +28,9 @@ public sealed class KubeletLayerTests() : LayerTests(Root, Layers)
 
     /// <summary>It is in the root folder, so it needs no using, and it leads to every layer.</summary>
     [Fact]
-    public void Only_composition_uses_KubeletParts() => Assert.Empty(Files()
-        .Where(file => File.ReadAllText(file).Contains("KubeletParts", StringComparison.Ordinal)).Select(Repository.Relative)
-        .Where(file => Path.GetDirectoryName(file) is not (Root or Root + "/Composition")));
+    public void Only_composition_uses_KubeletParts() => Assert.All(
+        Files().Where(file => File.ReadAllText(file).Contains("KubeletParts", StringComparison.Ordinal)).Select(Repository.Relative),
+        file => Assert.True(Path.GetDirectoryName(file) is Root or Root + "/Composition", file));
 
     private static IEnumerable<string> Files() =>
         Repository.SourceFiles().Where(file => Repository.Relative(file).StartsWith(Root + "/", StringComparison.Ordinal));

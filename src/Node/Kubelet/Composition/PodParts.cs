@@ -36,7 +36,8 @@ internal sealed class PodParts : IAsyncDisposable
         _objects = new ReferencedObjects(parts.Client, ServerSeen, parts.Time, parts.Log, uids => Manager!.RefreshVolumes(uids));
         _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
         Checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
-        Status = new StatusManager(parts.Client, parts.Time, parts.Log, (pod, status) => Manager!.SaveStatus(pod, status));
+        Status = new StatusManager(parts.Client, StatusTurns.Order(parts.Time), parts.Time, parts.Log,
+            (pod, status) => Manager!.SaveStatus(pod, status));
         UnusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
         Images = NewImagePuller();
         var guards = NewGuards();

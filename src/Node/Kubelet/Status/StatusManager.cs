@@ -9,13 +9,13 @@ namespace MiniKube.Node.Kubelet.Status;
 
 /// <summary>Brings the statuses that pod workers publish to the API server: the last one per pod, retried until it is there,
 /// and takes pods out of the API that are being deleted and have ended.</summary>
-public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger log, Action<Pod, PodStatus>? published = null) : IStatusSink
+/// <param name="order">Decides whose status is written next.</param>
+public sealed class StatusManager(KubeClient client, IQueueOrder<(string Namespace, string Uid)> order, TimeProvider time, ILogger log,
+    Action<Pod, PodStatus>? published = null) : IStatusSink
 {
-    /// <summary>Slows down the writes for a pod whose status a webhook keeps changing.</summary>
-    private static readonly KeyRate Rate = new(Burst: 20, Interval: TimeSpan.FromSeconds(1));
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
-    private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time,
-        new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), groupOf: key => key.Namespace, Rate);
+    private readonly WorkQueue<(string Namespace, string Uid)> _queue =
+        new(order, time, new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)));
 
     /// <param name="Known">The pod as the API server last showed it to us.</param>
     private sealed record Entry(Pod Known, PodStatus Wanted, bool Deletable, bool IsSent);

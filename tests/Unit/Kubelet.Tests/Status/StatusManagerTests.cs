@@ -13,7 +13,7 @@ public sealed class StatusManagerTests
         await using var api = await EmptyApi.StartAsync(409);
         await using var client = api.Client();
         using var stop = new CancellationTokenSource();
-        var statuses = new StatusManager(client, TimeProvider.System, NullLogger.Instance);
+        var statuses = new StatusManager(client, StatusTurns.Order(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
         statuses.Publish(Pod(), new PodStatus { Phase = "Running" }, deletable: false);
         var run = statuses.RunAsync(stop.Token);
         for (var wait = 0; wait < 2000 && api.Asked < 2; wait++) await Task.Delay(10);
@@ -29,7 +29,7 @@ public sealed class StatusManagerTests
         using var webhook = new HangingWebhook(api, "slow");
         await using var client = InMemoryApi.Client("kubelet", webhook);
         using var stop = new CancellationTokenSource();
-        var statuses = new StatusManager(client, TimeProvider.System, NullLogger.Instance);
+        var statuses = new StatusManager(client, StatusTurns.Order(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
         var (pod, running) = (await client.Resource<Pod>().CreateAsync(Pod(), default), new PodStatus { Phase = "Running" });
         for (var i = 0; i < 20; i++)
             statuses.Publish(pod with { Metadata = pod.Metadata! with { Namespace = "slow", Uid = $"{i}" } }, running, deletable: false);
@@ -50,7 +50,7 @@ public sealed class StatusManagerTests
         await using var client = api.Client("kubelet");
         using var stop = new CancellationTokenSource();
         var time = new FakeTimeProvider();
-        var statuses = new StatusManager(client, time, NullLogger.Instance);
+        var statuses = new StatusManager(client, StatusTurns.Order(time), time, NullLogger.Instance);
         var pod = await client.Resource<Pod>().CreateAsync(Pod(), default);
         var other = await client.Resource<Pod>().CreateAsync(pod with { Metadata = new() { Namespace = "b", Name = "b" } }, default);
         var run = statuses.RunAsync(stop.Token);
@@ -84,7 +84,8 @@ public sealed class StatusManagerTests
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var published = new List<(string? Phase, bool IsPending)>();
         StatusManager statuses = null!;
-        statuses = new(client, world.Time, NullLogger.Instance, (_, status) => published.Add((status.Phase, !statuses.IsAllWritten)));
+        statuses = new(client, StatusTurns.Order(world.Time), world.Time, NullLogger.Instance,
+            (_, status) => published.Add((status.Phase, !statuses.IsAllWritten)));
         await using var worker = new PodWorker(world.Services() with { Status = statuses }, new PodTarget(Pod(), Removed: true));
 
         await worker.RunAsync(stop.Token);
