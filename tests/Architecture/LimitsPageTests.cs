@@ -14,10 +14,13 @@ public sealed class LimitsPageTests
         These are the limits that MiniKube adds to Kubernetes, so that one user, pod or node cannot take what the others need.
 
         - An error that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`.
-        - Each component counts how often a limit has refused, delayed or dropped something, in `minikube_limit_reached_total{limit="NAME"}`.
+        - Each component counts how often a limit has refused, delayed or dropped something,
+            in `minikube_limit_reached_total{limit="NAME"}`.
         - Limits apply to each process separately. A user is a name or a client certificate; the service accounts of a namespace count as one.
-        - In the API server, components have further shares for custom resources and aggregated APIs, and the control plane for each namespace that it writes in.
-        - `--protections=false` turns off those of the API server and the controller manager, except for turns at expensive work, which only delay.
+        - In the API server, components have further shares for custom resources and aggregated APIs,
+            and the control plane for each namespace that it writes in.
+        - `--protections=false` turns off those of the API server and the controller manager, except for turns at expensive work,
+            which only delay.
 
         """;
 
@@ -82,7 +85,8 @@ public sealed class LimitsPageTests
             .Where(field => field is { IsStatic: true, FieldType.FullName: "MiniKube.Machinery.Limits.Limit" })
             .Select(field => context.LoadFromAssemblyPath(assembly).ManifestModule.ResolveField(field.MetadataToken.ToInt32())!)
             .Select(field => field.GetValue(null)!).Distinct()
-            .Select(limit => new Row(project, Text(limit, "Name"), Text(limit, "Amount"), Text(limit, "Rule"), Text(limit, "InKubernetes")))];
+            .Select(limit =>
+                new Row(project, Text(limit, "Name"), Text(limit, "Amount"), Text(limit, "Rule"), Text(limit, "InKubernetes")))];
     }
 
     private static string Text(object limit, string property) =>

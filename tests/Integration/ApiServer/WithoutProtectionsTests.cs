@@ -34,7 +34,8 @@ public sealed class WithoutProtectionsTests
         Answer many = await server.SendAsync(HttpMethod.Post, $"{Default}/pods", Pod(251, "c"));
 
         Assert.Equal(protections ? 422 : 201, many.Code);
-        Assert.Equal(protections, Message(many).EndsWith("(MiniKube's limit containers-per-pod: 250 containers)", StringComparison.Ordinal));
+        Assert.Equal(protections,
+            Message(many).EndsWith("(MiniKube's limit containers-per-pod: 250 containers)", StringComparison.Ordinal));
         Assert.Equal(422, (await server.SendAsync(HttpMethod.Post, $"{Default}/pods", Pod(1, "Not_A_Name"))).Code);
         if (protections)
             Assert.Matches("""minikube_limit_reached_total\{limit="containers-per-pod"\} [1-9]""", await server.ReadTextAsync("/metrics"));

@@ -181,13 +181,15 @@ public static class VersionConversion
     }
 
     /// <summary>What apply needs for the fields that are owned in other versions; null if all versions have the same fields.</summary>
-    public static OtherVersions? OtherVersions(this ResourceDescriptor resource, IRequestMemory? memory, CancellationToken cancellationToken) =>
+    public static OtherVersions? OtherVersions(this ResourceDescriptor resource, IRequestMemory? memory,
+        CancellationToken cancellationToken) =>
         resource.StoredAs is { Converter: { } converter } form
             ? new(form.SchemaOf, async (obj, version) => await ConvertAsync(converter, obj, version, memory, cancellationToken))
             : null;
 
     /// <param name="memory">A webhook can make a small object very large.</param>
-    private static async Task<JsonObject> ConvertAsync(IVersionConverter converter, JsonObject document, string version, IRequestMemory? memory,
+    private static async Task<JsonObject> ConvertAsync(IVersionConverter converter, JsonObject document, string version,
+        IRequestMemory? memory,
         CancellationToken cancellationToken)
     {
         JsonObject converted = (await converter.ConvertAsync([document], version, cancellationToken))[0];

@@ -66,7 +66,8 @@ public sealed class ValidationTests
 
     [Theory]
     [InlineData(100, "")]
-    [InlineData(101, "spec.affinity.podAntiAffinity: Too many: 101: must have at most 100 items (MiniKube's limit affinity-terms: 100 terms)")]
+    [InlineData(101,
+        "spec.affinity.podAntiAffinity: Too many: 101: must have at most 100 items (MiniKube's limit affinity-terms: 100 terms)")]
     public async Task The_terms_that_the_scheduler_compares_with_every_pod_are_limited(int terms, string expected)
     {
         var term = new JsonObject { ["topologyKey"] = "zone", ["labelSelector"] = new JsonObject() };
@@ -79,7 +80,8 @@ public sealed class ValidationTests
 
     [Theory]
     [InlineData(250, 100, 1999, "")]
-    [InlineData(251, 1, 1, "spec.containers: Too many: 251: must have at most 250 items (MiniKube's limit containers-per-pod: 250 containers)")]
+    [InlineData(251, 1, 1,
+        "spec.containers: Too many: 251: must have at most 250 items (MiniKube's limit containers-per-pod: 250 containers)")]
     [InlineData(1, 101, 1, "spec.containers: Forbidden: may not name more than 100 different resources"
         + " (MiniKube's limit resources-per-pod: 100 names)")]
     [InlineData(1, 1, 2000, "spec.topologySpreadConstraints[0].labelSelector: Forbidden: may not have more than 2000 keys and values"

@@ -59,7 +59,8 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
 
         if (!hasChanged || ReferenceEquals(seen, a)) return hasChanged;
         _seen = null;
-        var converted = await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken, a.Context.Memory);
+        var converted =
+            await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken, a.Context.Memory);
         return ObjectChange.Set(a, converted, a.Resource.Schema);
 
         PolicyScope Scope() => new(policy.Compiled, seen, authorizer, _request, policy.Namespace, parameters, _budget);
