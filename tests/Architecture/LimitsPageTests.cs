@@ -8,19 +8,21 @@ namespace MiniKube.Architecture.Tests;
 public sealed class LimitsPageTests
 {
     private const string Introduction = """
-        <!-- This page is generated from the Limit fields in the code. To update it: MK_WRITE_LIMITS=1 ./mk test architecture -->
+        <!-- Generated from the Limit fields in the code. To update it: MK_WRITE_LIMITS=1 ./mk test architecture -->
         # Limits
 
         These are the limits that MiniKube adds to Kubernetes, so that one user, pod or node cannot take what the others need.
 
-        - An error that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`.
-        - Each component counts how often a limit has refused, delayed or dropped something,
-            in `minikube_limit_reached_total{limit="NAME"}`.
-        - Limits apply to each process separately. A user is a name or a client certificate; the service accounts of a namespace count as one.
+        - An error that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`. Those of the store keep etcd's words.
+        - The metric `minikube_limit_reached_total{limit="NAME"}` counts how often a limit has refused, delayed or dropped something.
+          It does not count what the store, the scheduler, the kernel, a script or the load balancer enforces.
+        - Limits apply to each process separately. A user is a name or a client certificate.
+          The service accounts of a namespace count as one user.
         - In the API server, components have further shares for custom resources and aggregated APIs,
-            and the control plane for each namespace that it writes in.
-        - `--protections=false` turns off those of the API server and the controller manager, except for turns at expensive work,
-            which only delay.
+          and the control plane has one for each namespace that it writes in.
+        - [`--protections=false`](security.md#test-clusters-without-the-protections) turns off most of those of the API server
+          and the controller managers.
+        - The bounds of parsers, schemas and CEL are on [another page](api-limits.md).
 
         """;
 

@@ -12,6 +12,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Client.WorkQueues.Orders;
 
 namespace MiniKube.Addons.Storage;
 
@@ -41,7 +42,7 @@ internal sealed class LocalProvisioner
         (_options, _client, _informers, _events, _time, _log) = (options, client, informers, events, time, log);
         _folders = new VolumeFolders(options.VolumesDir);
         // Deletions can take long, and webhooks can delay the writes of claims. So volumes, and each namespace, get at most two workers.
-        _queue = new WorkQueue<string>(time, groupOf: key => key.Split('/') is [var ns, _] ? ns : "");
+        _queue = new WorkQueue<string>(new KeysInTurns<string>(key => key.Split('/') is [var ns, _] ? ns : "", time), time);
         var claims = informers.For<PersistentVolumeClaim, PersistentVolumeClaim>(KeptClaim.Of);
         var volumes = informers.For<PersistentVolume, PersistentVolume>(v => HasOurPath(v) ? v : new() { Metadata = v.Identity });
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);

@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
@@ -15,29 +15,13 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// </summary>
 public static class VersionConversion
 {
-    internal static readonly Limit Conversions = new("conversions-per-namespace", SmallAtOnce, "objects")
-    {
-        Amount = "128 KiB or one object, and 32 single objects of up to 32 KiB",
-        Rule = "What the reads of a namespace convert with a webhook at the same time, for each resource and version. The "
-            + "others wait for up to 30 seconds, and then get 504.",
-        InKubernetes = "No limit.",
-    };
-
     private const int SmallBytes = 32 * 1024;
-    private const int SmallAtOnce = 32;
     private const int VersionsAtOnce = 4;
     private const int CheckSeconds = 3;
     private const int CheckedBytesPerSecond = 64 * 1024;
 
     /// <summary>Objects are sent together up to this size. The response can be read even if they become 25 times as large.</summary>
     private const int BatchBytes = 128 * 1024;
-
-    private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(30);
-
-    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedConcurrency> Turns = new();
-
-    /// <summary>Small objects that are read on their own do not wait for each other, up to <see cref="SmallAtOnce"/>.</summary>
-    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedConcurrency> SmallTurns = new();
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
 
@@ -189,8 +173,7 @@ public static class VersionConversion
 
     /// <param name="memory">A webhook can make a small object very large.</param>
     private static async Task<JsonObject> ConvertAsync(IVersionConverter converter, JsonObject document, string version,
-        IRequestMemory? memory,
-        CancellationToken cancellationToken)
+        IRequestMemory? memory, CancellationToken cancellationToken)
     {
         JsonObject converted = (await converter.ConvertAsync([document], version, cancellationToken))[0];
         memory?.Hold(ObjectWeight.Of(JsonExtent.Of(converted)));
@@ -221,10 +204,8 @@ public static class VersionConversion
     {
         // An object that makes the webhook hang must not hold up the other namespaces of its batch.
         string ns = objects[batch[0]].Namespace;
-        KeyedConcurrency turns = objects is [{ Json.Length: <= SmallBytes }]
-            ? SmallTurns.GetOrAdd(resource, static _ => new KeyedConcurrency(Conversions))
-            : Turns.GetOrAdd(resource, static _ => new KeyedConcurrency(Conversions, perKey: 1));
-        using IDisposable turn = await EnterAsync(resource, turns, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
+        using IDisposable turn = await ConversionTurns.EnterAsync(resource, batch.All(i => objects[i].Namespace == ns) ? ns : "",
+            isSmall: objects is [{ Json.Length: <= SmallBytes }], cancellationToken);
         foreach (int i in batch.ToArray())
             if (!objects.IsFull && await TakeConvertedAsync(objects, i, outdated))
                 batch.Remove(i);
@@ -245,23 +226,6 @@ public static class VersionConversion
             Converted.Remove(stored);
         }
         batch.RemoveRange(0, done);
-    }
-
-    /// <exception cref="StatusException">504: the conversions of other requests take too long.</exception>
-    private static async Task<IDisposable> EnterAsync(ResourceDescriptor resource, KeyedConcurrency turns, string ns,
-        CancellationToken cancellationToken)
-    {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        stop.CancelAfter(TurnTimeout);
-        try
-        {
-            return await turns.EnterAsync(ns, stop.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw ApiErrors.Timeout(
-                Conversions.Explain($"the conversion webhook for {resource.QualifiedResource} is busy with other requests"));
-        }
     }
 
     /// <summary>The store limits the memory for objects, but not for what a webhook makes of them.</summary>

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Client.WorkQueues.Orders;
 
 namespace MiniKube.ControlPlane.Scheduler.Cycle;
 
@@ -23,7 +24,8 @@ public interface IPodStatusWriter
 public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogger log) : IPodStatusWriter
 {
     private const string Condition = "PodScheduled";
-    private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time, groupOf: key => key.Namespace);
+    private readonly WorkQueue<(string Namespace, string Uid)> _queue =
+        new(new KeysInTurns<(string Namespace, string Uid)>(key => key.Namespace, time), time);
     private readonly ConcurrentDictionary<string, Wanted> _wanted = new(StringComparer.Ordinal);
 
     public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Client.WorkQueues.Orders;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Status;
@@ -18,7 +19,8 @@ public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodMana
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
     private readonly ResourceClient<Pod> _client = client.Resource<Pod>();
-    private readonly WorkQueue<string> _queue = new(time, new RetryBackoff(RetryPause, RetryPause), groupOf: key => key.Split('/')[0]);
+    private readonly WorkQueue<string> _queue =
+        new(new KeysInTurns<string>(key => key.Split('/')[0], time), time, new RetryBackoff(RetryPause, RetryPause));
 
     private volatile Dictionary<string, (Pod? Pod, Pod? Mirror, KubeNode Owner)> _pairs = [];
 
