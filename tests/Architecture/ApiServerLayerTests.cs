@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 
 namespace MiniKube.Architecture.Tests;
 

@@ -142,11 +142,9 @@ internal static class CustomResourceDescriptors
     private static string[] Steps(string path) => path.Split('.')[1..];
 
     /// <summary>Objects may have been written under an earlier schema.</summary>
-    private static JsonObject Read(JsonObject obj, ResourceType type)
-    {
+    private static JsonObject Read(JsonObject obj, ResourceType type) =>
         // A default may have unknown members in the metadata of an embedded resource.
-        return ExpensiveSchemas.Default(Pruned(obj, type), type.Schema!) ? Pruned(obj, type) : obj;
-    }
+        ExpensiveSchemas.Default(Pruned(obj, type), type.Schema!) ? Pruned(obj, type) : obj;
 
     private static JsonObject Pruned(JsonObject obj, ResourceType type)
     {
