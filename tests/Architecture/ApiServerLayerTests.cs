@@ -58,8 +58,11 @@ public sealed partial class ApiServerLayerTests() : LayerTests(Root, InOrder(
     public void Only_the_listed_checks_are_stricter_than_those_of_Kubernetes() => Assert.Equal(StricterChecks, Repository.SourceFiles()
         .Select(file => (File: file, Name: Path.GetRelativePath(Path.Combine(Repository.Root, Root), file)))
         .Where(f => !f.Name.StartsWith("..", StringComparison.Ordinal) && !f.Name.StartsWith("Composition/", StringComparison.Ordinal))
-        .Where(f => File.ReadAllText(f.File).Contains("IsStrict", StringComparison.Ordinal))
+        .Where(f => Strictness().IsMatch(File.ReadAllText(f.File)))
         .Select(f => f.Name));
+
+    [GeneratedRegex(@"\bIsStrict\b")]
+    private static partial Regex Strictness();
 
     [GeneratedRegex(@"\.Protections\.(?!Inline\b)")]
     private static partial Regex OtherProtection();

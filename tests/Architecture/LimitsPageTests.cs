@@ -16,10 +16,11 @@ public sealed class LimitsPageTests
         - An error that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`. Those of the store keep etcd's words.
         - The metric `minikube_limit_reached_total{limit="NAME"}` counts how often a limit has refused, delayed or dropped something.
           It does not count what the store, the scheduler, the kernel, a script or the load balancer enforces.
-        - Limits apply to each process separately. A user is a name or a client certificate.
+        - Limits apply to each process separately.
+        - Each client certificate counts as a user of its own, except that a node is one user.
           The service accounts of a namespace count as one user.
-        - In the API server, components have further shares for custom resources and aggregated APIs,
-          and the control plane has one for each namespace that it writes in.
+        - In the API server, limits per user count a component's requests for custom resources and aggregated APIs separately,
+          and the control plane's writes separately for each namespace.
         - [`--protections=false`](security.md#test-clusters-without-the-protections) turns off most of those of the API server
           and the controller managers.
         - The bounds of parsers, schemas and CEL are on [another page](api-limits.md).

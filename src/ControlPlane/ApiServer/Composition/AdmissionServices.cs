@@ -71,14 +71,18 @@ public static class AdmissionServices
     private static readonly string[] OwnPlugins = [ServiceExternalIPs.PluginName, ProtectedFields.PluginName];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
-    /// <exception cref="ConfigurationException">There is no plugin of that name.</exception>
+    /// <exception cref="ConfigurationException">There is no plugin of that name, or it is both enabled and disabled.</exception>
     public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options, bool protections = true)
     {
-        foreach (var name in options.Enabled.Concat(options.Disabled))
+        foreach (var (flag, names) in new[] { ("enable", options.Enabled), ("disable", options.Disabled) })
         {
-            if (!Plugins.Any(p => p.Name == name))
-                throw new ConfigurationException($"enable-admission-plugins plugin \"{name}\" is unknown");
+            if (names.FirstOrDefault(name => !Plugins.Any(p => p.Name == name)) is { } unknown)
+                throw new ConfigurationException($"{flag}-admission-plugins plugin \"{unknown}\" is unknown");
         }
+
+        if (options.Enabled.Intersect(options.Disabled).ToList() is { Count: > 0 } both)
+            throw new ConfigurationException(
+                $"[{string.Join(' ', both)}] in enable-admission-plugins and disable-admission-plugins overlapped");
 
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
         foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))

@@ -140,10 +140,10 @@ public static class DocumentRules
         List<FieldError> errors = UpdateErrors(c, obj, old);
         bool isCustom = c.Resource.Schema.IsStructural;
         bool isSame = errors.Count > 0 && (!isCustom || Removes(obj, old, "finalizers") || Removes(obj, old, "ownerReferences"))
-            && HasSameContent(obj.Document, old.Document, withStatus: isCustom);
+            && HasSameContent(obj.Document, isCustom ? WithDefaults(c, old) : old.Document, withStatus: isCustom);
         if (isSame || errors.Exists(e => e.OnlyIfNew))
         {
-            HashSet<string> stored = [.. UpdateErrors(c, old, old).Select(Identity)];
+            HashSet<string> stored = [.. UpdateErrors(c, isSame && isCustom ? new(WithDefaults(c, old)) : old, old).Select(Identity)];
             errors.RemoveAll(e => (isSame || e.OnlyIfNew) && stored.Contains(Identity(e)));
         }
         Throw(c, obj, errors);
@@ -155,6 +155,14 @@ public static class DocumentRules
         Warn(c, c.Resource.Strategy.WarnOfAdditions(obj, old));
         if (!c.Resource.Strategy.TracksGeneration || obj.Metadata.Generation != old.Metadata.Generation)
             Warn(c, c.Resource.Strategy.Warn(c, obj));
+    }
+
+    /// <summary>A custom object is read with the defaults of its stored version, but written with those of the request's.</summary>
+    private static JsonObject WithDefaults(RequestContext c, ApiObject old)
+    {
+        JsonObject copy = old.Document.DeepClone().AsObject();
+        ExpensiveSchemas.Default(copy, c.Resource.Schema, c.Memory, c.Cancellation);
+        return copy;
     }
 
     private static string Identity(FieldError error) => $"{(error.OnlyIfNew ? error.Path.WithoutIndexes() : error.Path)}: {error.Body}";

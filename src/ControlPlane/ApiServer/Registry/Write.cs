@@ -25,13 +25,13 @@ public interface IPutGuard
 }
 
 /// <summary>One attempt to create or update an object, as it passes through its steps.</summary>
-public sealed class Write(RequestContext context, IAdmissionGate admission, CancellationToken cancellation)
+public sealed class Write(RequestContext context, IAdmissionGate admission, CancellationToken cancellationToken)
 {
     public RequestContext Context => context;
 
     public IAdmissionGate Admission => admission;
 
-    public CancellationToken Cancellation => cancellation;
+    public CancellationToken Cancellation => cancellationToken;
 
     public required ApiObject Incoming { get; set; }
 

@@ -26,10 +26,8 @@ public sealed record ObjectSnapshot(long Revision, long LastChange, SortedObject
 
     public IEnumerable<StoredObject> InNamespace(string ns) => Within(ns, null).InNamespace(ns);
 
-    /// <summary>At least the objects that the filter selects.</summary>
-    public SortedObjects For(ObjectFilter filter) => Within(filter.Namespace, filter.Name);
-
-    private SortedObjects Within(string ns, string? name)
+    /// <summary>At least the objects with this namespace (empty: any) and name (null: any).</summary>
+    public SortedObjects Within(string ns, string? name)
     {
         Unreadable.RequireNone(ns, name);
         return Readable;

@@ -8,8 +8,8 @@ internal sealed class WatchScheduler(TimeProvider time) : IWatchScheduler
 {
     public static readonly Limit Writers = new("writing-watches-per-connection", 8, "watches")
     {
-        Rule = "Queued events are shared, but each watch buffers its own copy of those that it has written. The others wait;"
-            + " a turn takes at most 20 ms.",
+        Rule = "The watches of one connection that write at the same time, because each buffers its own copy of its events. "
+            + "The others wait; a turn takes at most 20 ms.",
         InKubernetes = "No limit.",
     };
 

@@ -13,7 +13,7 @@ internal static class ProcessLimits
 
     public static readonly Limit ConnectionsOfAddress = new("load-balancer-connections-per-address", 1000, "connections")
     {
-        Rule = "The connections of one address to that load balancer. The pods behind the address (source ports below 32768) can "
+        Rule = "The connections of one address to that load balancer. Pods that share the address (source ports below 32768) can "
             + "have as many. Further ones are refused.",
         InKubernetes = "The load balancer is not a part of Kubernetes.",
     };

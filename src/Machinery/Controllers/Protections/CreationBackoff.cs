@@ -16,10 +16,9 @@ internal sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = nul
     private static readonly Limit Delay = new("creation-backoff", 24 * 60 * 60, "seconds")
     {
         Amount = "a wait from 1 second, doubling up to a day",
-        Rule =
-            "An owner whose new pods, ReplicaSets or EndpointSlices are changed by admission or binding so that they do not count as its "
-            + "own waits before it creates the next ones, and gets a warning. A change of its spec ends the wait. A DaemonSet waits only "
-            + "for the affected nodes, and a Service at most a minute.",
+        Rule = "If admission or binding changes new pods, ReplicaSets or EndpointSlices so that their owner loses them, the owner gets "
+            + "a warning and waits before it creates more. A change of its spec ends the wait. A DaemonSet waits only for the affected "
+            + "nodes, and a Service at most a minute.",
         InKubernetes = "The controller creates objects without end, as fast as its rate of requests allows.",
     };
 

@@ -2,6 +2,7 @@ using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ApiServer.Tests.Http;

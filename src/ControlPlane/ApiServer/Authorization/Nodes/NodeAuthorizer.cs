@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Api.Types.Storage;

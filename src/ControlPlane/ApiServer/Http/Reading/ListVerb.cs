@@ -58,7 +58,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, IResponseTrac
         else if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
             UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
         ObjectSnapshot snapshot = cache.Snapshot();
-        return ListPage.Cut(filter, snapshot.For(filter), null, snapshot.Revision, query.PageSize);
+        return ListPage.Cut(filter, filter.CandidatesIn(snapshot), null, snapshot.Revision, query.PageSize);
     }
 
     private async ValueTask<ListPage> ContinueAsync(ApiRequest request, KindCache cache, ObjectFilter filter, ListQuery query)
@@ -71,7 +71,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, IResponseTrac
             if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
                 UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
             ObjectSnapshot snapshot = cache.Snapshot();
-            return ListPage.Cut(filter, snapshot.For(filter), token.Start, snapshot.Revision, query.PageSize);
+            return ListPage.Cut(filter, filter.CandidatesIn(snapshot), token.Start, snapshot.Revision, query.PageSize);
         }
         try
         {

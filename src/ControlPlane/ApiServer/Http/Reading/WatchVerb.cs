@@ -115,7 +115,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         CacheWatcher watcher = cache.WatchFromNow(filter, query.AllowWatchBookmarks, out ObjectSnapshot snapshot);
         if (!listFirst)
             return watcher;
-        first = [.. filter.Select(snapshot.For(filter)).Select(o => new WatchItem(WatchItemType.Added, o, o.ResourceVersion))];
+        first = [.. filter.Select(filter.CandidatesIn(snapshot)).Select(o => new WatchItem(WatchItemType.Added, o, o.ResourceVersion))];
         listed = snapshot.Revision;
         return watcher;
     }

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -20,7 +21,7 @@ public sealed class StolenNodes(NodeRestriction restriction) : IValidatingAdmiss
 {
     public static readonly Limit Mirrors = new("mirror-pods-per-node", ApiLimits.MirrorPods, "pods")
     {
-        Rule = "A node can create mirror pods in any namespace, where they take space from the tenant. More get 403.",
+        Rule = "The mirror pods that one node creates, in all namespaces together. More get 403.",
         InKubernetes = "No limit.",
     };
 

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using MiniKube.ControlPlane.ApiServer.Http;
-using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Connections;

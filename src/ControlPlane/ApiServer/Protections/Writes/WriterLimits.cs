@@ -16,7 +16,7 @@ internal sealed class WriterLimits(Limit limit, string subject, int bytes, int v
     public static readonly Limit OfPods = new("size-of-a-pod", ApiLimits.PodBytes, "bytes")
     {
         Amount = "1 MiB and 145,000 values",
-        Rule = "A pod, so that its status and its deletion can always be stored. Only its status can take it beyond. More "
+        Rule = "A pod, so that its status and its deletion can always be stored. Only its status may exceed this. More "
             + "gets 413.",
         InKubernetes = "Only the store's limit of 1.5 MiB applies.",
     };

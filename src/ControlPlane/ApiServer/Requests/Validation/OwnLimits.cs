@@ -23,7 +23,7 @@ public static class OwnLimits
 
     public static readonly Limit PodVolumes = new("volumes-per-pod", ApiLimits.PodVolumes, "volumes")
     {
-        Rule = "Also in a template. More get 422.",
+        Rule = "The volumes of a pod or template. More get 422.",
         InKubernetes = NoLimit,
     };
 
@@ -66,7 +66,7 @@ public static class OwnLimits
 
     public static readonly Limit ServicePorts = new("ports-per-service", 1000, "ports")
     {
-        Rule = "Each port needs several packet filter rules on every node. More get 422.",
+        Rule = "The ports of a Service. Each needs several packet filter rules on every node. More get 422.",
         InKubernetes = NoLimit,
     };
 
@@ -96,7 +96,7 @@ public static class OwnLimits
 
     public static readonly Limit AutoscalerMetrics = new("metrics-per-autoscaler", 100, "metrics")
     {
-        Rule = "Each is read whenever the autoscaler is evaluated. More get 422.",
+        Rule = "The metrics of a HorizontalPodAutoscaler. More get 422.",
         InKubernetes = NoLimit,
     };
 

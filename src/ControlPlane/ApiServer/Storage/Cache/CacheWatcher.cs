@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Cache;
 

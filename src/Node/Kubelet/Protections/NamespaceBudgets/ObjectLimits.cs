@@ -18,7 +18,7 @@ public static class ObjectLimits
     public static readonly Limit Bytes = new("cached-object-bytes", 64 << 20, "bytes")
     {
         Rule = "The ConfigMaps, and separately the Secrets, that the pods of a namespace use on a node. The first 2 MiB do not count, "
-            + "and half of what other namespaces use does. A polled object counts as at least 32 KiB, and watched objects up to that "
+            + "and half of what other namespaces use is added. A polled object counts as at least 32 KiB, and watched objects up to that "
             + "size are always accepted. Above it, new pods wait, and existing volumes are not updated, except for tokens. An event "
             + "reports this.",
         InKubernetes = "No limit.",

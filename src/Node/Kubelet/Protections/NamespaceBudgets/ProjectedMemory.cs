@@ -23,7 +23,7 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
     public static readonly Limit OfNamespace = new("namespace-projected-bytes", 256 << 20, "bytes")
     {
         Rule = "The configMap, secret, downwardAPI and projected volumes of a namespace on a node. The first 2 MiB of each pod do not "
-            + "count, and half of what other namespaces use does. Above it, new volumes are not mounted, and existing ones are not "
+            + "count. Half of what other namespaces use is added. Above it, new volumes are not mounted, and existing ones are not "
             + "updated, except for tokens.",
         InKubernetes = "No limit.",
     };

@@ -88,8 +88,8 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
         Func<object?>[] reads =
         [
             () => snapshot.Find("default", "a"), () => snapshot.Items, () => snapshot.InNamespace("default"), () =>
-                snapshot.For(Filter("")),
-            () => snapshot.For(Filter("", "a")), () => cache.WatchFromNow(Filter("default"), false, out _),
+                Filter("").CandidatesIn(snapshot),
+            () => Filter("", "a").CandidatesIn(snapshot), () => cache.WatchFromNow(Filter("default"), false, out _),
             () => cache.Watch(snapshot.Revision, Filter("default"), false, out _),
         ];
         Assert.All(reads, read => Assert.Equal(500, Assert.Throws<StatusException>(read).Code));
@@ -99,7 +99,7 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
             server.Registry.DeleteAsync(Context("default", "a"), "default", "a", new DeleteOptions(), NoAdmission.Instance, default)));
         Assert.Equal(409, await CodeAsync(CreateAsync(server, "default", "a")));
         Assert.Equal(before, await StoredAsync(server, "default", "a"));
-        Assert.NotNull(snapshot.For(Filter("default", "b")).Find("default/b"));
+        Assert.NotNull(Filter("default", "b").CandidatesIn(snapshot).Find("default/b"));
         Assert.Single(snapshot.InNamespace("other"));
     }
 

@@ -1,8 +1,9 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Selectors;
 
-namespace MiniKube.ControlPlane.ApiServer.Requests;
+namespace MiniKube.ControlPlane.ApiServer.Storage.Cache;
 
 /// <summary>Selects the objects of a list, watch or deletecollection by namespace, labels and fields. Immutable.</summary>
 public sealed class ObjectFilter
@@ -68,6 +69,9 @@ public sealed class ObjectFilter
 
     public bool MatchesConverted(StoredObject served) => (_defersLabels is null || _labels.Matches(served.Labels))
         && _converted.All(t => string.Equals(served.Fields[t.Index], t.Value, StringComparison.Ordinal) != t.Negated);
+
+    /// <summary>At least the objects that this filter selects.</summary>
+    public SortedObjects CandidatesIn(ObjectSnapshot snapshot) => snapshot.Within(Namespace, Name);
 
     public bool Matches(StoredObject obj)
     {

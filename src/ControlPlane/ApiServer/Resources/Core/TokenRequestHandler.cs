@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Catalogue;
@@ -8,7 +9,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Authentication;
 using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
+namespace MiniKube.ControlPlane.ApiServer.Resources.Core;
 
 /// <summary>
 /// The <c>serviceaccounts/token</c> subresource: issues a token for the account, bound to a pod, secret or node if requested.
