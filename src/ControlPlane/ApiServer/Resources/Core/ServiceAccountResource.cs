@@ -15,7 +15,7 @@ public static class ServiceAccountResource
         Printer = new ServiceAccountTable(),
         Handlers = new Dictionary<string, ISubresourceHandler>
         {
-            ["token"] = new ApiServer.Authentication.ServiceAccounts.TokenRequestHandler(),
+            ["token"] = new TokenRequestHandler(),
         },
     };
 }
