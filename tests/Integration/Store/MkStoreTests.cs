@@ -6,6 +6,8 @@ namespace MiniKube.Integration.Tests.Store;
 /// <summary><c>mk store</c> with our store and with Debian's etcd.</summary>
 public sealed class MkStoreTests : IDisposable
 {
+    private const int Attempts = 5;
+
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -82,13 +84,23 @@ public sealed class MkStoreTests : IDisposable
         Assert.Equal($"lease {lease} revoked\n", await MkAsync(address, "lease", "revoke", lease));
         Assert.Equal("0\n", await MkAsync(address, "get", "leased", "--only=count"));
         Assert.Equal("held\n",
-            (await Tool.RunAsync(Path.Combine(AppContext.BaseDirectory, "mk"),
-                ["store", "lock", $"--endpoints={address}", "l", "--", "echo", "held"])).Require());
+            (await PatientlyAsync(() => Tool.RunAsync(Path.Combine(AppContext.BaseDirectory, "mk"),
+                ["store", "lock", $"--endpoints={address}", "l", "--", "echo", "held"]))).Require());
         Assert.Equal("0\n", await MkAsync(address, "get", "l", "--prefix", "--only=count"));
-        await using var leader = ChildProcess.Start(Path.Combine(AppContext.BaseDirectory, "mk"),
-            ["store", "elect", "e", "me", $"--endpoints={address}"]);
-        await leader.WaitUntilAsync(() => Task.FromResult(leader.Output.Contains("me leads", StringComparison.Ordinal)));
+        await using var leader = await LeadAsync(address, Attempts);
         Assert.Equal("me leads\n", await MkAsync(address, "elect", "e"));
+    }
+
+    private static async Task<ChildProcess> LeadAsync(string address, int attempts)
+    {
+        var leader = ChildProcess.Start(Path.Combine(AppContext.BaseDirectory, "mk"),
+            ["store", "elect", "e", "me", $"--endpoints={address}"]);
+        await leader.WaitUntilAsync(() => Task.FromResult(Leads() || (attempts > 1 && WasTooSlow(leader.Output))));
+        if (Leads()) return leader;
+        await leader.DisposeAsync();
+        return await LeadAsync(address, attempts - 1);
+
+        bool Leads() => leader.Output.Contains("me leads", StringComparison.Ordinal);
     }
 
     private static async Task UsersAsync(string address, bool onEtcd)
@@ -133,8 +145,8 @@ public sealed class MkStoreTests : IDisposable
         byte[] value = [0xff, 0, 0xc3, 0x28];
         await File.WriteAllBytesAsync(_folder["in"], value);
         const string script = """ "$0" store put k - "$1" <"$2" && "$0" store get k --only=values "$1" >"$3" """;
-        (await Tool.RunAsync("sh",
-            ["-c", script, Path.Combine(AppContext.BaseDirectory, "mk"), $"--endpoints={etcd.Address}", _folder["in"], _folder["out"]]))
+        (await PatientlyAsync(() => Tool.RunAsync("sh",
+            ["-c", script, Path.Combine(AppContext.BaseDirectory, "mk"), $"--endpoints={etcd.Address}", _folder["in"], _folder["out"]])))
             .Require();
         Assert.Equal(value.Append((byte)'\n'), await File.ReadAllBytesAsync(_folder["out"]));
     }
@@ -180,5 +192,17 @@ public sealed class MkStoreTests : IDisposable
     }
 
     private static async Task<string> MkAsync(string address, params string[] arguments) =>
-        (await RunAsync(["store", .. arguments, $"--endpoints={address}"])).Require();
+        (await PatientlyAsync(() => RunAsync(["store", .. arguments, $"--endpoints={address}"]))).Require();
+
+    /// <summary>A command first asks for the store's status, and gives up after ten seconds, which a busy machine can need. It has done
+    /// nothing by then, so it can be run again.</summary>
+    private static async Task<ToolResult> PatientlyAsync(Func<Task<ToolResult>> run)
+    {
+        var result = await run();
+        for (var attempt = 1; attempt < Attempts && WasTooSlow(result.Error); attempt++) result = await run();
+        return result;
+    }
+
+    private static bool WasTooSlow(string error) => error.Contains("no member of the store responds", StringComparison.Ordinal)
+        && error.Contains("(timed out after", StringComparison.Ordinal);
 }
