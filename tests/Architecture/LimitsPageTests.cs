@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.Loader;
 using System.Text;
 
 namespace MiniKube.Architecture.Tests;
@@ -76,17 +75,13 @@ public sealed class LimitsPageTests
 
     private static List<Row> Declared(string project, string assembly)
     {
-        var context = new AssemblyLoadContext(assembly);
-        context.Resolving += (_, name) =>
-            Path.Combine(Path.GetDirectoryName(assembly)!, name.Name + ".dll") is var file && File.Exists(file)
-                ? context.LoadFromAssemblyPath(file)
-                : null;
+        var loaded = BuiltAssembly.Load(assembly);
 
         // Only the types that declare a limit are loaded, because a library's folder lacks the packages that others need.
         using var module = Mono.Cecil.ModuleDefinition.ReadModule(assembly);
         return [.. module.GetTypes().SelectMany(type => type.Fields)
             .Where(field => field is { IsStatic: true, FieldType.FullName: "MiniKube.Machinery.Limits.Limit" })
-            .Select(field => context.LoadFromAssemblyPath(assembly).ManifestModule.ResolveField(field.MetadataToken.ToInt32())!)
+            .Select(field => loaded.ManifestModule.ResolveField(field.MetadataToken.ToInt32())!)
             .Select(field => field.GetValue(null)!).Distinct()
             .Select(limit =>
                 new Row(project, Text(limit, "Name"), Text(limit, "Amount"), Text(limit, "Rule"), Text(limit, "InKubernetes")))];

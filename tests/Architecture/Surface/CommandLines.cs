@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Diagnostics;
-using System.Runtime.Loader;
 using System.Text.RegularExpressions;
 
 namespace MiniKube.Architecture.Tests.Surface;
@@ -11,12 +10,7 @@ internal static partial class CommandLines
     /// <summary>The commands and flags of <c>mk</c> under all their names, including hidden ones.</summary>
     public static IEnumerable<Entry> OfMk(string assembly)
     {
-        var context = new AssemblyLoadContext(assembly);
-        context.Resolving += (_, name) =>
-            Path.Combine(Path.GetDirectoryName(assembly)!, name.Name + ".dll") is var file && File.Exists(file)
-                ? context.LoadFromAssemblyPath(file)
-                : null;
-        var tree = context.LoadFromAssemblyPath(assembly).GetType("MiniKube.Cli.Mk.Commands.CommandTree", throwOnError: true)!;
+        var tree = BuiltAssembly.Load(assembly).GetType("MiniKube.Cli.Mk.Commands.CommandTree", throwOnError: true)!;
         return Walk("mk", (Command)tree.GetMethod("Build", [typeof(TimeProvider)])!.Invoke(null, [TimeProvider.System])!, []);
     }
 

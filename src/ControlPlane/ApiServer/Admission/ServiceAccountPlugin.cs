@@ -61,7 +61,7 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
     public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         if (!IsNewPod(attributes) || attributes.Object?.As<Pod>() is not { Spec: { } spec } pod) return;
-        if (pod.Annotations.ContainsKey(MirrorPod.Annotation))
+        if (MirrorPod.Is(pod))
         {
             RefuseReferences(attributes, pod);
             return;
@@ -88,7 +88,7 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
             || attributes.Object?.As<Pod>() is not { Spec: { } spec } pod)
             return;
         var isMutated = IsNewPod(attributes) && attributes.Context.IsMutated;
-        if (isMutated && pod.Annotations.ContainsKey(MirrorPod.Annotation)) RefuseReferences(attributes, pod);
+        if (isMutated && MirrorPod.Is(pod)) RefuseReferences(attributes, pod);
         else if (isMutated && string.IsNullOrEmpty(spec.ServiceAccountName))
             throw attributes.Forbidden($"no service account specified for pod {attributes.Namespace}/{attributes.ObjectName}");
         if (spec.ServiceAccountName is not { Length: > 0 } name || !(isMutated || PodReferences.Of(pod).Any(r => r.Resource == "secrets")))

@@ -17,6 +17,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -76,7 +77,7 @@ public static class RequestParts
             new FlowMetrics(metrics), status, seats > 0 ? seats : UnlimitedSeats);
         return new FlowGate(configuration, dispatcher, time)
         {
-            ShareRefusal = options.Protections ? UserLimits.Seats.Explain("Too many requests, please try again later.") : null,
+            ShareRefusal = options.Protections ? UserLimits.Seats.Explain(ApiErrors.TooManyRequestsMessage) : null,
         };
 
         Func<ObjectSnapshot?> Stored(string resource)

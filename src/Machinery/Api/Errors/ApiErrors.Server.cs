@@ -5,6 +5,8 @@ namespace MiniKube.Machinery.Api.Errors;
 /// <summary>Errors that are the server's own condition, and the way every error is put together.</summary>
 public static partial class ApiErrors
 {
+    public const string TooManyRequestsMessage = "Too many requests, please try again later.";
+
     internal const string WebhookPrefix = "admission webhook \"";
 
     /// <summary>A message about an admission webhook. Clients recognize a refusal by how it starts.</summary>
@@ -32,7 +34,7 @@ public static partial class ApiErrors
             RetryAfterSeconds = retryAfterSeconds > 0 ? retryAfterSeconds : null,
         });
 
-    public static StatusException TooManyRequests(string message = "Too many requests, please try again later.",
+    public static StatusException TooManyRequests(string message = TooManyRequestsMessage,
         int retryAfterSeconds = 1) =>
             Make(429, StatusReason.TooManyRequests, message, new StatusDetails { RetryAfterSeconds = retryAfterSeconds });
 

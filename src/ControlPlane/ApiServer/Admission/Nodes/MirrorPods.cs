@@ -12,7 +12,7 @@ internal static class MirrorPods
     public static async ValueTask CheckAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)
     {
         var pod = a.Object!.As<Pod>();
-        if (!pod.Annotations.ContainsKey(MirrorPod.Annotation))
+        if (!MirrorPod.Is(pod))
             throw a.Forbidden(
                 $"pod does not have \"{MirrorPod.Annotation}\" annotation, node \"{node}\" can only create mirror pods");
         if (pod.Spec?.NodeName != node) throw a.Forbidden($"node \"{node}\" can only create pods with spec.nodeName set to itself");

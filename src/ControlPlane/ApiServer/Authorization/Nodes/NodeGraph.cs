@@ -32,7 +32,7 @@ internal sealed class NodeGraph(Func<string, IEnumerable<StoredObject>> podsIn, 
     {
         var pod = stored.ToObject().As<Pod>();
         // A mirror pod represents a pod that the node runs by itself; it must not give access to secrets.
-        return pod.Annotations.ContainsKey(MirrorPod.Annotation) ? [] : [.. PodReferences.Of(pod).Select(r => (r.Resource, r.Name))];
+        return MirrorPod.Is(pod) ? [] : [.. PodReferences.Of(pod).Select(r => (r.Resource, r.Name))];
     }
 
     // Users choose the name in their claim, so the volume has to name the claim too.

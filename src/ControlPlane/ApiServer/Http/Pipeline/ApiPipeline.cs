@@ -19,8 +19,6 @@ public sealed class ApiPipeline(IReadOnlyList<Stage> stages, RequestObserver obs
 
     private readonly Handler _first = Stage.Chain(stages);
 
-    public IReadOnlyList<Stage> Stages => stages;
-
     public async Task InvokeAsync(HttpContext http)
     {
         RequestTrace trace = observer.Begin();

@@ -85,7 +85,7 @@ public sealed class StolenNodes(NodeRestriction restriction) : IValidatingAdmiss
         var pods = objects.Resource("", "pods");
         var own = new ObjectFilter(pods, "", Selector.Everything, FieldSelector.Equal("spec.nodeName", node));
         return own.Select((await objects.FreshSnapshotAsync(pods, cancellationToken)).Items)
-            .Count(pod => pod.As<Pod>().Annotations.ContainsKey(MirrorPod.Annotation));
+            .Count(pod => MirrorPod.Is(pod.As<Pod>()));
     }
 
     private static async ValueTask CheckDeletionAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)

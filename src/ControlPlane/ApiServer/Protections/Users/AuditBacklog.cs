@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Users;
@@ -27,7 +28,7 @@ internal sealed class AuditBacklog : IAuditBacklog
 
     public string? RefusalFor(UserInfo user) => !user.InGroup(UserInfo.Masters) && !Callers.IsControlPlane(user)
         && _events.HeldBy(Callers.KeyOf(user)) >= (Interlocked.Read(ref _bytes) > MaxBytes ? 1 : MaxWaiting)
-            ? Waiting.Refuse("Too many requests, please try again later.")
+            ? Waiting.Refuse(ApiErrors.TooManyRequestsMessage)
             : null;
 
     public IDisposable Add(UserInfo user, int bytes)

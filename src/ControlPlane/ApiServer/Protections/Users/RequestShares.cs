@@ -73,7 +73,7 @@ public sealed class RequestShares
     private static void Take(SharedBudget<string> budget, string key, long amount)
     {
         if (!budget.TryAdd(key, amount))
-            throw ApiErrors.TooManyRequests(budget.Limit.Explain("Too many requests, please try again later."));
+            throw ApiErrors.TooManyRequests(budget.Limit.Explain(ApiErrors.TooManyRequestsMessage));
     }
 
     /// <summary>The usage of one request. Thread-safe, because the deletion of a collection works on several objects at a time.</summary>
