@@ -1,0 +1,10 @@
+using Microsoft.Extensions.Hosting;
+using MiniKube.Addons.Gateway;
+using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Hosting.Options;
+
+var flags = FlagBinder.Bind<GatewayOptions>("mk-gateway", args, "MK_GATEWAY");
+if (flags.Options is not { } options) return flags.Report();
+
+var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+return await builder.RunAsProcessAsync("mk-gateway", options.Logging);
