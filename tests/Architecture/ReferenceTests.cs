@@ -27,6 +27,7 @@ public sealed class ReferenceTests
         ["mk-cloud-controller-manager"] = ["Controllers", "Client", "Api", "Protos", "Grpc", "Hosting", "Limits"],
         ["mk-local-provisioner"] = ["Client", "Api", "Hosting", "Limits"],
         ["mk-proxy"] = ["Client", "Api", "Hosting", "Limits"],
+        ["mk-agent"] = ["Cluster", "Client", "Api", "Hosting", "Limits"],
         ["mk-dns"] = ["Client", "Api", "Hosting", "Limits"],
         ["mk-metrics"] = ["Client", "Api", "Hosting", "Limits"],
         ["mk-gateway"] = ["Client", "Api", "Hosting", "Limits"],

@@ -67,6 +67,10 @@ public sealed record ClusterSpec
     /// <summary>If the processes run in the containers of <c>docker compose</c>: the first three numbers of their addresses.</summary>
     public string? ContainerNetwork { get; init; }
 
+    /// <summary>Null unless this is one machine of a cluster of <c>mk init</c>. The numbers are then those of its own processes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MachineSpec? Machine { get; init; }
+
     [JsonIgnore]
     public bool HasContainers => ContainerNetwork is not null;
 
@@ -101,8 +105,28 @@ public sealed record ClusterSpec
     [JsonIgnore]
     public string ServiceCidrs => DualStack ? $"{ServiceCidr},{ClusterNetwork.ServiceCidrV6}" : ServiceCidr;
 
-    public IReadOnlyList<string> NodeIps(int node) =>
-        DualStack ? [Network.NodeIp(node), NodeNetwork.V6(Network.NodeIp(node))] : [Network.NodeIp(node)];
+    public string NodeName(int node) => Machine?.Name ?? ClusterNetwork.NodeName(node);
+
+    public string NodeIp(int node) => Machine?.Address ?? Network.NodeIp(node);
+
+    public IReadOnlyList<string> NodeIps(int node) => DualStack ? [NodeIp(node), NodeNetwork.V6(NodeIp(node))] : [NodeIp(node)];
+
+    /// <summary>The same cluster as seen by one machine, with the numbers of processes that its role needs.</summary>
+    public ClusterSpec On(MachineSpec machine)
+    {
+        var each = machine.IsControlPlane ? 1 : 0;
+        return this with
+        {
+            Machine = machine,
+            Nodes = 1,
+            Stores = each,
+            ApiServers = each,
+            Schedulers = each,
+            ControllerManagers = each,
+            CloudControllerManagers = machine.LoadBalancerPool.Count > 0 ? each : 0,
+            ConsolePort = ConsolePort * each,
+        };
+    }
 
     /// <exception cref="ClusterException">A value is out of range.</exception>
     public void Validate()
@@ -115,17 +139,19 @@ public sealed record ClusterSpec
             throw new ClusterException("the layout kubeadm, dual stack and nftables are not available in containers");
         if (HasContainers && (Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Network.ControlPlane, out _)))
             throw new ClusterException($"the network must be given as three numbers, such as 172.30.0, not \"{Network.Prefix}\"");
-        if (Stores is not (1 or 3 or 5))
+        if (Machine is null && Stores is not (1 or 3 or 5))
             throw new ClusterException(
                 $"the number of stores must be 1, 3 or 5, not {Stores}: an even number tolerates no more failures than one member fewer");
         if (ConsolePort is < 0 or > ushort.MaxValue)
             throw new ClusterException($"the port of the console must be between 0 and {ushort.MaxValue}, not {ConsolePort}");
         Require("nodes", Nodes, MaxNodes);
-        Require("API servers", ApiServers, MaxReplicas);
-        Require("schedulers", Schedulers, MaxReplicas);
-        Require("controller managers", ControllerManagers, MaxReplicas);
+        var least = Machine is null ? 1 : 0;
+        Require("API servers", ApiServers, MaxReplicas, least);
+        Require("schedulers", Schedulers, MaxReplicas, least);
+        Require("controller managers", ControllerManagers, MaxReplicas, least);
         Require("cloud controller managers", CloudControllerManagers, MaxReplicas, least: 0);
         ClusterRanges.Validate(this);
+        Machine?.Validate(this);
         foreach (var mirror in RegistryMirrors ?? []) _ = RegistryMirror.Parse(mirror);
     }
 
@@ -159,4 +185,5 @@ public sealed record ClusterSpec
 [JsonSerializable(typeof(ClusterSpec))]
 [JsonSerializable(typeof(Processes.ProcessRecord))]
 [JsonSerializable(typeof(Faults.Fault[]))]
+[JsonSerializable(typeof(Dictionary<string, string>))]
 internal sealed partial class ClusterJson : JsonSerializerContext;

@@ -1,7 +1,8 @@
 namespace MiniKube.Machinery.Cluster;
 
 /// <summary>Where the processes of the control plane listen. On one machine they differ by port. In the layout of kubeadm, process
-/// <c>n</c> of each kind is on control-plane node <c>n</c>, and has the usual port.</summary>
+/// <c>n</c> of each kind is on control-plane node <c>n</c>, and has the usual port. So do those of a machine of <c>mk init</c>.
+/// </summary>
 public sealed class ControlPlaneAddresses(ClusterSpec spec)
 {
     public const int StoreClientPort = 2379;
@@ -24,9 +25,9 @@ public sealed class ControlPlaneAddresses(ClusterSpec spec)
     /// <param name="usual">The port of the first process of the kind.</param>
     public int Port(int usual, int n) => spec.HasStaticPods ? usual : SharedPort(usual, n);
 
-    public string Store(int n) => $"https://{Host(n)}:{Port(StoreClientPort, n)}";
+    public string Store(int n) => $"https://{spec.Machine?.Address ?? Host(n)}:{Port(StoreClientPort, n)}";
 
-    public string StorePeer(int n) => $"https://{Host(n)}:{Port(StorePeerPort, n)}";
+    public string StorePeer(int n) => $"https://{spec.Machine?.Address ?? Host(n)}:{Port(StorePeerPort, n)}";
 
     public string StoreMetrics(int n) => $"http://{Host(n)}:{Port(StoreMetricsPort, n)}";
 
@@ -34,5 +35,6 @@ public sealed class ControlPlaneAddresses(ClusterSpec spec)
     public string Stores => string.Join(',', Enumerable.Range(1, spec.Stores).Select(Store));
 
     public (string Host, int Port) ApiServer(int n) =>
-        spec.HasStaticPods ? (Host(n), ClusterNetwork.LoadBalancerPort) : (spec.Network.ControlPlane, ClusterNetwork.ApiServerPort(n));
+        spec.Machine is { } machine ? (machine.Address, ClusterNetwork.LoadBalancerPort)
+        : spec.HasStaticPods ? (Host(n), ClusterNetwork.LoadBalancerPort) : (spec.Network.ControlPlane, ClusterNetwork.ApiServerPort(n));
 }

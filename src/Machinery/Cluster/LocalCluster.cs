@@ -57,24 +57,26 @@ public sealed class LocalCluster
         new(ClusterSpec.Load(paths) ?? throw new ClusterException($"no cluster found in {paths.Root}; start one with `mk up`"), paths,
             time);
 
+    /// <param name="name">On a machine of <c>mk init</c>, the machine's name can be left out: <c>store</c>.</param>
     /// <exception cref="ClusterException">There is no process of that name.</exception>
     public ClusterProcess Process(string name) =>
-        Processes.FirstOrDefault(p => p.Name == name)
+        Processes.FirstOrDefault(p => p.Name == name || (Spec.Machine is { } machine && p.Name == $"{name}-{machine.Name}"))
         ?? throw new ClusterException(
             $"process \"{name}\" not found; the processes are {string.Join(", ", Processes.Select(p => p.Name))}");
 
     /// <summary>From 1; 0 if the name is not that of a node.</summary>
-    public int NodeNumber(string name) => Spec.NodeNumbers.FirstOrDefault(n => ClusterNetwork.NodeName(n) == name);
+    public int NodeNumber(string name) => Spec.NodeNumbers.FirstOrDefault(n => Spec.NodeName(n) == name);
 
     /// <exception cref="ClusterException">There is no node of that name.</exception>
     public int RequireNode(string name) => NodeNumber(name) is > 0 and var node ? node : throw new ClusterException(
-        $"node \"{name}\" not found; the nodes are {string.Join(", ", Spec.NodeNumbers.Select(ClusterNetwork.NodeName))}");
+        $"node \"{name}\" not found; the nodes are {string.Join(", ", Spec.NodeNumbers.Select(Spec.NodeName))}");
 
-    /// <summary>The processes of a node, its static pods last, or the one process of that name.</summary>
+    /// <summary>The processes of a node, its static pods last, or the one process of that name. All processes of a machine of
+    /// <c>mk init</c> belong to its node.</summary>
     /// <exception cref="ClusterException">There is no node or process of that name.</exception>
     public IEnumerable<ClusterProcess> ProcessesOf(string name) =>
         NodeNumber(name) is > 0 and var node
-            ? Processes.Where(p => p.Spec.RunsOn == node).OrderBy(p => p.Spec.StaticPod is not null)
+            ? Processes.Where(p => p.Spec.RunsOn == node || Spec.Machine is not null).OrderBy(p => p.Spec.StaticPod is not null)
             : [Process(name)];
 
     /// <summary>Kills all containers of a node with their shims, as a power failure does. Returns the number of pods.</summary>
@@ -95,6 +97,10 @@ public sealed class LocalCluster
 
     /// <summary>A client with the administrator's identity. The caller disposes it.</summary>
     public KubeClient Connect() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig);
+
+    /// <summary>A client with the identity of this machine's node, which workers have too. The caller disposes it.</summary>
+    public KubeClient ConnectAsNode(KubeClientOptions? options = null) =>
+        KubeClient.FromKubeConfig(Paths.Kubeconfig($"kubelet-{Spec.NodeName(1)}"), options);
 
     /// <summary>Starts whatever is not running, and returns when every node is Ready or locked out. Needs root.</summary>
     /// <exception cref="ClusterException">A step failed, or the cluster did not become ready.</exception>

@@ -24,8 +24,11 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     /// <summary>How long each method keeps trying.</summary>
     public TimeSpan TimeLimit { get; init; } = LocalCluster.DefaultTimeout;
 
+    /// <summary>Changes the objects for a kind of cluster, and may add some.</summary>
+    internal Func<IEnumerable<JsonObject>, IEnumerable<JsonObject>> Adapt { get; init; } = objects => objects;
+
     private List<JsonObject> Manifests =>
-        field ??= [.. AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes, ClusterDns))];
+        field ??= [.. Adapt(AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes, ClusterDns)))];
 
     /// <summary>Applies server-side, so that an unchanged manifest changes nothing. Fields that other managers have changed are reset.
     /// </summary>

@@ -6,7 +6,8 @@ namespace MiniKube.Machinery.Cluster.Layout;
 public static class ClusterLayout
 {
     public static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec, ClusterPaths paths) =>
-        [.. Processes(spec, paths).Select(p => spec.HasContainers ? p with { Container = ContainerOf(p) } : p)];
+        spec.Machine is { } machine ? [.. new MachineLayout(machine, spec, paths).Processes]
+        : [.. Processes(spec, paths).Select(p => spec.HasContainers ? p with { Container = ContainerOf(p) } : p)];
 
     /// <summary>A node is one container, and every other process has its own.</summary>
     private static string ContainerOf(ProcessSpec process) => process.Node > 0 ? ClusterNetwork.NodeName(process.Node) : process.Name;

@@ -23,7 +23,7 @@ public static class KubeletProcess
 
     public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
-        var node = ClusterNetwork.NodeName(n);
+        var node = spec.NodeName(n);
         var name = $"kubelet-{node}";
         return new ProcessSpec
         {
@@ -32,8 +32,8 @@ public static class KubeletProcess
             Node = n,
             NetworkNamespace = ClusterNetwork.NodeNamespace(n),
             FileName = paths.Binary("mk-kubelet"),
-            Address = $"https://{spec.Network.NodeIp(n)}:10250",
-            HealthUrl = $"http://{spec.Network.NodeIp(n)}:10248/healthz",
+            Address = $"https://{spec.NodeIp(n)}:10250",
+            HealthUrl = $"http://{spec.NodeIp(n)}:10248/healthz",
             LogFile = paths.Log(name),
             Environment = RuntimeSettings.Agent,
             Arguments =
@@ -54,7 +54,7 @@ public static class KubeletProcess
                 $"--client-ca-file={paths.PkiFile("ca.crt")}",
                 "--rotate-certificates=true",
                 $"--eviction-hard={EvictionThresholds}",
-                $"--healthz-bind-address={spec.Network.NodeIp(n)}",
+                $"--healthz-bind-address={spec.NodeIp(n)}",
                 $"--cluster-dns={spec.ClusterDns}",
                 $"--cluster-domain={ClusterNetwork.ClusterDomain}",
                 $"--resolv-conf={NameServers(spec, paths)}",

@@ -7,9 +7,9 @@ public static class ProxyProcess
 {
     public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
-        var node = ClusterNetwork.NodeName(n);
+        var node = spec.NodeName(n);
         var name = $"proxy-{node}";
-        var address = $"{spec.Network.NodeIp(n)}:10256";
+        var address = $"{spec.NodeIp(n)}:10256";
         // Including those that can be added later, without a restart of the proxy.
         var servers = Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(new ControlPlaneAddresses(spec).ApiServer);
         return new ProcessSpec
@@ -32,7 +32,7 @@ public static class ProxyProcess
                 $"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}",
                 $"--api-servers={string.Join(',', servers.Select(s => $"{s.Host}:{s.Port}"))}",
                 $"--healthz-bind-address={address}",
-                $"--metrics-bind-address={spec.Network.NodeIp(n)}:10249",
+                $"--metrics-bind-address={spec.NodeIp(n)}:10249",
                 $"--metrics-clients={spec.Network.ControlPlane}",
             ],
         };

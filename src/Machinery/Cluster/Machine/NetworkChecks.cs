@@ -13,7 +13,7 @@ internal static class NetworkChecks
     /// takes some from the cluster. A cluster that exists is not refused for that, unless its nodes could not reach the API.</summary>
     public static IEnumerable<MachineProblem> Overlaps(ClusterSpec spec, IReadOnlyList<UsedNetwork> used, bool isNew)
     {
-        foreach (var range in ClusterRanges.All)
+        foreach (var range in ClusterRanges.Of(spec))
         {
             var own = IPNetwork.Parse(range.Get(spec));
             var overlaps = used.Where(u => ClusterRanges.Overlap(u.Network, own)).OrderBy(u => u.Network.PrefixLength).ToList();
@@ -82,6 +82,7 @@ internal static class NetworkChecks
                 yield return new(address, uri.Port);
         }
 
-        if (process.Kind == ProcessKind.LoadBalancer) yield return new(IPAddress.Loopback, ClusterNetwork.LoadBalancerPort);
+        if (process.Kind == ProcessKind.LoadBalancer && spec.Machine is null)
+            yield return new(IPAddress.Loopback, ClusterNetwork.LoadBalancerPort);
     }
 }

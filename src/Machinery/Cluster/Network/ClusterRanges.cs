@@ -30,10 +30,13 @@ internal static class ClusterRanges
             [.. Count(96, "10.{0}.0.0/16"), "172.31.0.0/16", "172.27.0.0/16", "198.19.128.0/17"]),
     ];
 
+    /// <summary>A machine of <c>mk init</c> has no network of nodes: it uses its own address.</summary>
+    public static IEnumerable<ClusterRange> Of(ClusterSpec spec) => All.Skip(spec.Machine is null ? 0 : 1);
+
     /// <exception cref="ClusterException">A network is not valid, is too small, or overlaps another.</exception>
     public static void Validate(ClusterSpec spec)
     {
-        var ranges = All.Select(range => (range.Flag, Network: Parse(range, range.Get(spec)))).ToList();
+        var ranges = Of(spec).Select(range => (range.Flag, Network: Parse(range, range.Get(spec)))).ToList();
         foreach (var (one, other) in ranges.SelectMany((one, i) => ranges.Skip(i + 1).Select(other => (one, other))))
         {
             if (Overlap(one.Network, other.Network))
@@ -52,7 +55,7 @@ internal static class ClusterRanges
     public static ClusterSpec Choose(ClusterSpec spec, IReadOnlyCollection<string> given, IEnumerable<IPNetwork> used)
     {
         List<IPNetwork> taken = [.. used, .. All.Where(r => given.Contains(r.Flag)).Select(r => Parse(r, r.Get(spec)))];
-        foreach (var range in All.Where(r => !given.Contains(r.Flag)))
+        foreach (var range in Of(spec).Where(r => !given.Contains(r.Flag)))
         {
             var free = range.Candidates.FirstOrDefault(cidr => !taken.Exists(other => Overlap(IPNetwork.Parse(cidr), other)))
                 ?? throw new ClusterException(
@@ -73,6 +76,13 @@ internal static class ClusterRanges
         BinaryPrimitives.WriteUInt32BigEndian(bytes, BinaryPrimitives.ReadUInt32BigEndian(bytes) + n);
         return new IPAddress(bytes).ToString();
     }
+
+    /// <exception cref="ClusterException">It is not an IPv4 address in the usual form that other machines could reach.</exception>
+    public static IPAddress ParseHost(string flag, string text) =>
+        IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetwork && address.ToString() == text
+        && !Array.Exists(Special, special => special.Contains(address))
+            ? address
+            : throw new ClusterException($"{flag}: \"{text}\" is not an IPv4 address that other machines can reach");
 
     /// <summary>Only the usual form is accepted: .NET would also read <c>10.1/16</c> and octal numbers.</summary>
     private static IPNetwork Parse(ClusterRange range, string text)

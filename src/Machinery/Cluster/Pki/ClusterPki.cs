@@ -113,9 +113,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
         Ensure(frontProxy, "front-proxy-client", new CertificateSpec { CommonName = "front-proxy-client" });
         Ensure(cluster, "apiserver-kubelet-client",
             new CertificateSpec { CommonName = "kube-apiserver-kubelet-client", Organizations = ["kubeadm:cluster-admins"] });
-        string[] service = ["kubernetes", "kubernetes.default", "kubernetes.default.svc",
-            $"kubernetes.default.svc.{ClusterNetwork.ClusterDomain}"];
-        var (dns, ips) = PkiPlan.Split(["localhost", "127.0.0.1", plan.KubernetesService, .. service, .. plan.ApiServerNames]);
+        var (dns, ips) = PkiPlan.Split(["127.0.0.1", plan.KubernetesService, .. PkiPlan.ApiNames, .. plan.ApiServerNames]);
         Ensure(cluster, "apiserver",
             new CertificateSpec { CommonName = "kube-apiserver", Usage = CertificateUsage.Server, DnsNames = dns, IpAddresses = ips });
     }

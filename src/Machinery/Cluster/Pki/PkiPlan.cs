@@ -22,9 +22,22 @@ public sealed record PkiPlan
     /// <summary>The address at which pods reach the API.</summary>
     public string KubernetesService { get; init; } = ClusterNetwork.KubernetesService;
 
+    /// <summary>The DNS names that the API servers of every cluster have.</summary>
+    public static IReadOnlyList<string> ApiNames { get; } =
+        ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", $"kubernetes.default.svc.{ClusterNetwork.ClusterDomain}"];
+
     /// <summary>The plan of a <see cref="LocalCluster"/>.</summary>
     public static PkiPlan Local(ClusterSpec spec)
     {
+        if (spec.Machine is { } machine)
+            return new PkiPlan
+            {
+                ServerUrl = MachineSpec.ServerUrl,
+                KubernetesService = spec.KubernetesService,
+                ApiServerNames = [machine.Name, machine.Address, .. machine.TlsSans],
+                StoreNames = [machine.Name, machine.Address],
+                Nodes = [new PkiNode(machine.Name, [machine.Address])],
+            };
         // Nodes of the control plane can be added later.
         string[] hosts = [spec.Network.ControlPlane, .. Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(spec.Addresses.Host)];
         return new PkiPlan

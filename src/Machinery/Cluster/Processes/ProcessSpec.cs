@@ -13,6 +13,7 @@ public enum ProcessKind
     Proxy,
     Console,
     Resolver,
+    Agent,
 }
 
 /// <summary>A process of the cluster: how it is started, and where it listens.</summary>
@@ -48,6 +49,9 @@ public sealed record ProcessSpec
 
     /// <summary>Null unless it is a process of the control plane that a kubelet runs.</summary>
     public StaticPod? StaticPod { get; init; }
+
+    /// <summary>The systemd unit that keeps it running, such as <c>mk-store.service</c>; null if systemd does not.</summary>
+    public string? Unit { get; init; }
 
     /// <summary>The node that it fails with; 0 for none.</summary>
     public int RunsOn => StaticPod?.Node ?? Node;

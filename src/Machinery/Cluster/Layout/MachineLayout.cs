@@ -1,0 +1,92 @@
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Layout;
+
+/// <summary>The processes of one machine of <c>mk init</c> or <c>mk join</c>. Each is that of <c>mk up</c>, in the machine's own
+/// namespaces, with the machine's name after its kind, and with the few flags that differ.</summary>
+internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, ClusterPaths paths)
+{
+    public IEnumerable<ProcessSpec> Processes =>
+    [
+        .. machine.IsControlPlane ? [Store(), ApiServer()] : Array.Empty<ProcessSpec>(),
+        Rename(ContainerdProcess.Of(1, paths), "containerd"),
+        Balancer(),
+        .. machine.IsControlPlane ? Controllers() : [],
+        Agent(),
+        Kubelet(),
+        Proxy(),
+        .. spec.ConsolePort == 0 ? Array.Empty<ProcessSpec>() : [ConsoleProcess.Of(spec, paths) with { Unit = Unit("console") }],
+    ];
+
+    private ProcessSpec Store() => WithFlags(Rename(StoreProcess.Of(1, spec, paths), "store"),
+        ("--name", machine.StoreName),
+        ("--initial-cluster", machine.InitialCluster ?? $"{machine.StoreName}={spec.Addresses.StorePeer(1)}"),
+        ("--initial-cluster-state", machine.InitialCluster is null ? "new" : "existing"),
+        ("--backup-interval", machine.Backups.Interval));
+
+    private ProcessSpec ApiServer() => WithFlags(Rename(ApiServerProcess.Of(1, spec, paths), "apiserver"),
+        ("--bind-address", "0.0.0.0"),
+        ("--control-plane-endpoint", null),
+        ("--enable-bootstrap-token-auth", "true"));
+
+    private IEnumerable<ProcessSpec> Controllers()
+    {
+        yield return Candidate(ControllerManagerProcess.Of(1, spec, paths), "controller-manager");
+        if (spec.CloudControllerManagers > 0) yield return Candidate(CloudControllerManagerProcess.Of(1, paths), "cloud-controller-manager");
+        yield return Candidate(SchedulerProcess.Of(1, spec, paths), "scheduler");
+    }
+
+    private ProcessSpec Candidate(ProcessSpec process, string kind) =>
+        WithFlags(Rename(process, kind), ("--leader-elect-identity", $"{kind}-{machine.Name}"));
+
+    private ProcessSpec Balancer() => Rename(LoadBalancerProcess.Of(spec, paths), "haproxy") with
+    {
+        Address = MachineSpec.ServerUrl,
+        HealthUrl = MachineSpec.ServerUrl + "/livez",
+    };
+
+    private ProcessSpec Agent() => Rename(new ProcessSpec
+    {
+        Name = "agent",
+        Kind = ProcessKind.Agent,
+        FileName = paths.Binary("mk-agent"),
+        Address = $"https://{machine.Address}:{MachineSpec.AgentPort}",
+        LogFile = paths.Log("agent"),
+        Environment = RuntimeSettings.Agent,
+        Arguments = [$"--state={paths.Root}"],
+    }, "agent");
+
+    private ProcessSpec Kubelet() => WithFlags(Rename(KubeletProcess.Of(1, spec, paths), "kubelet"),
+        ("--capacity", null),
+        ("--nodes-on-machine", null),
+        ("--cgroup-root", machine.HasSystemd ? null : NodeCgroup.Root(1)),
+        ("--cgroup-driver", machine.HasSystemd ? "systemd" : null),
+        ("--cni-conf-file", machine.HasPodNetwork ? ContainerdProcess.CniConfigFile(1, paths) : null),
+        ("--resolv-conf", machine.ResolvConf ?? "/etc/resolv.conf"));
+
+    private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, spec, paths), "proxy"),
+        ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 ? string.Join(',', machine.LoadBalancerPool) : null),
+        ("--api-servers", null),
+        ("--metrics-clients", machine.Address),
+        ("--pod-network", machine.PodNetwork));
+
+    private ProcessSpec Rename(ProcessSpec process, string kind) => process with
+    {
+        Name = $"{kind}-{machine.Name}",
+        LogFile = paths.Log($"{kind}-{machine.Name}"),
+        NetworkNamespace = null,
+        Unit = Unit(kind),
+    };
+
+    private string? Unit(string kind) => machine.HasSystemd ? $"mk-{kind}.service" : null;
+
+    /// <param name="flags">Each replaces the flag of its name. One without a value only removes it.</param>
+    private static ProcessSpec WithFlags(ProcessSpec process, params (string Name, string? Value)[] flags) => process with
+    {
+        Arguments =
+        [
+            .. process.Arguments.Where(argument => !flags.Any(f => argument.StartsWith(f.Name + "=", StringComparison.Ordinal))),
+            .. flags.Where(f => f.Value is not null).Select(f => $"{f.Name}={f.Value}"),
+        ],
+    };
+}

@@ -1,0 +1,43 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Numerics;
+
+namespace MiniKube.Machinery.Cluster.Network;
+
+/// <summary>Reads the addresses that a user gives to load balancers. Pure.</summary>
+public static class AddressPools
+{
+    public const string Flag = "--load-balancer-pool";
+
+    private const int MaxAddresses = 1 << 16;
+
+    /// <summary>The networks that together have exactly these addresses.</summary>
+    /// <param name="text">A network, one address, or <c>FIRST-LAST</c>.</param>
+    /// <exception cref="ClusterException">It is none of these, or too large.</exception>
+    public static IReadOnlyList<string> Networks(string text)
+    {
+        var (first, last) = text.Split('/') is [var start, _] ? OfNetwork(start, text)
+            : text.Split('-') is [var from, var to] ? (Number(from), Number(to))
+            : (Number(text), Number(text));
+        if (last < first || last - first >= MaxAddresses)
+            throw new ClusterException($"{Flag} must have between 1 and {MaxAddresses} addresses, the lowest first, not \"{text}\"");
+        List<string> networks = [];
+        while (first <= last)
+        {
+            var bits = Math.Min(BitOperations.TrailingZeroCount(first), BitOperations.Log2(last - first + 1));
+            networks.Add($"{ClusterRanges.Address("0.0.0.0/0", first)}/{32 - bits}");
+            first += 1u << bits;
+        }
+
+        return networks;
+    }
+
+    private static (uint First, uint Last) OfNetwork(string start, string text) =>
+        IPNetwork.TryParse(text, out var network) && network.ToString() == text && network.PrefixLength is > 0 and <= 32
+            ? (Number(start), Number(start) + (uint)((1L << (32 - network.PrefixLength)) - 1))
+            : throw new ClusterException(
+                $"{Flag} must be a network such as 192.168.1.240/28 or a range such as 192.168.1.240-192.168.1.250, not \"{text}\"");
+
+    private static uint Number(string address) =>
+        BinaryPrimitives.ReadUInt32BigEndian(ClusterRanges.ParseHost(Flag, address).GetAddressBytes());
+}

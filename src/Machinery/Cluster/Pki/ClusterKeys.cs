@@ -1,0 +1,87 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Machinery.Cluster.Pki;
+
+/// <summary>The files that all machines of the control plane share, and that a snapshot of the store lacks. They leave a machine only
+/// sealed: the byte 1, a nonce, a tag, and a JSON object of the files, encrypted with AES-GCM.</summary>
+public static class ClusterKeys
+{
+    /// <summary>In <c>pki</c>: the key with which <see cref="SealedFile"/> is sealed.</summary>
+    public const string RecoveryKeyFile = "recovery.key";
+
+    /// <summary>In <c>pki</c>: goes with each backup.</summary>
+    public const string SealedFile = "keys.sealed";
+
+    private const byte Format = 1;
+    private const int NonceSize = 12, TagSize = 16, HeaderSize = 1 + NonceSize + TagSize;
+
+    private static readonly string[] Files =
+    [
+        "ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "etcd/ca.crt", "etcd/ca.key", "sa.key", "sa.pub",
+        "encryption.yaml", "backup-s3.json", RecoveryKeyFile,
+    ];
+
+    /// <summary>128 random bits, as text.</summary>
+    public static string NewKey() => RandomNumberGenerator.GetHexString(32, lowercase: true);
+
+    public static byte[] Seal(ClusterPaths paths, string key)
+    {
+        var plain = JsonSerializer.SerializeToUtf8Bytes(Read(paths), ClusterJson.Default.DictionaryStringString);
+        var box = new byte[HeaderSize + plain.Length];
+        box[0] = Format;
+        RandomNumberGenerator.Fill(box.AsSpan(1, NonceSize));
+        using var cipher = Cipher(key);
+        cipher.Encrypt(box.AsSpan(1, NonceSize), plain, box.AsSpan(HeaderSize), box.AsSpan(1 + NonceSize, TagSize));
+        return box;
+    }
+
+    /// <summary>Writes the files into the state folder.</summary>
+    /// <exception cref="ClusterException">The key is wrong, or the bytes are damaged. Nothing was written.</exception>
+    public static void Unseal(byte[] box, string key, ClusterPaths paths)
+    {
+        var files = Open(box, key) ?? throw new ClusterException("the cluster's keys cannot be decrypted with this key");
+        foreach (var name in Files.Where(files.ContainsKey))
+        {
+            if (Path.GetExtension(name) is ".crt" or ".pub") PemFiles.WritePublic(paths.PkiFile(name), files[name]);
+            else PemFiles.WritePrivate(paths.PkiFile(name), files[name]);
+        }
+    }
+
+    /// <summary>Brings <see cref="SealedFile"/> up to date, and creates the recovery key if there is none.</summary>
+    /// <returns>The recovery key.</returns>
+    public static string EnsureSealed(ClusterPaths paths)
+    {
+        var (keyFile, file) = (paths.PkiFile(RecoveryKeyFile), paths.PkiFile(SealedFile));
+        if (!File.Exists(keyFile)) PemFiles.WritePrivate(keyFile, NewKey() + "\n");
+        var key = File.ReadAllText(keyFile).Trim();
+        if (File.Exists(file) && Open(File.ReadAllBytes(file), key)?.SequenceEqual(Read(paths)) == true) return key;
+        var temporary = $"{file}.{Environment.ProcessId}.tmp";
+        File.WriteAllBytes(temporary, Seal(paths, key));
+        File.Move(temporary, file, overwrite: true);
+        return key;
+    }
+
+    private static Dictionary<string, string> Read(ClusterPaths paths) =>
+        Files.Where(name => File.Exists(paths.PkiFile(name))).ToDictionary(name => name, name => File.ReadAllText(paths.PkiFile(name)));
+
+    private static Dictionary<string, string>? Open(byte[] box, string key)
+    {
+        if (box.Length < HeaderSize || box[0] != Format) return null;
+        var plain = new byte[box.Length - HeaderSize];
+        using var cipher = Cipher(key);
+        try
+        {
+            cipher.Decrypt(box.AsSpan(1, NonceSize), box.AsSpan(HeaderSize), box.AsSpan(1 + NonceSize, TagSize), plain);
+            return JsonSerializer.Deserialize(plain, ClusterJson.Default.DictionaryStringString);
+        }
+        catch (AuthenticationTagMismatchException)
+        {
+            return null;
+        }
+    }
+
+    private static AesGcm Cipher(string key) => new(SHA256.HashData(Encoding.UTF8.GetBytes(key)), TagSize);
+}
