@@ -170,13 +170,15 @@ public sealed class StoreTarget
         var spec = ClusterSpec.Load(paths)
             ?? throw new CommandException(
                 $"no cluster found in {paths.Root}; start one with `mk up`, or specify another store with --endpoints");
+        return Of(paths, [.. Enumerable.Range(1, spec.Stores).Select(n => new StoreEndpoint($"store-{n}", spec.Addresses.Store(n)))], user);
+    }
+
+    /// <summary>Members that accept the certificates of a state folder.</summary>
+    internal static StoreTarget Of(ClusterPaths paths, IReadOnlyList<StoreEndpoint> members, string? user = null)
+    {
         var tls = SslClientAuthentication.From(paths.PkiFile("etcd/ca.crt"), paths.PkiFile("etcd/healthcheck-client.crt"),
             paths.PkiFile("etcd/healthcheck-client.key"));
-        return new StoreTarget(paths,
-            [.. Enumerable.Range(1, spec.Stores).Select(n => new StoreEndpoint($"store-{n}", spec.Addresses.Store(n)))], tls)
-        {
-            User = user,
-        };
+        return new StoreTarget(paths, members, tls) { User = user };
     }
 
     /// <exception cref="CommandException">Neither a URL nor a host and port.</exception>
