@@ -30,7 +30,7 @@ public sealed class ReferenceTests
         ["mk-agent"] = ["Cluster", "Client", "Api", "Hosting", "Limits"],
         ["mk-dns"] = ["Client", "Api", "Hosting", "Limits"],
         ["mk-metrics"] = ["Client", "Api", "Hosting", "Limits"],
-        ["mk-gateway"] = ["Client", "Api", "Hosting", "Limits"],
+        ["mk-gateway"] = ["Controllers", "Client", "Api", "Hosting", "Limits"],
         ["mk-console"] = ["Client", "Api", "Hosting", "Limits"],
         ["mk-kubelet"] = ["Client", "Api", "Protos", "Grpc", "Hosting", "Limits"],
         ["mk"] = ["Cluster", "Client", "Api", "Histories", "Protos", "Grpc", "Hosting", "Limits"],

@@ -58,6 +58,10 @@ public sealed class KubeClient : IAsyncDisposable
     public ResourceClient<T> Resource<T>(ObjectReader reader)
         where T : class, IKubeObject => new(Raw, BuiltInResources.Of<T>(), new ObjectFormat<T>(reader.Read<T>));
 
+    /// <summary>The typed client of a custom resource. It does not read managed fields.</summary>
+    public ResourceClient<T> Custom<T>(ResourceType type)
+        where T : class, IKubeObject => new(Raw, type, new ObjectFormat<T>(ObjectReader.Default.Read<T>));
+
     public ValueTask DisposeAsync()
     {
         _transport.Dispose();
