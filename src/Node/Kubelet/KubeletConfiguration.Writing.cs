@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet;
 
@@ -27,6 +28,7 @@ public sealed partial class KubeletConfiguration
     [
         ("containerRuntimeEndpoint", s.RuntimeEndpoint),
         ("podLogsDir", s.LogRoot),
+        ("cgroupDriver", s.CgroupDriver.Text()),
         ("cgroupRoot", s.CgroupRoot),
         ("registerNode", s.RegisterNode),
         ("tlsCertFile", s.TlsCertFile),

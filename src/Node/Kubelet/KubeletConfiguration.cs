@@ -15,7 +15,6 @@ public sealed partial class KubeletConfiguration
         ["authentication.anonymous.enabled"] = "false",
         ["authentication.webhook.enabled"] = "true",
         ["authorization.mode"] = "Webhook",
-        ["cgroupDriver"] = "cgroupfs",
         ["cgroupsPerQOS"] = "true",
         ["cpuManagerPolicy"] = "none",
         ["enableSystemLogHandler"] = "true",
@@ -60,6 +59,7 @@ public sealed partial class KubeletConfiguration
         {
             RuntimeEndpoint = Or(flags.RuntimeEndpoint, Text("containerRuntimeEndpoint")),
             PodLogsDir = Or(flags.PodLogsDir, Text("podLogsDir")),
+            CgroupDriver = Or(flags.CgroupDriver, Text("cgroupDriver")),
             CgroupRoot = Or(flags.CgroupRoot, Text("cgroupRoot")),
             RegisterNode = Or(flags.RegisterNode, Flag("registerNode")),
             TlsCertFile = Or(flags.TlsCertFile, Text("tlsCertFile")),

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Certificates;
 using MiniKube.Node.Kubelet.Registration;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet;
 
@@ -17,6 +18,8 @@ public static class KubeletHosting
         Func<AddressFamily, string?>[] sources = [DefaultRoute.SourceAddress, NodeIps.OfInterfaces];
         var addresses = NodeIps.Complete(options.NodeIp, sources);
         var settings = KubeletSettings.From(options with { NodeIp = addresses }, Environment.MachineName);
+        if (settings.CgroupDriver == CgroupDriver.Systemd && SystemdSlices.FindObstacle(Path.Exists) is { } obstacle)
+            throw new FlagException($"--cgroup-driver=systemd: {obstacle}");
         return services.AddComponent(async (logs, cancellationToken) =>
         {
             var log = logs.CreateLogger("kubelet");

@@ -60,6 +60,9 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "cleaning up: {Problem}")]
     public static partial void CleanUpFailed(this ILogger log, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "changing a cgroup: {Problem}")]
+    public static partial void CgroupChangeFailed(this ILogger log, string problem);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "serving on {Address}")]
     public static partial void Serving(this ILogger log, string address);
 

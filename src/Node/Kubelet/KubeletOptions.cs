@@ -108,6 +108,9 @@ public sealed record KubeletOptions
     [Flag("pod-manifest-path", "Directory with the manifests of static pods, or a single manifest.")]
     public string? PodManifestPath { get; init; }
 
+    [Flag("cgroup-driver", "Driver that the kubelet uses to manipulate cgroups on the host: cgroupfs or systemd, as in the runtime.")]
+    public string? CgroupDriver { get; init; }
+
     [Flag("cgroup-root", "The root cgroup of pods.")]
     public string? CgroupRoot { get; init; }
 

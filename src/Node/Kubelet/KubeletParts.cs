@@ -36,8 +36,10 @@ public sealed class KubeletParts : IAsyncDisposable
         Runtime = new CriRuntime(Channel, time);
         var pids = NodeRoomReader.ReadPidLimits(settings.NodesOnMachine);
         Pids = pids with { OnePod = settings.PodMaxPids ?? pids.OnePod };
-        Cgroups = new PodCgroups();
-        Node = Describe(settings, Facts, Pids) with { HasCgroupV2 = Cgroups.Unified };
+        Cgroups = settings.CgroupDriver == CgroupDriver.Systemd
+            ? new SystemdPodCgroups(CgroupFiles, new SystemdSlices(), Log)
+            : CgroupFiles;
+        Node = Describe(settings, Facts, Pids) with { HasCgroupV2 = CgroupFiles.Unified };
         _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
         Room = new NodeRoomReader(
             settings.RootDir, Node.MemoryBytes, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));
@@ -73,7 +75,11 @@ public sealed class KubeletParts : IAsyncDisposable
 
     public PidLimits Pids { get; }
 
-    public PodCgroups Cgroups { get; }
+    /// <summary>Takes the names of <see cref="CgroupPath"/>, with either driver.</summary>
+    public IPodCgroups Cgroups { get; }
+
+    /// <summary>Takes the paths of the file system.</summary>
+    public PodCgroups CgroupFiles { get; } = new();
 
     public NodeRoomReader Room { get; }
 
@@ -85,7 +91,7 @@ public sealed class KubeletParts : IAsyncDisposable
     public HealthChecks Health { get; } = new();
 
     /// <summary>Limits all pods together, so that they cannot take what the node's own processes need.</summary>
-    public void LimitPods() => Cgroups.Limit(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
+    public void LimitPods() => Cgroups.Ensure(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
 
     public async ValueTask DisposeAsync()
     {
@@ -103,6 +109,7 @@ public sealed class KubeletParts : IAsyncDisposable
         MaxPids = pids.OnePod,
         Sandbox = new SandboxDefaults(
             settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain,
-            File.Exists(settings.ResolvConf) ? ResolverConfig.Parse(File.ReadAllText(settings.ResolvConf)) : ResolverConfig.Empty),
+            File.Exists(settings.ResolvConf) ? ResolverConfig.Parse(File.ReadAllText(settings.ResolvConf)) : ResolverConfig.Empty,
+            settings.CgroupDriver),
     };
 }

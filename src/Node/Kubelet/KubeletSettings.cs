@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet;
 
@@ -29,6 +30,8 @@ public sealed record KubeletSettings
     public required string LogRoot { get; init; }
 
     public required string CgroupRoot { get; init; }
+
+    public CgroupDriver CgroupDriver { get; init; }
 
     public IReadOnlyList<string> NodeAddresses { get; init; } = [];
 
@@ -123,6 +126,7 @@ public sealed record KubeletSettings
             CniConfFile = flags.CniConfFile,
             LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
             CgroupRoot = flags.CgroupRoot ?? "/",
+            CgroupDriver = NodeFlags.Driver(flags.CgroupDriver, flags.CgroupRoot ?? "/"),
             NodeAddresses = [.. flags.NodeIp.Select(EndpointRules.Canonical)],
             RegisterNode = flags.RegisterNode ?? true,
             Labels = NodeFlags.Labels(flags.NodeLabels),

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet;
 
@@ -6,6 +7,17 @@ namespace MiniKube.Node.Kubelet;
 public static class NodeFlags
 {
     private static readonly string[] Effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
+
+    /// <exception cref="FlagException">The driver is unknown, or the root cannot be the name of a slice.</exception>
+    public static CgroupDriver Driver(string? name, string cgroupRoot) => name switch
+    {
+        null or "cgroupfs" => CgroupDriver.Cgroupfs,
+        "systemd" when cgroupRoot.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_') => CgroupDriver.Systemd,
+        "systemd" => throw new FlagException($"invalid argument \"{cgroupRoot}\" for \"--cgroup-root\" flag: with the cgroup driver "
+            + "systemd, it must consist of letters, digits, '/', '-' and '_'; /a/b stands for a-b.slice"),
+        _ => throw new FlagException(
+            $"invalid argument \"{name}\" for \"--cgroup-driver\" flag (cgroupDriver): must be cgroupfs or systemd"),
+    };
 
     /// <exception cref="FlagException">An item is not <c>key=value</c>.</exception>
     public static IReadOnlyDictionary<string, string> Labels(IEnumerable<string> items)

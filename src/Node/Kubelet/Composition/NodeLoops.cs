@@ -9,6 +9,7 @@ using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Protections.PodDisks;
 using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Registration;
+using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Server;
 using MiniKube.Node.Kubelet.StaticPods;
@@ -73,10 +74,10 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
 
     private StatsSummary Stats()
     {
-        var sources = new SummarySources(Settings, parts.Paths, parts.Runtime, parts.Cgroups, parts.Room, parts.Node.MemoryBytes,
+        var sources = new SummarySources(Settings, parts.Paths, parts.Runtime, parts.CgroupFiles, parts.Room, parts.Node.MemoryBytes,
             new BackgroundWalks<PodStorage>(parts.Time, parts.Log), parts.Time);
         return new StatsSummary(new SummaryReader(sources, pods.Manager.List, pods.Volumes.Records), parts.Runtime,
-            () => NodeUsage.Read(parts.Cgroups, Settings.CgroupRoot, parts.Node.MemoryBytes), parts.Time);
+            () => NodeUsage.Read(parts.CgroupFiles, Settings.CgroupDriver.PathOf(Settings.CgroupRoot), parts.Node.MemoryBytes), parts.Time);
     }
 
     private NodePressures Pressures() => NodePressures.Judge(parts.Room.Read(), Settings.Thresholds);

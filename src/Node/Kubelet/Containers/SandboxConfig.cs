@@ -6,7 +6,8 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <summary>Settings of this node that sandboxes are made with.</summary>
 /// <param name="LogRoot">Folder below which each pod has a folder of logs.</param>
 public sealed record SandboxDefaults(
-    string LogRoot, string CgroupRoot, IReadOnlyList<string> ClusterDns, string ClusterDomain, ResolverConfig NodeResolver);
+    string LogRoot, string CgroupRoot, IReadOnlyList<string> ClusterDns, string ClusterDomain, ResolverConfig NodeResolver,
+    CgroupDriver CgroupDriver = CgroupDriver.Cgroupfs);
 
 /// <summary>Makes the CRI description of a pod's sandbox. Pure.</summary>
 public static class SandboxConfig
@@ -83,7 +84,7 @@ public static class SandboxConfig
         var spec = pod.Spec!;
         var linux = new Cri.LinuxPodSandboxConfig
         {
-            CgroupParent = CgroupPath.ForPod(defaults.CgroupRoot, pod),
+            CgroupParent = defaults.CgroupDriver.PathOf(CgroupPath.ForPod(defaults.CgroupRoot, pod)),
             SecurityContext = new Cri.LinuxSandboxSecurityContext
             {
                 NamespaceOptions = Namespaces(spec, users),

@@ -63,8 +63,7 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
         }
         if (Unified) WriteUnified(path, limits);
         else WriteLegacy(path, limits);
-        var (memory, file) = MemoryLimit;
-        return limits.MemoryBytes is not { } bytes || Write(memory + path, file, bytes);
+        return limits.MemoryBytes is not { } bytes || LimitMemory(path, bytes);
     }
 
     public bool Remove(string path)
@@ -118,11 +117,11 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
     private void UpdateNamespace(string podPath)
     {
         if (CgroupPath.NamespaceOf(podPath) is not { } path) return;
-        var (cpu, file, most) = Unified ? (mountPoint, "cpu.weight", 10_000) : (Controller("cpu", "cpu,cpuacct"), "cpu.shares", 262_144);
+        var (cpu, file) = CpuWeight;
         lock (_namespaces)
         {
             var weight = Children(cpu + path).Sum(pod => Number(Lines(Path.Combine(pod, file)).FirstOrDefault()));
-            if (weight > 0) Write(cpu + path, file, Math.Min(weight, most));
+            if (weight > 0) Write(cpu + path, file, Math.Min(weight, MaxWeight));
             if (_namespacePids is { } pids) Write(PidsTree + path, "pids.max", pids);
             foreach (var tree in Trees()) CgroupRemoval.RemoveIfEmpty(tree + path);
         }
@@ -190,8 +189,7 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
     private void WriteUnified(string path, CgroupLimits limits)
     {
         EnableControllers(path);
-        var weight = 1 + (limits.CpuShares - 2) * 9999 / 262_142;
-        Write(mountPoint + path, "cpu.weight", weight);
+        Write(mountPoint + path, "cpu.weight", WeightFor(limits));
         WriteText(mountPoint + path, "cpu.max",
             $"{limits.CpuQuotaMicroseconds?.ToString(CultureInfo.InvariantCulture) ?? "max"} {CgroupLimits.CpuPeriodMicroseconds}");
         if (limits.Pids is { } pids) Write(mountPoint + path, "pids.max", pids);

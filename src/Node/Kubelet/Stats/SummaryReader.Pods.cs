@@ -6,6 +6,8 @@ namespace MiniKube.Node.Kubelet.Stats;
 
 public sealed partial class SummaryReader
 {
+    private CgroupDriver Driver => parts.Settings.CgroupDriver;
+
     private static DateTimeOffset At(long unixNanoseconds) => DateTimeOffset.FromUnixTimeMilliseconds(unixNanoseconds / 1_000_000);
 
     /// <summary>The pods that have a running sandbox.</summary>
@@ -19,7 +21,7 @@ public sealed partial class SummaryReader
             .ToLookup(s => s.Attributes?.Id ?? "", StringComparer.Ordinal);
         return [.. from pod in pods()
                    from sandbox in sandboxes[pod.Uid].Take(1)
-                   select new RunningPod(pod, CgroupPath.ForPod(parts.Settings.CgroupRoot, pod), sandbox,
+                   select new RunningPod(pod, Driver.PathOf(CgroupPath.ForPod(parts.Settings.CgroupRoot, pod)), sandbox,
                        [.. containers[sandbox.Id].DistinctBy(c => c.Metadata.Name)
                            .Select(c => (c, stats[c.Id].FirstOrDefault() ?? new()))])];
     }
@@ -28,7 +30,7 @@ public sealed partial class SummaryReader
     {
         var pod = running.Pod;
         List<ContainerStats> containers = [.. running.Containers.Select(c => Fill(new ContainerStats(c.Record.Metadata.Name), c.Record.Id,
-            _kernel.OfCgroup($"{running.Cgroup}/{c.Record.Id}") ?? Counters.Of(c.Stats), At(c.Record.CreatedAt)))];
+            _kernel.OfCgroup(Driver.ContainerPathOf(running.Cgroup, c.Record.Id)) ?? Counters.Of(c.Stats), At(c.Record.CreatedAt)))];
         return Fill(new PodStats(new(pod.Name, pod.Namespace, pod.Uid), containers), pod.Uid,
             _kernel.OfCgroup(running.Cgroup) ?? new(0, 0, 0, 0, 0, 0), At(running.Sandbox.CreatedAt));
     }
@@ -48,7 +50,8 @@ public sealed partial class SummaryReader
     {
         var layers = running.Containers.ConvertAll(c => Used(c.Stats.WritableLayer));
         var processes = parts.Cgroups.Measure(running.Cgroup).Processes.ToList();
-        var sandbox = parts.Cgroups.Measure($"{running.Cgroup}/{running.Sandbox.Id}").Processes.Concat(processes).FirstOrDefault();
+        var sandbox = parts.Cgroups.Measure(Driver.ContainerPathOf(running.Cgroup, running.Sandbox.Id)).Processes
+            .Concat(processes).FirstOrDefault();
         return stats with
         {
             Containers = [.. stats.Containers.Zip(layers, (container, layer) => container with

@@ -59,7 +59,7 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
 
     private NodeStats NodeStats(int runtime)
     {
-        var (root, boot, machine) = (parts.Settings.CgroupRoot, _kernel.BootTime, NodeRoomReader.MemoryInfo());
+        var (root, boot, machine) = (Driver.PathOf(parts.Settings.CgroupRoot), _kernel.BootTime, NodeRoomReader.MemoryInfo());
         var usage = NodeUsage.Read(parts.Cgroups, root, parts.MemoryBytes);
         var cgroup = _kernel.OfCgroup("/" + root.Trim('/')) ?? new Counters(0, 0, 0, 0, 0, 0);
         // These are the numbers of /metrics/resource.
@@ -76,7 +76,7 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
         [
             ("kubelet", _kernel.OfProcess(Environment.ProcessId)),
             ("runtime", _kernel.OfProcess(runtime)),
-            ("pods", _kernel.OfCgroup(CgroupPath.Kubepods(root)) is { } all ? (all, boot) : null),
+            ("pods", _kernel.OfCgroup(Driver.PathOf(CgroupPath.Kubepods(parts.Settings.CgroupRoot))) is { } all ? (all, boot) : null),
         ];
         return Fill(new NodeStats(parts.Settings.NodeName), "node", counters, boot) with
         {
