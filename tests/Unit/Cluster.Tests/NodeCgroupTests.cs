@@ -21,5 +21,15 @@ public sealed class NodeCgroupTests : IDisposable
         Assert.Equal(expected, Directory.GetFiles(_root, "cgroup.procs", SearchOption.AllDirectories).SingleOrDefault()?[_root.Length..]);
     }
 
+    [Fact]
+    public void A_process_of_systemd_stays_in_its_unit()
+    {
+        var process = new ProcessSpec { Name = "p", Kind = ProcessKind.Kubelet, FileName = "", Arguments = [], Address = "", LogFile = "" };
+
+        NodeCgroup.Join(process with { Node = 1, Unit = "mk-kubelet.service" }, 7, _root);
+
+        Assert.Empty(Directory.GetFileSystemEntries(_root));
+    }
+
     public void Dispose() => Directory.Delete(_root, recursive: true);
 }

@@ -42,6 +42,8 @@ internal static class DebianPackages
             new("/bin/ip", "iproute2"),
             new("/bin/busybox", "busybox"),
             .. spec.HasResolver ? [new("/usr/sbin/dnsmasq", "dnsmasq-base")] : Array.Empty<NeededProgram>(),
+            // crun and the kubelet reach systemd through D-Bus, which a minimal Debian lacks.
+            .. spec.Machine is { HasSystemd: true } ? [new("/lib/systemd/system/dbus.socket", "dbus")] : Array.Empty<NeededProgram>(),
             new("/sbin/mkfs.ext4", "e2fsprogs", IsRequired: false),
             new("/usr/bin/etcdctl", "etcd-client", IsRequired: spec.HasStaticPods),
             new("/usr/bin/kubectl", "kubernetes-client", IsRequired: false),

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Cluster.Processes;
 
 /// <summary>One process of a cluster: starts it, finds it, sends it signals. It is detached, in a session of its own, with a log file and a
 /// record of its pid in the state folder. The shell that started it waits for its end, and a subshell limits the size of its log. If it
-/// is a <see cref="StaticPod"/>, the kubelet does this instead.</summary>
+/// is a <see cref="StaticPod"/>, the kubelet does this instead, and if it has a <see cref="ProcessSpec.Unit"/>, systemd.</summary>
 public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimeProvider time)
 {
     /// <summary>
@@ -70,6 +70,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
 
     /// <summary>What is recorded of its last start; null if it was never started.</summary>
     public ProcessRecord? ReadRecord() => _staticPod?.Find() is { } running ? running
+        : Unit is { } unit ? unit.ReadRecord()
         : Container is null ? ProcessRecord.Load(RecordFile) : Container.Load(RecordFile);
 
     /// <summary>Starts the process unless it is running. Returns whether it was started.</summary>
@@ -82,8 +83,9 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
             if (IsRunning && (Spec.StaticPod is null || File.Exists(Spec.StaticPod.Manifest(paths)))) return false;
             if (Container is not { IsHere: false })
             {
-                await (Spec.StaticPod is { } pod ? PlaceAsync(pod, cancellationToken) : LaunchAsync(null, cancellationToken))
-                    .ConfigureAwait(false);
+                await (Spec.StaticPod is { } pod ? PlaceAsync(pod, cancellationToken)
+                    : Unit is { } unit ? StartUnitAsync(unit, cancellationToken)
+                    : LaunchAsync(null, cancellationToken)).ConfigureAwait(false);
                 return true;
             }
         }
@@ -104,6 +106,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     /// <summary>The same with another signal than SIGTERM.</summary>
     public async Task<bool> StopAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
     {
+        if (Unit is { } unit) return await StopUnitAsync(unit, grace, signal, cancellationToken).ConfigureAwait(false);
         if (ReadRecord() is not null)
         {
             PreventRestart();
@@ -111,6 +114,11 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
             if (!IsRunning) (await LockAsync(cancellationToken).ConfigureAwait(false)).Dispose();
         }
 
+        return await EndAsync(grace, signal, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<bool> EndAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
+    {
         if (!Send(signal)) return false;
         if (Find() is { IsPaused: true } paused) Signal.Continue.Send(paused.Pid);
         var deadline = time.GetUtcNow() + grace;
@@ -183,7 +191,11 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     /// <summary>
     /// Deletes the record of a process that has ended. That it was stopped stays noted, because its shell may not have looked yet.
     /// </summary>
-    internal void Forget() => File.Delete(RecordFile);
+    internal void Forget()
+    {
+        File.Delete(RecordFile);
+        Unit?.Forget();
+    }
 
     private void PreventRestart()
     {
@@ -231,6 +243,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         {
             Pid = pid,
             StartTicks = stat?.StartTicks ?? 0,
+            BootId = ProcessFinder.BootId,
             PidNamespace = Container is null ? null : ProcessFinder.OwnNamespace,
             StartedAt = time.GetUtcNow(),
             Restarts = ReadRecord() is { } before ? before.Restarts + 1 : 0,

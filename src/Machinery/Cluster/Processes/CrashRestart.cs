@@ -9,6 +9,7 @@ public sealed class CrashRestart(ClusterProcess process, TimeProvider time)
 {
     private const int SignalBase = 128;
     private const int LongestReason = 200;
+    private const string Killed = "killed by SIGKILL";
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
@@ -33,11 +34,13 @@ public sealed class CrashRestart(ClusterProcess process, TimeProvider time)
     }
 
     /// <summary>The exit code and the last message of the log, which gives the reason. A killed process had no time to write one.</summary>
-    private static string Reason(int exitCode, string logFile)
+    private static string Reason(int exitCode, string logFile) => Reason(
+        exitCode == SignalBase + (int)Signal.Kill ? Killed : string.Create(CultureInfo.InvariantCulture, $"exit code {exitCode}"), logFile);
+
+    /// <param name="end">The exit code or the signal, in words.</param>
+    internal static string Reason(string end, string logFile)
     {
-        if (exitCode == SignalBase + (int)Signal.Kill) return "killed by SIGKILL";
-        var code = string.Create(CultureInfo.InvariantCulture, $"exit code {exitCode}");
-        if (LogTail.LastMessage(logFile) is not { Length: > 0 } message) return code;
-        return $"{code}: {(message.Length <= LongestReason ? message : message[..LongestReason] + "…")}";
+        if (end == Killed || LogTail.LastMessage(logFile) is not { Length: > 0 } message) return end;
+        return $"{end}: {(message.Length <= LongestReason ? message : message[..LongestReason] + "…")}";
     }
 }

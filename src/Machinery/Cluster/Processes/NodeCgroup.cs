@@ -11,10 +11,11 @@ public static class NodeCgroup
 
     public static string Root(int node) => $"/mk/{ClusterNetwork.NodeName(node)}";
 
-    /// <summary>Does nothing for other processes, or for nodes in containers, which set up their own cgroups.</summary>
+    /// <summary>Does nothing for other processes, for nodes in containers, which set up their own cgroups, and for those
+    /// that systemd keeps in the cgroups of their units.</summary>
     public static void Join(ProcessSpec process, int pid, string mountPoint = "/sys/fs/cgroup")
     {
-        if (process is not { Kind: ProcessKind.Kubelet or ProcessKind.Containerd, Container: null }) return;
+        if (process is not { Kind: ProcessKind.Kubelet or ProcessKind.Containerd, Container: null, Unit: null }) return;
         var isUnified = File.Exists($"{mountPoint}/cgroup.controllers");
         var tree = isUnified ? mountPoint : $"{mountPoint}/cpu";
         var node = tree + Root(process.Node);

@@ -8,14 +8,19 @@ namespace MiniKube.Machinery.Cluster.Processes;
 /// searched, once for each record.</summary>
 internal sealed class ProcessFinder
 {
+    private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
+
     private volatile Search? _last;
 
     public static string? OwnNamespace { get; } = NamespaceOf("/proc/self");
 
+    /// <summary>Null on a system other than Linux.</summary>
+    public static string? BootId { get; } = File.Exists(BootIdFile) ? File.ReadAllText(BootIdFile).Trim() : null;
+
     /// <summary>Null if it has ended.</summary>
     public ProcessStat? Find(ProcessRecord? record) =>
-        record is not null && PidOf(record) is { } pid && ProcessStat.Read(pid) is { IsAlive: true } stat
-            && stat.StartTicks == record.StartTicks
+        record is not null && (record.BootId ?? BootId) == BootId
+            && PidOf(record) is { } pid && ProcessStat.Read(pid) is { IsAlive: true } stat && stat.StartTicks == record.StartTicks
             ? stat
             : null;
 

@@ -14,6 +14,9 @@ public sealed record ProcessRecord
     /// </summary>
     public long StartTicks { get; init; }
 
+    /// <summary>The boot in which it was started: after the next, pid and ticks can repeat. Null if that was not recorded.</summary>
+    public string? BootId { get; init; }
+
     /// <summary>Where the pid is valid: the target of <c>/proc/PID/ns/pid</c>. Null for a process that is not in a container.</summary>
     public string? PidNamespace { get; init; }
 

@@ -19,4 +19,6 @@ done
 [ -z "$bundle" ] || "@MK@" @COMMAND@ @RUNTIME@ "$bundle" ||
   refuse "with gVisor, volumes and the working directory must not be inside a volume, \
 and no volume at the path of another one, at / or /dev, or in /proc or /sys"
+## gVisor's shim does not tell it that a path of the form slice:prefix:name is meant for systemd.
+[ -z "$bundle" ] || ! grep -qs '"cgroupsPath":"[^"/]*\.slice:' "$bundle/config.json" || set -- --systemd-cgroup "$@"
 exec @RUNTIME@ --overlay2=none --dcache=0 "$@"

@@ -1,0 +1,84 @@
+#!/bin/sh
+# The commands of mk's systemd units. mk keeps a copy in STATE/systemd.
+#   supervise.sh RECORDS VERB ARGUMENTS...
+# RECORDS is a folder in /run, so it is empty after a reboot, and a full disk does not prevent a start.
+records=$1 verb=$2 state=${0%/*/*}
+shift 2
+mkdir -p "$records"
+
+# ExecStart: records the pid, its start time and the number of restarts, and becomes the process.
+run() { # name log command...
+  name=$1 log=$2 restarts=-1
+  shift 2
+  echo "The log is in $log; read it with: mk logs $name"
+  mkdir -p "${log%/*}"
+  exec >>"$log" 2>&1
+  rm -f "$state/run/$name.stopped" "$state/run/$name.paused" "$records/$name.halting"
+  [ ! -e "$records/$name.started" ] || read -r _ _ restarts <"$records/$name.started"
+  echo "$$ $(cut -d' ' -f22 /proc/$$/stat) $((restarts + 1))" >"$records/$name.new"
+  mv "$records/$name.new" "$records/$name.started"
+  [ -e "$records/prepared" ] || { echo "the machine is not prepared yet; see journalctl -u mk-prepare"; exit 1; }
+  exec "$@"
+}
+
+# ExecStop: the process still runs only if somebody has asked systemd to stop it.
+halt() { # name
+  [ -z "${MAINPID:-}" ] || touch "$records/$1.halting"
+}
+
+# ExecStopPost: cancels the restart of a process that mk has stopped or killed, and records any other end as a failure.
+ended() { # name log unit
+  if [ -e "$records/$1.halting" ]; then
+    rm -f "$records/$1.failed" "$records/$1.halting"
+    touch "$state/run/$1.stopped" || true
+  elif [ -e "$state/run/$1.stopped" ]; then
+    rm -f "$records/$1.failed"
+    systemctl stop --no-block "$3"
+  else
+    (umask 077; tail -c 16384 "$2" >"$records/$1.tail")
+    echo "${EXIT_CODE:-exited} ${EXIT_STATUS:-1}" >"$records/$1.new"
+    mv "$records/$1.new" "$records/$1.failed"
+  fi
+}
+
+# Once after each boot. The store must not start on an empty folder if `mk fill-disk` has moved its data to an image.
+prepare() { # mk
+  [ ! -e "$records/prepared" ] || return 0
+  for image in "$state"/*.disk; do
+    [ ! -e "$image" ] || mountpoint -q "${image%.disk}" || mount -o loop "$image" "${image%.disk}" || return
+  done
+  "$1" prepare --state "$state" && touch "$records/prepared"
+}
+
+trim_logs() { # largest-size
+  while :; do
+    # shellcheck disable=SC2016 # the inner shell expands it
+    find "$state/logs" -maxdepth 1 -type f -name '*.log' -size "+$(($1 - 1))c" -exec sh -c 'tail -c 8M "$0" >"$0.1"; : >"$0"' {} \;
+    sleep 10
+  done
+}
+
+# At a shutdown, after containerd has stopped: nothing records the ends of the containers, so they start again after the boot.
+# systemd itself would wait 90 seconds for the shims, and for each container that ignores SIGTERM.
+end_pods() { # seconds unit-of-containerd
+  [ "$(systemctl is-system-running)" = stopping ] || return 0
+  systemctl kill --signal=TERM kubepods.slice
+  deadline=$(($(uptime_seconds) + $1))
+  while [ -n "$(processes_in kubepods.slice)" ] && [ "$(uptime_seconds)" -lt "$deadline" ]; do sleep 0.5; done
+  { processes_in kubepods.slice; processes_in "system.slice/$2"; } | while read -r pid; do kill -KILL "$pid" 2>/dev/null; done
+  return 0
+}
+
+uptime_seconds() { cut -d. -f1 /proc/uptime; }
+
+processes_in() { find "/sys/fs/cgroup/$1" "/sys/fs/cgroup/systemd/$1" -name cgroup.procs -exec cat {} + 2>/dev/null; }
+
+case $verb in
+  run) run "$@" ;;
+  halt) halt "$@" ;;
+  ended) ended "$@" ;;
+  prepare) prepare "$@" ;;
+  trim-logs) trim_logs "$@" ;;
+  end-pods) end_pods "$@" ;;
+  *) echo "error: unknown command \"$verb\"" >&2; exit 2 ;;
+esac
