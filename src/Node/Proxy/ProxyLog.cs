@@ -40,6 +40,15 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed route to pods {Destination}")]
     public static partial void RouteRemoved(this ILogger log, string destination);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "Tunnel {Device} is up, from {Address} with MTU {Mtu}")]
+    public static partial void TunnelReady(this ILogger log, string device, string address, int mtu);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot set up the pod network; will keep trying: {Problem}")]
+    public static partial void PodNetworkFailed(this ILogger log, string problem);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "This node answers for the load balancer addresses [{Addresses}]")]
+    public static partial void AddressesHeld(this ILogger log, IEnumerable<string> addresses);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not announce load balancer addresses: {Problem}")]
     public static partial void AddressesNotAnnounced(this ILogger log, string problem);
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -7,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
@@ -19,7 +21,7 @@ namespace MiniKube.Node.Proxy;
 
 /// <summary>Turns changes of Services, EndpointSlices and Nodes into writes of rules and routes. Many changes in a short time
 /// cost one write. When it ends, rules and routes stay, so that traffic goes on.</summary>
-public sealed class ProxyLoop
+public sealed class ProxyLoop : IDisposable
 {
     private const string Proxied = "!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name";
 
@@ -37,7 +39,8 @@ public sealed class ProxyLoop
     private readonly FlowRemoval _flows;
     private readonly RefusedServices _refused;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
-    private readonly Dictionary<IpFamily, RouteTable> _routes;
+    private readonly PodRoutes _routes;
+    private readonly AddressFailover? _failover;
     private readonly HealthCheckPorts _healthChecks;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -53,11 +56,13 @@ public sealed class ProxyLoop
     /// <param name="server">The API server that this proxy uses.</param>
     public ProxyLoop(ProxyOptions options, string nodeName, Uri server, InformerFactory informers, ICommandRunner commands,
         HealthCheckPorts healthChecks, ProxyMetrics metrics, IEventRecorder events, TimeProvider time, ILogger log,
-        KernelFeatures? features = null)
+        KernelFeatures? features = null, OpenSocket? open = null)
     {
         (_healthChecks, _server, _features) = (healthChecks, server, features ?? new());
         (_options, _nodeName, _metrics, _time, _log) = (options, nodeName, metrics, time, log);
-        _routes = options.Families.ToDictionary(family => family, family => new RouteTable(commands, family, log));
+        open ??= (family, type, protocol) => new Socket(family, type, protocol);
+        _routes = new PodRoutes(options, nodeName, commands, open, log);
+        if (options.SharesMachine && options.LoadBalancerCidrs.Count > 0) _failover = new AddressFailover(commands, open, time, log);
         _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
         _addresses = new LoopbackAddresses(commands);
         _announcer = new AddressAnnouncer(nodeName, log);
@@ -76,6 +81,12 @@ public sealed class ProxyLoop
     /// <summary>The reason why the rules are out of date, or null if the last sync succeeded.</summary>
     public string? Problem => _problem;
 
+    /// <summary>The reason why the pods of a node cannot be reached, or null.</summary>
+    public string? RouteProblem => _routes.Problem;
+
+    /// <summary>The reason why the node cannot answer for load balancer addresses, or null.</summary>
+    public string? AddressProblem => _failover?.Problem;
+
     /// <summary>
     /// Runs until cancelled. The first write waits for complete caches, so that a restarted proxy never removes rules it merely does not
     /// know of yet.
@@ -88,10 +99,20 @@ public sealed class ProxyLoop
         _queue.Add(Routes);
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await Task.WhenAll(_flows.RunAsync(cancellationToken), ReconcileLoop.RunAsync(_queue, 1, ReconcileAsync, _log, cancellationToken));
+        var loops = new LoopGroup(_time).Add("flows", _flows.RunAsync)
+            .Add("writes", stop => ReconcileLoop.RunAsync(_queue, 1, ReconcileAsync, _log, stop));
+        if (_failover is not null) loops.Add("load balancer addresses", _failover.RunAsync);
+        await loops.RunAsync(cancellationToken);
     }
 
-    private void NodeChanged(KubeNode node) => _queue.Add(node.Name == _nodeName ? Rules : Routes);
+    public void Dispose() => _failover?.Dispose();
+
+    /// <summary>The tunnel and its rules depend on all nodes. The rules come first, because they say who may use it.</summary>
+    private void NodeChanged(KubeNode node)
+    {
+        if (_options.UsesTunnel || node.Name == _nodeName) _queue.Add(Rules);
+        if (_options.UsesTunnel || node.Name != _nodeName) _queue.Add(Routes);
+    }
 
     private static bool Differs(KubeNode old, KubeNode now) =>
         old.IsBeingDeleted != now.IsBeingDeleted || ZoneOf(old) != ZoneOf(now) ||
@@ -102,7 +123,7 @@ public sealed class ProxyLoop
     private Task ReconcileAsync(string what, CancellationToken cancellationToken) => what switch
     {
         Rules => SyncRulesAsync(cancellationToken),
-        Routes => Task.WhenAll(_options.Families.Select(family => SyncRoutesAsync(family, cancellationToken))),
+        Routes => SyncRoutesAsync(cancellationToken),
         _ => CheckAsync(cancellationToken),
     };
 
@@ -120,9 +141,7 @@ public sealed class ProxyLoop
         try
         {
             _healthChecks.Apply(LocalEndpoints.Of(ports));
-            var answered = AnsweredAddresses.Of(ports, _loadBalancers);
-            await _addresses.ApplyAsync(answered, cancellationToken);
-            _announcer.Announce(ports, answered);
+            await AnswerAsync(ports, cancellationToken);
             var (changed, took) = ((await writing).Sum(), _time.GetElapsedTime(started));
             _problem = null;
             _healthChecks.SyncSucceeded();
@@ -135,6 +154,18 @@ public sealed class ProxyLoop
             _metrics.RulesFailed();
             throw;
         }
+    }
+
+    private async Task AnswerAsync(List<ServicePortState> ports, CancellationToken cancellationToken)
+    {
+        if (_failover is not null)
+        {
+            _failover.Offer(AnsweredAddresses.Offered(ports, _loadBalancers));
+            return;
+        }
+        var answered = AnsweredAddresses.Of(ports, _loadBalancers);
+        await _addresses.ApplyAsync(answered, cancellationToken);
+        _announcer.Announce(ports, answered);
     }
 
     /// <returns>The number of chains that have changed.</returns>
@@ -153,14 +184,24 @@ public sealed class ProxyLoop
         var ports = table.Build(_services.Lister.List(), _slices.Lister.List());
         var podCidrs = RoutePlan.PodCidrs(self, family);
         var before = rules.Written;
-        var changed = await rules.ApplyAsync(ports, _loadBalancers, _healthChecks.Port, set =>
-        {
-            if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers(), _features.HasConnectionLimits);
-            PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
-        }, cancellationToken);
+        var changed = await rules.ApplyAsync(ports, _loadBalancers, _healthChecks.Port, set => AddPodNetwork(set, podCidrs, rules),
+            cancellationToken);
         _flows.Add(ConntrackPlan.Between(before, rules.Written, family));
         if (rules.IsBehind) _queue.Add(Rules);
         return changed;
+    }
+
+    private void AddPodNetwork(RuleSet set, IReadOnlyList<string> podCidrs, FamilyRules rules)
+    {
+        if (!_options.HasPodNetwork)
+        {
+            PodNetworkRules.AddLoopbackFirewall(set);
+            return;
+        }
+        if (rules.Family == IpFamily.V4)
+            PodNetworkRules.AddLimits(set, podCidrs, ApiServers(), _features.HasConnectionLimits, _options.SharesMachine);
+        PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
+        _routes.AddRules(set, _nodes.Lister.List(), rules.ClusterCidr);
     }
 
     /// <summary>The API has IPv4 addresses only.</summary>
@@ -176,11 +217,10 @@ public sealed class ProxyLoop
             .Select(s => new IPEndPoint(IPAddress.Parse(s.Address), s.Port));
     }
 
-    private async Task SyncRoutesAsync(IpFamily family, CancellationToken cancellationToken)
+    private async Task SyncRoutesAsync(CancellationToken cancellationToken)
     {
-        var table = _routes[family];
-        var plan = RoutePlan.Between(RoutePlan.Wanted(_nodes.Lister.List(), _nodeName, family), await table.ListAsync(cancellationToken));
-        if (!await table.ApplyAsync(plan, cancellationToken)) _queue.AddAfter(Routes, RouteRetry);
+        await _routes.SyncAsync(_nodes.Lister.List(), cancellationToken);
+        if (_routes.Problem is not null) _queue.AddAfter(Routes, RouteRetry);
     }
 
     /// <summary>Somebody may flush tables, routes or addresses behind our back (a firewall's reload): look for it now and then.</summary>

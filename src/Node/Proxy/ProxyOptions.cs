@@ -23,6 +23,12 @@ public sealed record ProxyOptions
     [Flag("proxy-mode", "Which packet filter carries the traffic of Services: iptables or nftables.")]
     public string ProxyMode { get; init; } = "iptables";
 
+    [Flag("pod-network",
+        "How the pods of other nodes are reached. direct: by a route through their node, which must be on this node's link. "
+        + "auto: directly within a subnet, and through VXLAN (UDP 8472) otherwise. vxlan: always through VXLAN. "
+        + "none: another CNI plugin provides routes, masquerading and network policies.")]
+    public string PodNetwork { get; init; } = "direct";
+
     [Flag("load-balancer-cidrs",
         "Networks of load balancer addresses for which this node answers on its own network, because no other device does. "
         + "They must not contain an address of the node.")]
@@ -69,6 +75,13 @@ public sealed record ProxyOptions
 
     public bool UsesNftables => ProxyMode == "nftables";
 
+    public bool HasPodNetwork => PodNetwork != "none";
+
+    public bool UsesTunnel => PodNetwork is "auto" or "vxlan";
+
+    /// <summary>Whether the network namespace is that of a machine with other programs and links, and not one made for the node.</summary>
+    public bool SharesMachine => PodNetwork != "direct";
+
     public IReadOnlyList<IpFamily> Families => [.. IpFamily.ParseNetworks(ClusterCidr).Select(IpFamily.Of)];
 
     /// <summary>What is wrong with the options, or null.</summary>
@@ -78,6 +91,9 @@ public sealed record ProxyOptions
         if (Kubeconfig.Length == 0) return "--kubeconfig is required";
         if (IpFamily.ValidateCidrs(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
         if (ProxyMode is not ("iptables" or "nftables")) return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
+        if (PodNetwork is not ("direct" or "auto" or "vxlan" or "none"))
+            return $"--pod-network: \"{PodNetwork}\" is not supported; use direct, auto, vxlan or none";
+        if (UsesTunnel && Families.Count > 1) return $"--pod-network={PodNetwork} does not support an IPv6 network in --cluster-cidr";
         if (LoadBalancerCidrs.FirstOrDefault(c => !IPNetwork.TryParse(c, out var n) || IpFamily.Of(n) != IpFamily.V4) is { } wrong)
             return $"--load-balancer-cidrs: \"{wrong}\" is not a valid IPv4 CIDR";
         if (OwnAddresses().FirstOrDefault(own => LoadBalancerCidrs.Any(c => IPNetwork.Parse(c).Contains(own))) is { } contained)

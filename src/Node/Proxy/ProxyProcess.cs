@@ -40,14 +40,12 @@ internal static class ProxyProcess
         await using var healthChecks = new HealthCheckPorts(TimeProvider.System);
         await healthChecks.StartAsync(options.Families.Count > 1, logs, cancellationToken);
         var events = new EventRecorder(client, "kube-proxy", options.NodeName, TimeProvider.System, log);
-        var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks, new ProxyMetrics(registry),
-            events, TimeProvider.System, log, features);
-        using var policies = new PolicyLoop(options, informers, commands, TimeProvider.System, log, features);
-        var pressure = new ConnectionPressure([.. IpFamily.ParseNetworks(options.ClusterCidr)], () => policies.LocalPods, commands,
-            TimeProvider.System, log);
-        var checks = new HealthChecks();
-        checks.Add("rules", HealthEndpoints.Readyz | HealthEndpoints.Healthz, () => loop.Problem);
-        checks.Add("policies", HealthEndpoints.Readyz | HealthEndpoints.Healthz, () => policies.Problem);
+        using var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks,
+            new ProxyMetrics(registry), events, TimeProvider.System, log, features);
+        using var policies = !options.HasPodNetwork ? null
+            : new PolicyLoop(options, informers, commands, TimeProvider.System, log, features);
+        if (policies is null) await RemovePoliciesAsync(commands, features, cancellationToken);
+        var checks = ChecksOf(loop, policies);
         var connections = new EndpointConnections(options, commands, registry, TimeProvider.System, log);
         await using var health = options.HealthzBindAddress.Length == 0 ? null
             : await HealthServer.StartAsync(At(options.HealthzBindAddress), checks, null, logs, cancellationToken);
@@ -57,8 +55,26 @@ internal static class ProxyProcess
                 MetricsClients = [.. options.MetricsClients.Select(IPAddress.Parse)],
                 BeforeMetrics = connections.RefreshAsync,
             }, checks, registry, logs, cancellationToken);
-        await new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("policies", policies.RunAsync)
-            .Add("events", events.RunAsync).Add("connection tracking", pressure.RunAsync).RunAsync(cancellationToken);
+        var loops = new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("events", events.RunAsync);
+        if (policies is not null) AddPolicies(loops, policies, options, commands, log);
+        await loops.RunAsync(cancellationToken);
+    }
+
+    private static void AddPolicies(LoopGroup loops, PolicyLoop policies, ProxyOptions options, ICommandRunner commands, ILogger log)
+    {
+        var pressure = new ConnectionPressure([.. IpFamily.ParseNetworks(options.ClusterCidr)], () => policies.LocalPods, commands,
+            TimeProvider.System, log);
+        loops.Add("policies", policies.RunAsync).Add("connection tracking", pressure.RunAsync);
+    }
+
+    private static HealthChecks ChecksOf(ProxyLoop loop, PolicyLoop? policies)
+    {
+        const HealthEndpoints Both = HealthEndpoints.Readyz | HealthEndpoints.Healthz;
+        var checks = new HealthChecks();
+        checks.Add("rules", Both, () => loop.Problem ?? loop.AddressProblem);
+        checks.Add("routes", Both, () => loop.RouteProblem);
+        if (policies is not null) checks.Add("policies", Both, () => policies.Problem);
+        return checks;
     }
 
     private static async Task<ICommandRunner> CommandsAsync(ILogger log, CancellationToken cancellationToken)
@@ -68,20 +84,29 @@ internal static class ProxyProcess
         return new IptablesCommandRunner(new ProcessCommandRunner(), programs);
     }
 
-    private static async Task CleanUpAsync(ICommandRunner commands, ILogger log, CancellationToken cancellationToken)
+    internal static async Task CleanUpAsync(ICommandRunner commands, ILogger log, CancellationToken cancellationToken)
     {
         var features = await KernelFeatures.DetectAsync(new ProxyOptions(), commands, NullLogger.Instance, cancellationToken);
         foreach (var family in KernelSettings.Families)
         {
-            string[] tables = features.PolicyFamilies.Contains(family) ? ["filter", "nat", .. PolicyLoop.TablesFor(features)] : [];
+            string[] tables = features.PolicyFamilies.Contains(family) ? ["filter", "nat"] : [];
             await new IptablesSync(new ProcessIptables(commands, family), tables).RemoveAllAsync(cancellationToken);
             await new NftablesSync(commands, NftRules.TableOf(family)).RemoveAsync(cancellationToken);
             var routes = new RouteTable(commands, family, log);
             await routes.ApplyAsync(RoutePlan.Between([], await routes.ListAsync(cancellationToken)), cancellationToken);
         }
-        await new NftablesSync(commands, PodPacketRules.Table).RemoveAsync(cancellationToken);
+        await RemovePoliciesAsync(commands, features, cancellationToken);
+        await Tunnel.RemoveAsync(commands, cancellationToken);
         await new LoopbackAddresses(commands).ApplyAsync([], cancellationToken);
         log.CleanedUp();
+    }
+
+    /// <summary>Removes all that a <see cref="PolicyLoop"/> writes.</summary>
+    private static async Task RemovePoliciesAsync(ICommandRunner commands, KernelFeatures features, CancellationToken cancellationToken)
+    {
+        foreach (var family in features.PolicyFamilies)
+            await new IptablesSync(new ProcessIptables(commands, family), PolicyLoop.TablesFor(features)).RemoveAllAsync(cancellationToken);
+        await new NftablesSync(commands, PodPacketRules.Table).RemoveAsync(cancellationToken);
     }
 
     private static HealthServerOptions At(string address)

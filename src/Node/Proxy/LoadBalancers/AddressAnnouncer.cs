@@ -56,10 +56,10 @@ public sealed class AddressAnnouncer(string nodeName, ILogger log)
     }
 
     /// <summary>An ARP request for IPv4 over Ethernet, with the address as both sender and target (RFC 5227, section 2.3).</summary>
-    private static byte[] Request(byte[] mac, byte[] ip) => [0, 1, 8, 0, 6, 4, 0, 1, .. mac, .. ip, 0, 0, 0, 0, 0, 0, .. ip];
+    internal static byte[] Request(byte[] mac, byte[] ip) => [0, 1, 8, 0, 6, 4, 0, 1, .. mac, .. ip, 0, 0, 0, 0, 0, 0, .. ip];
 
     /// <summary>A <c>sockaddr_ll</c>. After the family: protocol (ARP), link, three unused bytes, address length, and address.</summary>
-    private static SocketAddress Broadcast(int link)
+    internal static SocketAddress Broadcast(int link)
     {
         byte[] fields = [8, 6, .. BitConverter.GetBytes(link), 0, 0, 0, 6, 255, 255, 255, 255, 255, 255, 0, 0];
         var address = new SocketAddress(AddressFamily.Packet, 2 + fields.Length);

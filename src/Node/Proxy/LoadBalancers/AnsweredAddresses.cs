@@ -17,6 +17,11 @@ public static class AnsweredAddresses
             .Order(StringComparer.Ordinal),
     ];
 
+    /// <summary>The addresses of <see cref="Of"/> that this node offers to take where only one node answers. With <c>Local</c>, a node
+    /// whose pods are terminating leaves an address to those with ready pods, and serves the clients until one has taken it.</summary>
+    public static IReadOnlyList<string> Offered(IEnumerable<ServicePortState> ports, IReadOnlyList<IPNetwork> networks) =>
+        Of(ports.Where(p => !p.ExternalLocal || p.Endpoints.Any(e => e.Ready && e.IsLocal) || !p.Endpoints.Any(e => e.Ready)), networks);
+
     /// <summary>Refuses what is not for a port of a Service. Otherwise it would reach the node's own servers and the node ports of other
     /// Services. Pings are answered. The rules name networks, so they do not change when an address is added or removed.</summary>
     public static void AddRules(RuleSet rules, IEnumerable<IPNetwork> networks)

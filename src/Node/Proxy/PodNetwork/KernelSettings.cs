@@ -15,13 +15,18 @@ public static class KernelSettings
     {
         yield return ("net/ipv4/ip_forward", "1", "the node routes for its pods");
         yield return ("net/ipv4/conf/all/route_localnet", options.UsesNftables ? "0" : "1", "node ports answer on 127.0.0.1 with iptables");
-        yield return ("net/ipv4/conf/default/rp_filter", "1", "packets with a forged sender are dropped early");
-        yield return ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node");
-        yield return ("net/ipv4/ipfrag_time", FragmentSeconds, FragmentsWhy);
-        yield return ("net/ipv4/ipfrag_high_thresh", FragmentBytes, FragmentsWhy);
+        // On a machine, these two would change how its VPNs and bridges work. Only another CNI plugin puts pods on a bridge there.
+        if (!options.SharesMachine) yield return ("net/ipv4/conf/default/rp_filter", "1", "packets with a forged sender are dropped early");
+        if (!options.UsesTunnel) yield return ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node");
+        if (options.HasPodNetwork)
+        {
+            yield return ("net/ipv4/ipfrag_time", FragmentSeconds, FragmentsWhy);
+            yield return ("net/ipv4/ipfrag_high_thresh", FragmentBytes, FragmentsWhy);
+        }
         yield return ("net/netfilter/nf_conntrack_tcp_timeout_close_wait", "3600", "a half-closed connection can be idle for an hour");
         if (!options.Families.Contains(IpFamily.V6)) yield break;
         yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
+        if (!options.HasPodNetwork) yield break;
         yield return ("net/netfilter/nf_conntrack_frag6_timeout", FragmentSeconds, FragmentsWhy);
         yield return ("net/netfilter/nf_conntrack_frag6_high_thresh", FragmentBytes, FragmentsWhy);
     }

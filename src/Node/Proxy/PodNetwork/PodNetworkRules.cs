@@ -9,7 +9,7 @@ namespace MiniKube.Node.Proxy.PodNetwork;
 /// untranslated, so that receivers see their real peer.</summary>
 public static class PodNetworkRules
 {
-    private const string Chain = "MK-POD-MASQ";
+    internal const string Chain = "MK-POD-MASQ";
     private const string LimitChain = "MK-POD-LIMIT";
     private const string FirewallChain = "KUBE-FIREWALL";
     private const int ApiConnections = 400;
@@ -44,13 +44,14 @@ public static class PodNetworkRules
                 });
         rules.Jumps.Add(
             new Jump("nat", "POSTROUTING", new Rule { Comment = "pod network masquerade", Target = Chain }.ToString(), Append: true));
-        if (rules.Family == IpFamily.V4) AddLoopbackFirewall(rules);
+        AddLoopbackFirewall(rules);
     }
 
     /// <summary>Only the node may reach its loopback addresses (CVE-2020-8558). <c>route_localnet</c> opens them to others: it is set for
     /// node ports with iptables, and in both modes by the CNI plugin <c>portmap</c> on the link of a pod with a host port.</summary>
-    private static void AddLoopbackFirewall(RuleSet rules)
+    public static void AddLoopbackFirewall(RuleSet rules)
     {
+        if (rules.Family != IpFamily.V4) return;
         rules.Filter.Add(FirewallChain, new Rule
         {
             Source = "!127.0.0.0/8",
@@ -69,7 +70,9 @@ public static class PodNetworkRules
     /// called before <see cref="AddTo"/>.</summary>
     /// <param name="servers">The addresses of the API servers and their load balancer.</param>
     /// <param name="canCount">Whether the kernel has the match <c>connlimit</c>. Without it, only the source ports are set.</param>
-    public static void AddLimits(RuleSet rules, IReadOnlyList<string> podCidrs, IEnumerable<IPEndPoint> servers, bool canCount = true)
+    /// <param name="includesOwnNode">Whether connections to an API server on this node are limited, too.</param>
+    public static void AddLimits(RuleSet rules, IReadOnlyList<string> podCidrs, IEnumerable<IPEndPoint> servers, bool canCount = true,
+        bool includesOwnNode = false)
     {
         const string Comment = "connections of pods to API servers";
         rules.Filter.Declare(LimitChain);
@@ -87,7 +90,8 @@ public static class PodNetworkRules
                 Target = "REJECT --reject-with tcp-reset",
             });
         }
-        rules.Jumps.Add(new Jump("filter", "FORWARD",
-            new Rule { Comment = Comment, Match = "-m conntrack --ctstate NEW", Target = LimitChain }.ToString()));
+        var jump = new Rule { Comment = Comment, Match = "-m conntrack --ctstate NEW", Target = LimitChain }.ToString();
+        rules.Jumps.Add(new Jump("filter", "FORWARD", jump));
+        if (includesOwnNode) rules.Jumps.Add(new Jump("filter", "INPUT", jump));
     }
 }

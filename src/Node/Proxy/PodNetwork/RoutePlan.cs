@@ -6,7 +6,7 @@ using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 namespace MiniKube.Node.Proxy.PodNetwork;
 
 /// <summary>One way to another node's pods.</summary>
-public sealed record Route(string Destination, string Gateway);
+public sealed record Route(string Destination, string Gateway, bool UsesTunnel = false);
 
 /// <summary>The difference between the routes a node should have and those it has. Pure.</summary>
 public sealed record RoutePlan(IReadOnlyList<Route> Replace, IReadOnlyList<Route> Delete)

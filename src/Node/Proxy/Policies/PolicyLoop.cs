@@ -47,7 +47,9 @@ public sealed class PolicyLoop : IDisposable
     {
         var tables = TablesFor(features ??= new());
         (_options, _informers, _time, _log) = (options, informers, time, log);
-        _iptables = features.PolicyFamilies.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), tables));
+        // On a machine, the rules against link-local addresses would only hit its bridges: those of pods are never forwarded.
+        _iptables = features.PolicyFamilies.Where(f => !options.SharesMachine || options.Families.Contains(f))
+            .ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), tables));
         _podPackets = new PodPacketLoop(options, _addresses, commands, time, log);
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         _released = new ReleasedAddresses(options.NodeName, commands, time, log);

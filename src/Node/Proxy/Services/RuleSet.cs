@@ -91,7 +91,7 @@ public sealed class RuleSet
     public static bool Owns(string chain) => Prefixes.Any(p => chain.StartsWith(p, StringComparison.Ordinal)) || Named.Contains(chain);
 
     private static readonly string[] Prefixes =
-        ["KUBE-SVC-", "KUBE-SVL-", "KUBE-SEP-", "KUBE-EXT-", "KUBE-FW-", "MK-NETPOL", "MK-NPI-", "MK-NPE-"];
+        ["KUBE-SVC-", "KUBE-SVL-", "KUBE-SEP-", "KUBE-EXT-", "KUBE-FW-", "MK-NETPOL", "MK-NPI-", "MK-NPE-", "MK-VXLAN-"];
 
     private static readonly HashSet<string> Named = new(StringComparer.Ordinal)
     {

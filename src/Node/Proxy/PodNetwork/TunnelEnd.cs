@@ -1,0 +1,34 @@
+using System.Net;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
+
+namespace MiniKube.Node.Proxy.PodNetwork;
+
+/// <summary>A node as an end of the VXLAN tunnel. Its addresses in the tunnel are derived from its pod CIDR, so nodes need not publish
+/// them.</summary>
+public sealed record TunnelEnd(IPNetwork PodCidr, string NodeIP)
+{
+    /// <summary>The first address of the pod CIDR, which no pod gets.</summary>
+    public string Address => PodCidr.BaseAddress.ToString();
+
+    public string Mac => MacWith("02:89");
+
+    /// <summary>The sender of the frames with which this node asks another one to use the tunnel.</summary>
+    public string RequestMac => MacWith("06:89");
+
+    /// <summary>Null while the node has no IPv4 pod CIDR or no IPv4 address.</summary>
+    public static TunnelEnd? Of(KubeNode? node) =>
+        RoutePlan.PodCidrs(node, IpFamily.V4) is [var cidr, ..] && IpFamily.V4.First(node!.InternalIPs) is { } address
+            ? new TunnelEnd(IPNetwork.Parse(cidr), address)
+            : null;
+
+    public static IReadOnlyList<TunnelEnd> OfOthers(IEnumerable<KubeNode> nodes, string self) =>
+    [
+        .. nodes.Where(node => node.Name != self && !node.IsBeingDeleted).OrderBy(node => node.Name, StringComparer.Ordinal)
+            .Select(Of).OfType<TunnelEnd>().DistinctBy(end => end.Address),
+    ];
+
+    private string MacWith(string prefix) =>
+        $"{prefix}:{string.Join(':', PodCidr.BaseAddress.GetAddressBytes().Select(part => Convert.ToHexStringLower([part])))}";
+}
