@@ -72,6 +72,7 @@ public static class ApiServerHost
             .Add("retired metric series",
                 new RetiredSeries(storage.Served, services.GetRequiredService<AggregatedApis>(), metrics, time).RunAsync)
             .AddTask("audit", ct => services.GetService<Auditor>()?.RunAsync(ct) ?? Task.CompletedTask)
+            .AddTask("members of the store", storage.Discovery.RunAsync)
             .AddTask("compaction", storage.Compactor.RunAsync)
             .RunAsync("server", ServeAsync, cancellationToken);
     }

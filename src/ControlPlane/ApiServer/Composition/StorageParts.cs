@@ -21,6 +21,7 @@ public sealed class StorageParts : IDisposable
         Encryption = new StoreEncryption(options.Encryption, new Instruments(time, Metrics, log));
         Keys = new StorageKeys(options.Store.Prefix);
         Connection = new StoreConnection(options.Store, time, start: Environment.ProcessId);
+        Discovery = new MemberDiscovery(Connection, options.Store, time, log);
         Client = new StoreClient(Connection, options.Store);
         Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log);
         Served = new ServedResources(Caches, ResourceTable.All);
@@ -39,6 +40,8 @@ public sealed class StorageParts : IDisposable
     public StorageKeys Keys { get; }
 
     public StoreConnection Connection { get; }
+
+    public MemberDiscovery Discovery { get; }
 
     public StoreClient Client { get; }
 

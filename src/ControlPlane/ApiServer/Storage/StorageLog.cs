@@ -38,4 +38,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(11, LogLevel.Error, "{Resource} {Name} cannot be pruned and defaulted, and is served as it is stored: {Reason}")]
     public static partial void ServedAsStored(ILogger log, string resource, string name, string reason);
+
+    [LoggerMessage(12, LogLevel.Information, "the voting members of the store are {Endpoints}")]
+    public static partial void MembersDiscovered(ILogger log, string[] endpoints);
 }

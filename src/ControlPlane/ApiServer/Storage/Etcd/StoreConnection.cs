@@ -15,24 +15,30 @@ public sealed class StoreConnection : IDisposable
     /// <summary>Makes a member that has no leader refuse calls instead of waiting for one.</summary>
     private static readonly Metadata RequireLeader = new() { { "hasleader", "true" } };
 
-    private readonly StoreMember[] _members;
     private readonly StoreOptions _options;
     private readonly TimeProvider _time;
-    private int _current;
+
+    /// <summary>The configured members, followed by the discovered ones.</summary>
+    private volatile StoreMember[] _members;
+    private StoreMember[] _retired = [];
+    private StoreMember _current;
 
     public StoreConnection(StoreOptions options, TimeProvider time, int start = 0)
     {
         _options = options;
         _time = time;
         Health = new StoreHealth(time);
-        _members = StoreMember.All(options, time);
-        _current = start % _members.Length;
+        Configured = _members = StoreMember.All(options, time);
+        _current = _members[start % _members.Length];
     }
 
     public StoreHealth Health { get; }
 
     /// <summary>The member in use.</summary>
-    public StoreMember Current => _members[Volatile.Read(ref _current)];
+    public StoreMember Current => Volatile.Read(ref _current);
+
+    /// <summary>Those of <see cref="StoreOptions.Servers"/>.</summary>
+    internal IReadOnlyList<StoreMember> Configured { get; }
 
     /// <param name="budget">The time for all attempts together.</param>
     /// <param name="isLocal">The member responds without asking the others, so it needs no leader, and its response does not show that
@@ -100,21 +106,44 @@ public sealed class StoreConnection : IDisposable
     /// <summary>Makes the next member the current one, if this one still is.</summary>
     public void Leave(StoreMember member)
     {
-        int at = Array.IndexOf(_members, member);
-        Interlocked.CompareExchange(ref _current, (at + 1) % _members.Length, at);
+        StoreMember[] members = _members;
+        Interlocked.CompareExchange(ref _current, members[(Array.IndexOf(members, member) + 1) % members.Length], member);
+    }
+
+    internal void Use(StoreMember member) => Volatile.Write(ref _current, member);
+
+    /// <summary>Replaces the discovered members. Those that are dropped are closed by the next call, because a request may be about to use
+    /// one. Not for concurrent callers.</summary>
+    /// <returns>Whether they have changed.</returns>
+    internal bool Discover(IEnumerable<string> endpoints)
+    {
+        StoreMember[] before = _members;
+        StoreMember[] members =
+        [
+            .. Configured,
+            .. endpoints.Except(_options.Servers).Select(endpoint => Array.Find(before, m => m.Endpoint == endpoint)
+                ?? StoreMember.All(_options with { Servers = [endpoint] }, _time)[0]),
+        ];
+        _members = members;
+        if (!members.Contains(Current))
+            Use(members[0]);
+        foreach (StoreMember member in _retired)
+            member.Dispose();
+        _retired = [.. before.Except(members)];
+        return !members.SequenceEqual(before);
     }
 
     public void Dispose()
     {
-        foreach (StoreMember member in _members)
+        foreach (StoreMember member in _members.Concat(_retired))
             member.Dispose();
     }
 
-    private CallOptions Options(TimeSpan patience, bool isLocal, CancellationToken cancellationToken) =>
+    internal CallOptions Options(TimeSpan patience, bool isLocal, CancellationToken cancellationToken) =>
         new(isLocal ? null : RequireLeader, (_time.GetUtcNow() + patience).UtcDateTime, cancellationToken);
 
-    private static bool MayHaveArrived(RpcException e) => e.StatusCode != StatusCode.Unavailable
-        || !(e.Status.Detail.Contains("no leader", StringComparison.Ordinal)
+    private static bool MayHaveArrived(RpcException e) => e.StatusCode != StatusCode.Unavailable ? !StoreErrors.IsFromLearner(e)
+        : !(e.Status.Detail.Contains("no leader", StringComparison.Ordinal)
             || e.Status.DebugException?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
 
     private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b > TimeSpan.Zero ? b : TimeSpan.FromMilliseconds(1);

@@ -14,8 +14,11 @@ internal static class StoreErrors
             !e.Status.Detail.StartsWith("etcdserver:", StringComparison.Ordinal)
                 || e.Status.Detail.Contains("leader", StringComparison.Ordinal),
         StatusCode.ResourceExhausted => e.Status.Detail.Contains("too many requests", StringComparison.Ordinal),
-        _ => false,
+        _ => IsFromLearner(e),
     };
+
+    /// <summary>A member that is still joining refuses calls without acting on them.</summary>
+    public static bool IsFromLearner(RpcException e) => Says(e, "rpc not supported for learner");
 
     public static bool IsCompacted(RpcException e) =>
         e.Status.Detail.Contains("required revision has been compacted", StringComparison.Ordinal);

@@ -20,6 +20,7 @@ public sealed class StoreMember : IDisposable
         Watch = new Watch.WatchClient(calls);
         Lease = new Lease.LeaseClient(calls);
         Maintenance = new Maintenance.MaintenanceClient(calls);
+        Cluster = new Cluster.ClusterClient(calls);
     }
 
     public string Endpoint { get; }
@@ -31,6 +32,8 @@ public sealed class StoreMember : IDisposable
     public Lease.LeaseClient Lease { get; }
 
     public Maintenance.MaintenanceClient Maintenance { get; }
+
+    public Cluster.ClusterClient Cluster { get; }
 
     public static StoreMember[] All(StoreOptions options, TimeProvider time)
     {

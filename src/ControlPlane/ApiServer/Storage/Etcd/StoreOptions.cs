@@ -8,6 +8,9 @@ public sealed record StoreOptions
     [Flag("etcd-servers", "List of etcd servers to connect with (scheme://ip:port), comma separated.")]
     public string[] Servers { get; init; } = ["http://127.0.0.1:2379"];
 
+    [Flag("etcd-discover-members", "Learn the other voting members from etcd, and use them while none of --etcd-servers works.")]
+    public bool DiscoverMembers { get; init; }
+
     [Flag("etcd-cafile", "SSL Certificate Authority file used to secure etcd communication.")]
     public string CaFile { get; init; } = "";
 
