@@ -5,6 +5,8 @@ using MiniKube.Machinery.Hosting;
 
 // Continue after socket operations on the thread that polls the sockets: nothing here blocks it, and a put needs two thread switches less.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
+// The S3 client gets its credentials and region from --backup-s3-config, and must not ask a cloud's metadata service for them.
+Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
 if (OfflineCommands.Find(args) is { } command) return await command;
 var bound = StoreFlags.Bind(args);
 if (bound.Options is not { } options) return bound.Report();

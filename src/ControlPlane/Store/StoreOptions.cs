@@ -92,6 +92,15 @@ public sealed record StoreOptions
     [Flag("backup-drill", "Verify every scheduled backup by restoring it into a temporary store.")]
     public bool BackupDrill { get; init; } = true;
 
+    [Flag("backup-s3-url", "Also upload scheduled backups to S3-compatible storage at s3://BUCKET/PREFIX.")]
+    public string BackupS3Url { get; init; } = "";
+
+    [Flag("backup-s3-config", "Path to a JSON file with the endpoint, region and credentials of the S3 server.")]
+    public string BackupS3Config { get; init; } = "";
+
+    [Flag("backup-attachment", "Path to a file of which each scheduled backup gets a copy, such as encrypted keys.")]
+    public string BackupAttachment { get; init; } = "";
+
     [Flag("experimental-watch-progress-notify-interval", "Duration of periodical watch progress notification; 0 means 10m.")]
     public TimeSpan WatchProgressNotifyInterval { get; init; } = DefaultProgressInterval;
 
@@ -175,6 +184,7 @@ public sealed record StoreOptions
         if (BackupInterval < TimeSpan.FromSeconds(1)) return "--backup-interval must be at least a second";
         if (Backups.BackupRetention.Parse(BackupRetention) is null)
             return $"--backup-retention {BackupRetention} is neither a count nor a duration";
+        if (ValidateBackupCopies() is { } copies) return copies;
         foreach (var url in ListenClientUrls.Concat(ListenPeerUrls).Concat(ListenMetricsUrls))
         {
             if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https"))
@@ -203,6 +213,16 @@ public sealed record StoreOptions
         { MaxRequestBytes: <= 0 or > LargestRequest } => $"--max-request-bytes must be from 1 to {LargestRequest}",
         { AuthTokenTtl: <= 0 } => "--auth-token-ttl must be positive",
         { BcryptCost: < 4 or > 31 } => "--bcrypt-cost must be from 4 to 31",
+        _ => null,
+    };
+
+    private string? ValidateBackupCopies() => this switch
+    {
+        { BackupDir: "", BackupS3Url: not "" } => "--backup-s3-url needs --backup-dir",
+        { BackupDir: "", BackupAttachment: not "" } => "--backup-attachment needs --backup-dir",
+        _ when (BackupS3Url.Length == 0) != (BackupS3Config.Length == 0) => "--backup-s3-url and --backup-s3-config must be set together",
+        { BackupS3Url: not "" } when Backups.S3.BucketAddress.Parse(BackupS3Url) is null =>
+            $"--backup-s3-url {Backups.S3.BucketAddress.Expected}",
         _ => null,
     };
 

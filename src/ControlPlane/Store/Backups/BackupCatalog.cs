@@ -6,13 +6,14 @@ using MiniKube.Machinery.Hosting.Files;
 namespace MiniKube.ControlPlane.Store.Backups;
 
 /// <summary>
-/// The folder of backups: saved snapshots (<c>*.db</c>), each with a record (<c>*.db.json</c>). A file gets its final name only when it is
-/// complete and durable. Several members can share a folder.
+/// The folder of backups: saved snapshots (<c>*.db</c>), each with a record (<c>*.db.json</c>) and perhaps an attachment. A file gets its
+/// final name only when it is complete and durable. Several members can share a folder.
 /// </summary>
 internal sealed partial class BackupCatalog
 {
-    private const string Suffix = ".db";
-    private const string RecordSuffix = ".json";
+    public const string Suffix = ".db";
+    public const string RecordSuffix = ".json";
+    public const string AttachmentSuffix = ".attachment";
     private const string Unfinished = ".part";
 
     private static readonly JsonSerializerOptions JsonOptions = new() { WriteIndented = true };
@@ -38,11 +39,10 @@ internal sealed partial class BackupCatalog
     /// A backup that another process is deleting may be missing.
     /// </summary>
     public IReadOnlyList<BackupRecord> List() =>
-        [.. Directory.EnumerateFiles(_folder, "*" + Suffix)
-            .Select(p => Find(Path.GetFileName(p)))
-            .OfType<BackupRecord>()
-            .OrderByDescending(r => r.TakenAt)
-            .ThenByDescending(r => r.Revision)];
+        NewestFirst(Directory.EnumerateFiles(_folder, "*" + Suffix).Select(p => Find(Path.GetFileName(p))).OfType<BackupRecord>());
+
+    public static IReadOnlyList<BackupRecord> NewestFirst(IEnumerable<BackupRecord> backups) =>
+        [.. backups.OrderByDescending(r => r.TakenAt).ThenByDescending(r => r.Revision)];
 
     /// <summary>The record of a backup.</summary>
     /// <exception cref="FileNotFoundException">There is no such backup.</exception>
@@ -107,9 +107,31 @@ internal sealed partial class BackupCatalog
         File.Move(part, PathOf(record.File + RecordSuffix), overwrite: true);
     }
 
+    /// <summary>Writes the attachment of a backup. If this fails, nothing is left.</summary>
+    public async Task AttachAsync(string file, Func<Stream, Task> write)
+    {
+        var part = PathOf(file + AttachmentSuffix + Unfinished);
+        try
+        {
+            await using (var target = CreatePrivate(part))
+            {
+                await write(target);
+                DurableFiles.Flush(target);
+            }
+
+            File.Move(part, PathOf(file + AttachmentSuffix), overwrite: true);
+            DurableFiles.SyncFolder(_folder);
+        }
+        finally
+        {
+            File.Delete(part);
+        }
+    }
+
     public void Remove(string file)
     {
         File.Delete(PathOf(file));
+        File.Delete(PathOf(file + AttachmentSuffix));
         File.Delete(PathOf(file + RecordSuffix));
     }
 

@@ -22,4 +22,13 @@ internal static partial class BackupLog
 
     [LoggerMessage(205, LogLevel.Warning, "Could not delete backup {File}: {Reason}")]
     public static partial void NotRemoved(ILogger log, string file, string reason);
+
+    [LoggerMessage(206, LogLevel.Information, "Backup {File} uploaded to {Url}")]
+    public static partial void Uploaded(ILogger log, string file, string url);
+
+    [LoggerMessage(207, LogLevel.Error, "Copying backups to {Url} failed; trying again: {Reason}")]
+    public static partial void UploadFailed(ILogger log, string url, string reason);
+
+    [LoggerMessage(208, LogLevel.Error, "Backup {File} lacks its attachment: {Reason}")]
+    public static partial void NotAttached(ILogger log, string file, string reason);
 }

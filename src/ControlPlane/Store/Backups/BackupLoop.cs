@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.Store.Backups.S3;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -8,13 +9,15 @@ namespace MiniKube.ControlPlane.Store.Backups;
 internal sealed record BackupSchedule(TimeSpan Interval, BackupRetention Retention);
 
 /// <summary>
-/// Runs on the leader: takes a backup when the newest one in the folder is older than the interval, has it verified by a restore drill, and
-/// deletes old ones. It relies on the contents of the folder only, so that a new leader continues where the old one stopped.
+/// Runs on the leader: takes a backup when the newest one in the folder is older than the interval, has it verified by a restore drill,
+/// uploads it, and deletes old ones. It relies on the contents of the folder only, so that a new leader continues where the old one
+/// stopped. One with a folder of its own therefore begins with a backup, and an unreachable bucket delays none.
 /// </summary>
 internal sealed class BackupLoop
 {
     private static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RetryUploadAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(1);
 
@@ -28,9 +31,12 @@ internal sealed class BackupLoop
     private readonly MetricValue _failures;
     private readonly MetricValue _lastTaken;
     private readonly MetricValue _lastProven;
+    private readonly MetricValue _uploadFailures;
+    private readonly MetricValue _lastUploaded;
 
     /// <summary>The timestamp of the last failure. The next attempt waits, because each one fills a nearly full disk again.</summary>
     private long? _failedAt;
+    private long? _uploadFailedAt;
 
     /// <param name="drill">Restores a backup, stores the result in its record and returns that.</param>
     public BackupLoop(
@@ -43,7 +49,16 @@ internal sealed class BackupLoop
         _lastProven = metrics.Gauge(
             "mk_store_backup_last_proven_timestamp_seconds",
             "When a drill last restored a backup and found everything, as this member saw it while it was the leader.").With();
+        _uploadFailures = metrics.Counter("mk_store_backup_upload_failures_total", "Uploads of backups that failed.").With();
+        _lastUploaded = metrics.Gauge(
+            "mk_store_backup_last_uploaded_timestamp_seconds", "When this member last uploaded a backup.").With();
     }
+
+    /// <summary>A file of which each backup gets a copy; empty for none.</summary>
+    public string Attachment { get; init; } = "";
+
+    /// <summary>Null if the backups stay in the folder.</summary>
+    public BackupUpload? Upload { get; init; }
 
     /// <summary>The loop for the options of a member; null if they specify no backup folder.</summary>
     public static BackupLoop? For(StoreOptions options, StoreParts parts, ILogger log, TimeProvider time)
@@ -57,7 +72,11 @@ internal sealed class BackupLoop
             parts.Consensus, taker, catalog, schedule,
             (file, cancellationToken) => options.BackupDrill
                 ? drill.RunAsync(file, cancellationToken)
-                : Task.FromResult(catalog.Read(file)), parts.Metrics, time, log);
+                : Task.FromResult(catalog.Read(file)), parts.Metrics, time, log)
+        {
+            Attachment = options.BackupAttachment,
+            Upload = UploadProcess.For(options, Environment.ProcessPath!),
+        };
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -70,7 +89,13 @@ internal sealed class BackupLoop
     /// <summary>Does whatever is due.</summary>
     internal async Task CheckAsync(CancellationToken cancellationToken)
     {
-        if (!_consensus.Leader.IsLeader || IsWaitingToRetry()) return;
+        if (!_consensus.Leader.IsLeader) return;
+        if (!IsWaiting(_failedAt, RetryAfter)) await TakeIfDueAsync(cancellationToken);
+        if (Upload is not null && !IsWaiting(_uploadFailedAt, RetryUploadAfter)) await UploadNewestAsync(Upload, cancellationToken);
+    }
+
+    private async Task TakeIfDueAsync(CancellationToken cancellationToken)
+    {
         try
         {
             var backups = _catalog.List();
@@ -81,6 +106,7 @@ internal sealed class BackupLoop
             var taken = await _taker.TakeAsync(cancellationToken);
             _lastTaken.Set(taken.TakenAt.ToUnixTimeSeconds());
             BackupLog.Taken(_log, taken.File, taken.Revision, taken.Keys, taken.Size);
+            await AttachAsync(taken, cancellationToken);
             await DrillAsync(taken, cancellationToken);
             DeleteOld();
         }
@@ -93,8 +119,43 @@ internal sealed class BackupLoop
         }
     }
 
-    private bool IsWaitingToRetry() =>
-        _failedAt is { } at && _time.GetElapsedTime(at) < (_schedule.Interval < RetryAfter ? _schedule.Interval : RetryAfter);
+    /// <summary>Older backups that have missed their upload are not made up for: the newest one replaces them.</summary>
+    private async Task UploadNewestAsync(BackupUpload upload, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Scheduled(_catalog.List()) is not [{ } newest, ..] || newest.UploadedTo == upload.Url) return;
+            await upload.RunAsync(newest.File, cancellationToken);
+            _lastUploaded.Set(_time.GetUtcNow().ToUnixTimeSeconds());
+            BackupLog.Uploaded(_log, newest.File, upload.Url);
+        }
+        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            _failures.Increment();
+            _uploadFailures.Increment();
+            BackupLog.UploadFailed(_log, upload.Url, e.Message);
+            _uploadFailedAt = _time.GetTimestamp();
+        }
+    }
+
+    /// <summary>A backup without its attachment is still worth keeping.</summary>
+    private async Task AttachAsync(BackupRecord taken, CancellationToken cancellationToken)
+    {
+        if (Attachment.Length == 0) return;
+        try
+        {
+            await using var source = File.OpenRead(Attachment);
+            await _catalog.AttachAsync(taken.File, target => source.CopyToAsync(target, cancellationToken));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _failures.Increment();
+            BackupLog.NotAttached(_log, taken.File, e.Message);
+        }
+    }
+
+    private bool IsWaiting(long? failedAt, TimeSpan pause) =>
+        failedAt is { } at && _time.GetElapsedTime(at) < (_schedule.Interval < pause ? _schedule.Interval : pause);
 
     /// <summary>Leaves out backups that were saved by hand, and those that a wrong clock has dated in the future.</summary>
     private List<BackupRecord> Scheduled(IEnumerable<BackupRecord> backups) =>

@@ -41,4 +41,10 @@ public sealed record BackupRecord
 
     /// <summary>What the last drill found to be wrong; null if nothing.</summary>
     public string? Failure { get; init; }
+
+    /// <summary>The <c>s3://BUCKET/PREFIX</c> that it was copied to; null if it was not.</summary>
+    public string? UploadedTo { get; init; }
+
+    /// <summary>Why the last upload failed, or the deletion of old backups that follows it; null if neither did.</summary>
+    public string? UploadFailure { get; init; }
 }

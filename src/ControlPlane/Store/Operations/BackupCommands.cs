@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using MiniKube.ControlPlane.Store.Backups;
+using MiniKube.ControlPlane.Store.Backups.S3;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Store.Operations;
@@ -18,22 +19,45 @@ public sealed record BackupCommandOptions
     public string WriteOut { get; init; } = "table";
 }
 
-/// <summary><c>mk-store backups</c> lists the backups in a folder; <c>mk-store drill</c> verifies one by restoring it.</summary>
+/// <summary>Flags of <c>mk-store backups</c>.</summary>
+public sealed record BackupListOptions
+{
+    [FlagGroup]
+    public BackupCommandOptions Folder { get; init; } = new();
+
+    [FlagGroup]
+    public BucketOptions Bucket { get; init; } = new();
+}
+
+/// <summary><c>mk-store backups</c> lists the backups in a folder and a bucket; <c>mk-store drill</c> verifies one by restoring it.
+/// </summary>
 internal static class BackupCommands
 {
-    public static Task<int> ListAsync(string[] args, TimeProvider time)
+    public static async Task<int> ListAsync(string[] args, TimeProvider time)
     {
-        var bound = FlagBinder.Bind<BackupCommandOptions>("mk-store backups", args, "ETCD");
-        if (bound.Options is not { } options) return Task.FromResult(bound.Report());
-        Console.Write(Render(Open(options).List(), options.WriteOut, time.GetUtcNow()));
-        return Task.FromResult(0);
+        var bound = FlagBinder.Bind<BackupListOptions>("mk-store backups", args, "ETCD");
+        if (bound.Options is not { Folder: var options, Bucket: var place }) return bound.Report();
+        var local = options.BackupDir.Length == 0 && place.Url.Length > 0 ? [] : Open(options.BackupDir).List();
+        IReadOnlyList<BackupRecord>? remote = null;
+        try
+        {
+            using var bucket = place.Url.Length > 0 ? place.Open() : null;
+            if (bucket is not null) remote = await new BucketCatalog(bucket, time).ListAsync(CancellationToken.None);
+            return 0;
+        }
+        finally
+        {
+            // The folder's backups are listed even if the bucket cannot be read.
+            var all = BackupCatalog.NewestFirst(local.UnionBy(remote ?? [], b => b.File));
+            Console.Write(Render(all, options.WriteOut, time.GetUtcNow(), place.Url.Length > 0 ? b => Copy(b, local, remote) : null));
+        }
     }
 
     public static async Task<int> DrillAsync(string[] args, TimeProvider time)
     {
         var bound = FlagBinder.Bind<BackupCommandOptions>("mk-store drill", args, "ETCD");
         if (bound.Options is not { } options) return bound.Report();
-        var catalog = Open(options);
+        var catalog = Open(options.BackupDir);
         var file = options.Backup.Length > 0
             ? options.Backup
             : catalog.List().FirstOrDefault()?.File ?? throw new InvalidOperationException($"there is no backup in {options.BackupDir}");
@@ -44,15 +68,27 @@ internal static class BackupCommands
         return report.Record.Failure is null ? 0 : 1;
     }
 
-    internal static string Render(IReadOnlyList<BackupRecord> backups, string format, DateTimeOffset now) => format switch
+    /// <param name="copy">What to say of a backup's copy in the bucket; null if there is no bucket.</param>
+    internal static string Render(
+        IReadOnlyList<BackupRecord> backups, string format, DateTimeOffset now, Func<BackupRecord, string>? copy = null) => format switch
+        {
+            "json" => JsonSerializer.Serialize(backups) + "\n",
+            "table" => Columns.Format(
+                ["BACKUP", "AGE", "REVISION", "KEYS", "SIZE", "STATE", copy is null ? "" : "S3"],
+                backups.Select(b => new[]
+                {
+                    b.File, Age(now - b.TakenAt), Known(b, b.Revision), Known(b, b.Keys), Text(b.Size), State(b, now), copy?.Invoke(b) ?? "",
+                })),
+            _ => throw new InvalidOperationException($"unknown output format {format}, expected table or json"),
+        };
+
+    /// <param name="remote">Null if the bucket cannot be read.</param>
+    private static string Copy(BackupRecord backup, IReadOnlyList<BackupRecord> local, IReadOnlyList<BackupRecord>? remote)
     {
-        "json" => JsonSerializer.Serialize(backups) + "\n",
-        "table" => Columns.Format(
-            ["BACKUP", "AGE", "REVISION", "KEYS", "SIZE", "STATE"],
-            backups.Select(
-                b => new[] { b.File, Age(now - b.TakenAt), Known(b, b.Revision), Known(b, b.Keys), Text(b.Size), State(b, now) })),
-        _ => throw new InvalidOperationException($"unknown output format {format}, expected table or json"),
-    };
+        if (backup.UploadFailure is { } failure) return $"FAILED: {failure}";
+        if (remote is null) return "?";
+        return remote.All(b => b.File != backup.File) ? "no" : local.Contains(backup) ? "yes" : "only there";
+    }
 
     private static string Render(DrillReport report, TimeSpan took)
     {
@@ -66,10 +102,10 @@ internal static class BackupCommands
         return $"{report.Record.File}\n{rows}{verdict}\n";
     }
 
-    private static BackupCatalog Open(BackupCommandOptions options) =>
-        Directory.Exists(options.BackupDir)
-            ? new BackupCatalog(options.BackupDir)
-            : throw new InvalidOperationException($"folder \"{options.BackupDir}\" does not exist (--backup-dir)");
+    internal static BackupCatalog Open(string folder) =>
+        Directory.Exists(folder)
+            ? new BackupCatalog(folder)
+            : throw new InvalidOperationException($"folder \"{folder}\" does not exist (--backup-dir)");
 
     private static string State(BackupRecord backup, DateTimeOffset now)
     {

@@ -39,6 +39,9 @@ public sealed record MemberReport
 
     public IReadOnlyList<string> PeerUrls { get; init; } = [];
 
+    /// <summary>The peer URLs of all other members, according to this one.</summary>
+    public IReadOnlyList<string> OtherPeerUrls { get; init; } = [];
+
     /// <summary>Reads a folder. Errors become part of the report.</summary>
     public static async Task<MemberReport> OfAsync(string dataFolder, CancellationToken cancellationToken)
     {
@@ -72,6 +75,7 @@ public sealed record MemberReport
                 m => m.Name.Length > 0 ? m.Name : m.Id.ToString("x", System.Globalization.CultureInfo.InvariantCulture))],
             IsVoter = self is { IsLearner: false },
             PeerUrls = [.. self?.PeerUrls ?? []],
+            OtherPeerUrls = [.. member.Members.Members.Where(m => m.Id != member.Owner.MemberId).SelectMany(m => m.PeerUrls)],
         };
     }
 
