@@ -18,8 +18,12 @@ public sealed record ClusterSpec
 
     public int Nodes { get; init; } = 3;
 
-    /// <summary>Members of the store: 1, 3 or 5. Cannot be changed later.</summary>
+    /// <summary>Members of the store: 1, 3 or 5. Can be raised later, but not lowered.</summary>
     public int Stores { get; init; } = 3;
+
+    /// <summary>While members are being added to the store: how many it had before. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? StoresGrowingFrom { get; init; }
 
     public int ApiServers { get; init; } = 2;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
@@ -10,7 +11,7 @@ namespace MiniKube.Cli.Mk.Commands;
 public sealed class UpCommand
 {
     private readonly Option<int?> _nodes = Count("--nodes", "number of worker nodes", 3);
-    private readonly Option<int?> _stores = Count("--stores", "number of store members: 1, 3 or 5", 3);
+    private readonly Option<int?> _stores = Count("--stores", "number of store members: 1, 3 or 5; can be raised later", 3);
     private readonly Option<int?> _apiServers = Count("--apiservers", "number of API servers behind the load balancer", 2);
     private readonly Option<int?> _schedulers = Count("--schedulers", "number of schedulers, of which one leads", 2);
     private readonly Option<int?> _managers = Count("--controller-managers", "number of controller managers, of which one leads", 2);
@@ -53,11 +54,12 @@ public sealed class UpCommand
         var progress = new Progress(Console.Error, time);
         var paths = ClusterPaths.From(result.GetValue(_state));
         var saved = ClusterSpec.Load(paths);
-        var spec = await LocalMachine.AdaptAsync(Apply(result, saved ?? Defaults(result)), saved is null ? _networks.Given(result) : null,
-            cancellationToken);
+        var spec = await LocalMachine.AdaptAsync(StoreGrowth.Plan(Apply(result, Defaults(result, saved)), saved),
+            saved is null ? _networks.Given(result) : null, cancellationToken);
         var user = await SudoUser.FindAsync(cancellationToken);
         var cluster = new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = user };
         await cluster.StartAsync(progress, cancellationToken);
+        await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
         await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
         await Console.Out.WriteLineAsync($"\nThe cluster is ready after {progress.Elapsed.TotalSeconds:0.0}s. "
@@ -66,12 +68,17 @@ public sealed class UpCommand
             await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");
     }
 
-    private ClusterSpec Defaults(ParseResult result)
+    /// <summary>In the layout of kubeadm, the node of each new store also gets the other processes of the control plane.</summary>
+    private ClusterSpec Defaults(ParseResult result, ClusterSpec? saved)
     {
-        var spec = Apply(result, new ClusterSpec());
-        return spec.HasStaticPods
-            ? spec with { ApiServers = spec.Stores, Schedulers = spec.Stores, ControllerManagers = spec.Stores }
-            : spec;
+        var spec = Apply(result, saved ?? new ClusterSpec());
+        if (!spec.HasStaticPods || spec.Stores <= saved?.Stores) return spec;
+        return spec with
+        {
+            ApiServers = Math.Max(spec.Stores, saved?.ApiServers ?? 0),
+            Schedulers = Math.Max(spec.Stores, saved?.Schedulers ?? 0),
+            ControllerManagers = Math.Max(spec.Stores, saved?.ControllerManagers ?? 0),
+        };
     }
 
     private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => _networks.Apply(result, spec) with

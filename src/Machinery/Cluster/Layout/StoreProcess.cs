@@ -14,6 +14,7 @@ public static class StoreProcess
                 ListensOnLoopback = spec.HasStaticPods,
             })
             .ToList();
+        var founders = spec.StoresGrowingFrom ?? spec.Stores;
         var metrics = spec.Addresses.StoreMetrics(n);
         return new ProcessSpec
         {
@@ -26,8 +27,8 @@ public static class StoreProcess
             Environment = RuntimeSettings.Server,
             Arguments =
             [
-                .. members[n - 1].Flags(StoreMember.InitialCluster(members)),
-                "--initial-cluster-state=new",
+                .. members[n - 1].Flags(StoreMember.InitialCluster(members.Take(Math.Max(n, founders)))),
+                $"--initial-cluster-state={(n <= founders ? "new" : "existing")}",
                 "--initial-cluster-token=mk",
                 // Slower than the defaults of etcd: ten heartbeats a second are the largest cost of an idle cluster.
                 "--heartbeat-interval=250",

@@ -63,7 +63,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
 
     private async Task StartAsync(NodeImageSet images, bool isNew, CancellationToken cancellationToken)
     {
-        var processes = cluster.Processes.Where(p => p.Spec.StaticPod is null).ToList();
+        var processes = cluster.Processes.Where(p => p.Spec.StaticPod is null && !GrowingStore.HasNotJoined(cluster, p)).ToList();
         var first = processes.FindAll(p => StartsBeforeApi(p.Spec));
         var earlier = processes.FindAll(p => p.Spec.Kind == ProcessKind.Kubelet && p.IsRunning);
         await StartAsync("processes", first, cancellationToken).ConfigureAwait(false);
@@ -76,8 +76,9 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             {
                 await Task.WhenAll(_spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode).Select(n => imports[n]))
                     .ConfigureAwait(false);
+                var pods = cluster.Processes.Count(p => p.Spec.StaticPod is not null && !GrowingStore.HasNotJoined(cluster, p));
                 await progress.StepAsync("static pods", () => new StaticControlPlane(cluster).StartAsync(image, cancellationToken),
-                    n => $"{n} started, {cluster.Processes.Count - processes.Count - n} already running").ConfigureAwait(false);
+                    n => $"{n} started, {pods - n} already running").ConfigureAwait(false);
             }
 
             await readiness.WaitForApiAsync(cancellationToken).ConfigureAwait(false);
@@ -120,7 +121,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             && saved with { ConsolePort = _spec.ConsolePort, RegistryMirrors = _spec.RegistryMirrors } != _spec)
             throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
                 + "to start over without the data, run `docker compose down -v` with the old profile first");
-        var changed = saved.Stores != _spec.Stores ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
+        var grows = _spec.Stores > saved.Stores && _spec.StoresGrowingFrom is not null;
+        var changed = saved.Stores != _spec.Stores && !grows ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
             : saved.Layout != _spec.Layout ? $"the layout cannot be changed from {saved.Layout} to {_spec.Layout}"
             : saved.DualStack != _spec.DualStack ? $"dual stack cannot be switched {(_spec.DualStack ? "on" : "off")}"
             : ClusterRanges.All.Where(r => r.Get(saved) != r.Get(_spec))

@@ -28,6 +28,7 @@ internal sealed class StaticControlPlane(LocalCluster cluster)
                 .ConfigureAwait(false);
         }
 
+        processes.RemoveAll(p => GrowingStore.HasNotJoined(cluster, p));
         return (await Task.WhenAll(processes.Select(p => p.StartAsync(cancellationToken))).ConfigureAwait(false)).Count(started => started);
     }
 
