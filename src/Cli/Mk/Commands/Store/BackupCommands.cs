@@ -6,35 +6,51 @@ namespace MiniKube.Cli.Mk.Commands.Store;
 /// <summary><c>mk store backups</c> and <c>mk store drill</c>: the scheduled backups, and the proof that they can be restored.</summary>
 internal static class BackupCommands
 {
-    public static Command List() =>
-        OnFolder(new Command("backups", "List the scheduled backups, and whether they have been tested"), "backups");
+    public static Command List(TimeProvider time)
+    {
+        var (state, folder, options) = (StateOption.Create(), FolderOption(), new BackupOptions());
+        var command = new Command("backups", "List the backups, and whether they have been tested and uploaded")
+        {
+            state, folder, OnDemandBackup.Build(time),
+        };
+        foreach (var option in options.Bucket) command.Options.Add(option);
+        command.SetAction(async (arguments, cancellation) =>
+        {
+            var (paths, given) = (ClusterPaths.From(arguments.GetValue(state)), arguments.GetValue(folder));
+            var own = given is null ? ClusterSpec.Load(paths)?.Machine : null;
+            if (options.Url(arguments, own is { IsControlPlane: true } ? own.Backups.Url : null) is not { } url)
+                return await StoreProgram.RunAsync(["backups", FolderFlag(given, paths)], cancellation);
+            string[] local = given is not null || Directory.Exists(paths.Backups) ? [FolderFlag(given, paths)] : [];
+            return await StoreProgram.PrintAsync(
+                await options.Access(arguments, paths).RunAsync(["backups", .. local, $"--backup-s3-url={url}"], cancellation));
+        });
+        return command;
+    }
 
     public static Command Drill()
     {
+        var (state, folder) = (StateOption.Create(), FolderOption());
         var backup = new Argument<string?>("BACKUP")
         {
             Description = "name that `mk store backups` lists (default the newest)",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        return OnFolder(new Command("drill", "Test a backup by restoring it into a temporary store") { backup }, "drill", backup);
-    }
-
-    private static Command OnFolder(Command command, string verb, Argument<string?>? backup = null)
-    {
-        var state = StateOption.Create();
-        var folder = new Option<string?>("--backup-dir")
-        {
-            Description = "folder of the backups (default that of the local cluster)",
-            HelpName = "DIR",
-        };
-        command.Options.Add(state);
-        command.Options.Add(folder);
+        var command = new Command("drill", "Test a backup by restoring it into a temporary store") { backup, state, folder };
         command.SetAction((arguments, cancellation) =>
         {
-            var named = backup is not null && arguments.GetValue(backup) is { } name ? [$"--backup={name}"] : Array.Empty<string>();
-            var place = arguments.GetValue(folder) ?? ClusterPaths.From(arguments.GetValue(state)).Backups;
-            return StoreProgram.RunAsync([verb, $"--backup-dir={Path.GetFullPath(place)}", .. named], cancellation);
+            string[] named = arguments.GetValue(backup) is { } name ? [$"--backup={name}"] : [];
+            var place = FolderFlag(arguments.GetValue(folder), ClusterPaths.From(arguments.GetValue(state)));
+            return StoreProgram.RunAsync(["drill", place, .. named], cancellation);
         });
         return command;
+    }
+
+    private static Option<string?> FolderOption() =>
+        new("--backup-dir") { Description = "folder of the backups (default that of the local cluster)", HelpName = "DIR" };
+
+    private static string FolderFlag(string? given, ClusterPaths paths)
+    {
+        if (given is null) MachineStore.RequireMember(ClusterSpec.Load(paths));
+        return $"--backup-dir={Path.GetFullPath(given ?? paths.Backups)}";
     }
 }

@@ -30,25 +30,29 @@ internal static class RecoverCommand
         {
             var given = arguments.GetValue(folders) ?? [];
             var confirmed = arguments.GetValue(yes);
-            var (chosen, local) = given.Length > 0
-                ? (given.Select(Path.GetFullPath).ToList(), false)
-                : (Local(ClusterPaths.From(arguments.GetValue(state)), confirmed, time), true);
-            var code = await StoreProgram.RunAsync(["recover", .. chosen.Select(f => $"--data-dir={f}"),
-                .. confirmed ? ["--yes"] : Array.Empty<string>()], cancellation);
-            if (code == 0 && confirmed && local)
-                await Console.Out.WriteLineAsync(Installation.Hint(
-                    "To restore all members of the local cluster, run `mk store snapshot restore` with the saved file, and then `mk up`."));
-            return code;
+            if (given.Length > 0) return await StoreProgram.RunAsync(Arguments(given.Select(Path.GetFullPath), confirmed), cancellation);
+            return await RecoverLocalAsync(LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time), confirmed, cancellation);
         });
         return command;
     }
 
-    private static List<string> Local(ClusterPaths paths, bool confirmed, TimeProvider time)
+    private static string[] Arguments(IEnumerable<string> folders, bool confirmed) =>
+        ["recover", .. folders.Select(f => $"--data-dir={f}"), .. confirmed ? ["--yes"] : Array.Empty<string>()];
+
+    private static async Task<int> RecoverLocalAsync(LocalCluster cluster, bool confirmed, CancellationToken cancellationToken)
     {
-        var cluster = LocalCluster.Open(paths, time);
+        MachineStore.RequireMember(cluster.Spec);
         var running = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store && p.IsRunning).Select(p => p.Name).ToList();
         if (confirmed && running.Count > 0)
             throw new CommandException($"{string.Join(", ", running)} must be stopped first: mk stop {string.Join(' ', running)}");
-        return [.. Enumerable.Range(1, cluster.Spec.Stores).Select(paths.Store)];
+        var isMachine = cluster.Spec.Machine is not null;
+        if (confirmed && isMachine) await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
+        var result = await StoreProgram.CallAsync(Arguments(Enumerable.Range(1, cluster.Spec.Stores).Select(cluster.Paths.Store), confirmed),
+            cancellationToken);
+        if (result.ExitCode != 0 || !confirmed) return await StoreProgram.PrintAsync(result);
+        // The steps that mk-store prints are for members that are started by hand.
+        var advice = isMachine ? result.Output.Split("Next steps:")[0] + MachineStore.NextSteps : result.Output + Installation.Hint(
+            "To restore all members of the local cluster, run `mk store snapshot restore` with the saved file, and then `mk up`.");
+        return await StoreProgram.PrintAsync(result with { Output = advice + "\n" });
     }
 }

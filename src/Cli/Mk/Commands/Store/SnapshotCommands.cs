@@ -40,18 +40,29 @@ internal static class SnapshotCommands
 
     private static Command Restore(TimeProvider time)
     {
-        var file = new Argument<string>("FILE");
-        var state = StateOption.Create();
+        var file = new Argument<string>("FILE")
+        {
+            Description = "a snapshot; or s3://BUCKET/PREFIX for the newest proven backup there, or with /NAME.db for that one",
+        };
+        var (state, options) = (StateOption.Create(), new BackupOptions());
         var command = new Command("restore", "Restore a snapshot into all members of the local cluster, which must be stopped")
         {
             file, state,
         };
+        foreach (var option in options.Server) command.Options.Add(option);
         command.SetAction(async (arguments, cancellation) =>
         {
+            options.RequireUsed(arguments);
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
-            await StoreSnapshot.RestoreAsync(cluster, Path.GetFullPath(arguments.GetValue(file)!), cancellation);
-            await Console.Out.WriteLineAsync(
-                $"restored {cluster.Spec.Stores} members from {arguments.GetValue(file)}; start them with `{Installation.RootCommand} up`");
+            MachineStore.RequireMember(cluster.Spec);
+            var source = arguments.GetValue(file)!;
+            using var fetched =
+                BackupOptions.IsBucket(source) ? await options.FetchAsync(arguments, source, cluster.Paths, cancellation) : null;
+            await StoreSnapshot.RestoreAsync(cluster, fetched?.FilePath ?? Path.GetFullPath(source), cancellation);
+            var name = fetched?.Name ?? source;
+            await Console.Out.WriteLineAsync(cluster.Spec.Machine is { } machine
+                ? $"restored {machine.StoreName} from {name}, as the only member of a new store\n\n{MachineStore.NextSteps}"
+                : $"restored {cluster.Spec.Stores} members from {name}; start them with `{Installation.RootCommand} up`");
             return 0;
         });
         return command;

@@ -23,7 +23,7 @@ public static class StoreCommands
         RoleCommands.Build(),
         UserCommands.Authentication(),
         SnapshotCommands.Build(time),
-        BackupCommands.List(),
+        BackupCommands.List(time),
         BackupCommands.Drill(),
         RecoverCommand.Build(time),
         UpkeepCommands.Alarms(),

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Etcdserverpb;
 using Grpc.Core;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -39,26 +40,36 @@ public static class StoreSnapshot
         return new FileInfo(file).Length;
     }
 
-    /// <summary>Restores a snapshot into the data folder of every member.</summary>
+    /// <summary>Restores a snapshot into the data folder of every member. On a machine of <c>mk init</c>, its member becomes the only one.
+    /// </summary>
     /// <exception cref="CommandException">A member is running, or the file is not an intact snapshot.</exception>
     public static async Task RestoreAsync(LocalCluster cluster, string file, CancellationToken cancellationToken)
     {
+        MachineStore.RequireMember(cluster.Spec);
         await RequireIntactAsync(file, cancellationToken);
         var stores = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store).ToList();
         if (stores.Find(p => p.IsRunning) is { } running)
             throw new CommandException(
                 $"{running.Name} is running; stop all stores first: mk stop {string.Join(' ', stores.Select(s => s.Name))}");
+        if (cluster.Spec.Machine is not null) await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
         SetAside(cluster);
         // A backup from before the last restore would otherwise repeat the revisions that followed it.
         var record = Path.Combine(cluster.Paths.Root, "restored-revision");
         var last = File.Exists(record) ? await File.ReadAllTextAsync(record, cancellationToken) : "0";
-        foreach (var store in stores)
+        var plan = ClusterLayout.Plan(cluster.Spec with { StoresGrowingFrom = null }, cluster.Paths);
+        foreach (var store in plan.Where(p => p.Kind == ProcessKind.Store))
         {
-            string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={last}", .. store.Spec.Arguments.Where(IsIdentity)];
-            var report = (await Tool.RunAsync(store.Spec.FileName, arguments, cancellationToken: cancellationToken)).Require();
+            var identity = cluster.Spec.Machine is null ? store.Arguments.Where(IsIdentity)
+                : OnlyMember(store.Name, cluster.Spec.Addresses.StorePeer(1), cluster.Paths.Store(1));
+            string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={last}", .. identity];
+            var report = (await Tool.RunAsync(store.FileName, arguments, cancellationToken: cancellationToken)).Require();
             await File.WriteAllTextAsync(record, report.Split(' ')[^1].Trim(), cancellationToken); // it ends with the new revision
         }
     }
+
+    /// <summary>The flags of a restore into a store with one member.</summary>
+    internal static string[] OnlyMember(string name, string peerUrl, string dataFolder) =>
+        [$"--name={name}", $"--data-dir={dataFolder}", $"--initial-cluster={name}={peerUrl}", $"--initial-advertise-peer-urls={peerUrl}"];
 
     /// <summary>The flags that a restore has in common with a start.</summary>
     private static bool IsIdentity(string flag) =>

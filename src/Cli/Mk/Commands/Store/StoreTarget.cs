@@ -70,7 +70,7 @@ public sealed class StoreTarget
                 {
                     User = arguments.GetValue(user),
                 }
-                : Local(paths, arguments.GetValue(user));
+                : await LocalAsync(paths, arguments.GetValue(user), cancellationToken);
             try
             {
                 return await act(target, arguments, cancellationToken);
@@ -165,11 +165,13 @@ public sealed class StoreTarget
     private static string CauseOf(Exception e) =>
         e is RpcException { InnerException: null } refusal ? refusal.Status.Detail : e.GetBaseException().Message;
 
-    private static StoreTarget Local(ClusterPaths paths, string? user)
+    internal static async Task<StoreTarget> LocalAsync(ClusterPaths paths, string? user, CancellationToken cancellationToken)
     {
         var spec = ClusterSpec.Load(paths)
             ?? throw new CommandException(
                 $"no cluster found in {paths.Root}; start one with `mk up`, or specify another store with --endpoints");
+        MachineStore.RequireMember(spec);
+        if (spec.Machine is not null) return Of(paths, await MachineStore.MembersAsync(spec, paths, user, cancellationToken), user);
         return Of(paths, [.. Enumerable.Range(1, spec.Stores).Select(n => new StoreEndpoint($"store-{n}", spec.Addresses.Store(n)))], user);
     }
 

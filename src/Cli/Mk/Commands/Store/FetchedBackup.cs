@@ -1,0 +1,56 @@
+using System.Text.Json;
+
+namespace MiniKube.Cli.Mk.Commands.Store;
+
+/// <summary>An intact backup on this machine. Disposing of it deletes what was downloaded.</summary>
+public sealed class FetchedBackup : IDisposable
+{
+    internal const string AttachmentSuffix = ".attachment";
+
+    private readonly DirectoryInfo _downloads;
+
+    private FetchedBackup(DirectoryInfo downloads, Record record)
+    {
+        (_downloads, FilePath, TakenAt) = (downloads, record.File, record.TakenAt);
+        IsProven = record is { ProvenAt: not null, Failure: null };
+        Attachment = File.Exists(FilePath + AttachmentSuffix) ? File.ReadAllBytes(FilePath + AttachmentSuffix) : null;
+    }
+
+    public string FilePath { get; }
+
+    public string Name => Path.GetFileName(FilePath);
+
+    public DateTimeOffset TakenAt { get; }
+
+    public bool IsProven { get; }
+
+    /// <summary>The store's <c>--backup-attachment</c> at the time of the backup; null if it had none.</summary>
+    public byte[]? Attachment { get; }
+
+    /// <summary>Creates the data of the only member of a new store.</summary>
+    /// <exception cref="CommandException">The folder has a member's data already, or cannot be written.</exception>
+    public async Task RestoreAsync(string name, string peerUrl, string dataFolder, CancellationToken cancellationToken) =>
+        StoreProgram.Require(await StoreProgram.CallAsync(
+            ["snapshot", "restore", FilePath, .. StoreSnapshot.OnlyMember(name, peerUrl, dataFolder)], cancellationToken));
+
+    public void Dispose() => _downloads.Delete(recursive: true);
+
+    /// <param name="access">Null if the source is on this machine.</param>
+    internal static async Task<FetchedBackup> FetchAsync(string source, BucketAccess? access, CancellationToken cancellationToken)
+    {
+        var downloads = Directory.CreateTempSubdirectory("mk-restore-");
+        try
+        {
+            string[] arguments = ["fetch", source, $"--backup-dir={downloads.FullName}"];
+            var result = await (access?.RunAsync(arguments, cancellationToken) ?? StoreProgram.CallAsync(arguments, cancellationToken));
+            return new FetchedBackup(downloads, JsonSerializer.Deserialize<Record>(StoreProgram.Require(result))!);
+        }
+        catch
+        {
+            downloads.Delete(recursive: true);
+            throw;
+        }
+    }
+
+    private sealed record Record(string File, DateTimeOffset TakenAt, DateTimeOffset? ProvenAt, string? Failure);
+}

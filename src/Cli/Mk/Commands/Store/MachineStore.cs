@@ -1,0 +1,82 @@
+using System.Text.Json;
+using Grpc.Core;
+using MiniKube.Machinery.Cluster;
+
+namespace MiniKube.Cli.Mk.Commands.Store;
+
+/// <summary>What differs on a machine of <c>mk init</c> or <c>mk join</c>: it has one member of the store or none, and the others are
+/// elsewhere.</summary>
+internal static class MachineStore
+{
+    /// <summary>What follows when the machine's member has become the only one of a new store.</summary>
+    public static string NextSteps => Installation.Hint("""
+        Next steps:
+          1. Start this machine again: `mk up`
+          2. For each other machine of the control plane, run here: `mk leave NAME`
+          3. Wipe each of them before it is connected again, with `mk down --wipe`. Otherwise they could revive the old store.
+          4. Join them, or new machines, with the command that `mk token create --control-plane` prints.
+        """);
+
+    /// <exception cref="CommandException">The machine is a worker.</exception>
+    public static void RequireMember(ClusterSpec? spec)
+    {
+        if (spec?.Machine is { IsControlPlane: false } worker)
+            throw new CommandException($"{worker.Name} is a worker and has no store; run this command on a machine of the control plane");
+    }
+
+    /// <summary>The members, this machine's first. If it does not respond, they are learned from those that it has joined.</summary>
+    public static async Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterSpec spec, ClusterPaths paths, string? user,
+        CancellationToken cancellationToken)
+    {
+        var own = new StoreEndpoint(spec.Machine!.StoreName, spec.Addresses.Store(1));
+        var target = StoreTarget.Of(paths, [own, .. JoinedPeers(spec).Select(AtPeer).Where(m => m.Url != own.Url)], user);
+        foreach (var member in target.Members)
+        {
+            if (await TryListAsync(target, member, cancellationToken) is not { } list) continue;
+            var others = list.Members.Where(m => m.Name != own.Name && m.ClientURLs.Count > 0).OrderBy(m => m.IsLearner);
+            return [own, .. others.Select(m => new StoreEndpoint(m.Name, m.ClientURLs[0]))];
+        }
+
+        return [own];
+    }
+
+    /// <summary>Keeps a restore or a recovery from starting a second store next to members that are still running.</summary>
+    /// <exception cref="CommandException">Another member responds.</exception>
+    public static async Task RequireOthersStoppedAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    {
+        var inspection = await StoreProgram.CallAsync(["inspect", $"--data-dir={cluster.Paths.Store(1)}", "--write-out=json"],
+            cancellationToken);
+        var known = inspection.ExitCode == 0 ? JsonSerializer.Deserialize<Report[]>(inspection.Output)![0].OtherPeerUrls : null;
+        var others = (known ?? JoinedPeers(cluster.Spec)).Select(AtPeer).Where(m => m.Url != cluster.Spec.Addresses.Store(1)).ToList();
+        var target = StoreTarget.Of(cluster.Paths, others);
+        var answers = await Task.WhenAll(others.Select(member => target.StatusAsync(member, cancellationToken)));
+        var running = others.Where((_, i) => answers[i] is not null).Select(m => m.Name).ToList();
+        if (running.Count > 0)
+            throw new CommandException($"the store is still running on {string.Join(", ", running)}, and this machine would start a "
+                + "second one. If the others have a quorum, remove this machine with `mk leave` and join it again. "
+                + "To go on from this machine alone, first run `mk down` on the others");
+    }
+
+    /// <summary>A store that refuses the user refuses the command too, which then reports it.</summary>
+    private static async Task<Etcdserverpb.MemberListResponse?> TryListAsync(StoreTarget target, StoreEndpoint member,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await target.TryAskAsync(member,
+                (calls, options) => new Etcdserverpb.Cluster.ClusterClient(calls).MemberListAsync(new(), options), cancellationToken);
+        }
+        catch (RpcException)
+        {
+            return null;
+        }
+    }
+
+    private static IEnumerable<string> JoinedPeers(ClusterSpec spec) =>
+        (spec.Machine!.InitialCluster ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2)[^1]);
+
+    private static StoreEndpoint AtPeer(string peerUrl) =>
+        new(new Uri(peerUrl).Host, $"https://{new Uri(peerUrl).Host}:{ControlPlaneAddresses.StoreClientPort}");
+
+    private sealed record Report(string[] OtherPeerUrls);
+}

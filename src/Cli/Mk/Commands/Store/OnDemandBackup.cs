@@ -1,0 +1,59 @@
+using System.CommandLine;
+using System.Globalization;
+using Grpc.Core;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Pki;
+
+namespace MiniKube.Cli.Mk.Commands.Store;
+
+/// <summary><c>mk store backups create</c>: does now what the store does on its schedule. Retention ignores the backup, because its name
+/// is not that of a scheduled one.</summary>
+internal static class OnDemandBackup
+{
+    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    public static Command Build(TimeProvider time)
+    {
+        var (state, options) = (StateOption.Create(), new BackupOptions());
+        var command = new Command("create", "Take a backup now, test it, and upload it if there is a bucket") { state };
+        foreach (var option in options.Bucket) command.Options.Add(option);
+        command.SetAction(async (arguments, cancellation) =>
+        {
+            var paths = ClusterPaths.From(arguments.GetValue(state));
+            var target = await StoreTarget.LocalAsync(paths, null, cancellation);
+            var machine = ClusterSpec.Load(paths)?.Machine;
+            var url = options.Url(arguments, machine?.Backups.Url);
+            var access = url is null ? null : options.Access(arguments, paths);
+            var name = string.Create(CultureInfo.InvariantCulture, $"on-demand-{time.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}.db");
+            await SaveAsync(target, name, machine is not null, cancellation);
+            string[] backup = [$"--backup-dir={paths.Backups}", $"--backup={name}"];
+            var drill = await StoreProgram.CallAsync(["drill", .. backup], cancellation);
+            if (drill.ExitCode != 0) return await StoreProgram.PrintAsync(drill);
+            await Console.Out.WriteLineAsync($"saved and proven: {Path.Combine(paths.Backups, name)}");
+            return access is null ? 0
+                : await StoreProgram.PrintAsync(await access.RunAsync(["upload", .. backup, $"--backup-s3-url={url}"], cancellation));
+        });
+        return command;
+    }
+
+    private static async Task SaveAsync(StoreTarget target, string name, bool hasKeys, CancellationToken cancellationToken)
+    {
+        var file = Path.Combine(Directory.CreateDirectory(target.Paths.Backups, Private | UnixFileMode.UserExecute).FullName, name);
+        try
+        {
+            if (hasKeys) ClusterKeys.EnsureSealed(target.Paths);
+            using var store = await target.OpenAnyAsync(cancellationToken);
+            await StoreSnapshot.SaveAsync(store.Calls, file, cancellationToken);
+            if (hasKeys) File.Copy(target.Paths.PkiFile(ClusterKeys.SealedFile), file + FetchedBackup.AttachmentSuffix, overwrite: true);
+        }
+        catch (RpcException e)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new CommandException($"cannot take a backup: {e.Status.Detail}");
+        }
+        finally
+        {
+            File.Delete(file + ".part");
+        }
+    }
+}
