@@ -5,6 +5,15 @@ namespace MiniKube.Addons.Gateway;
 /// <summary>The flags of <c>mk-gateway</c>.</summary>
 public sealed record GatewayOptions
 {
+    [Flag("kubeconfig", "Path to a kubeconfig file. If it is not set, the service account of the pod is used.")]
+    public string Kubeconfig { get; init; } = "";
+
+    [Flag("bind-address", "The address on which to listen.")]
+    public string BindAddress { get; init; } = "0.0.0.0";
+
+    [Flag("health-port", "The port for health checks: /livez and /readyz.")]
+    public int HealthPort { get; init; } = 10254;
+
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
 }

@@ -7,4 +7,5 @@ var flags = FlagBinder.Bind<GatewayOptions>("mk-gateway", args, "MK_GATEWAY");
 if (flags.Options is not { } options) return flags.Report();
 
 var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+builder.Services.AddGateway(options);
 return await builder.RunAsProcessAsync("mk-gateway", options.Logging);

@@ -1,0 +1,87 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Gateway.Planning;
+using MiniKube.Addons.Gateway.Serving;
+using MiniKube.Addons.Gateway.Watching;
+using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Client.LeaderElection;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Controllers.Gateways;
+using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.Addons.Gateway;
+
+/// <summary>The add-on as a process. Every process serves all routes, and the one that holds the Lease writes the statuses.</summary>
+internal sealed class GatewayProcess : IAsyncDisposable
+{
+    private readonly ClusterWatcher _watcher;
+    private readonly BackendForwarder _forwarder;
+    private readonly EventRecorder _events;
+    private readonly StatusWriter _statuses;
+    private readonly LeaderElector _elector;
+    private volatile bool _isReady;
+
+    /// <param name="addressOf">Where to listen for a port.</param>
+    public GatewayProcess(KubeClient client, Func<int, IPEndPoint> addressOf, ILoggerFactory logs)
+    {
+        var (time, log) = (TimeProvider.System, logs.CreateLogger("gateway"));
+        _watcher = new ClusterWatcher(client, time, logs);
+        _forwarder = new BackendForwarder(_watcher.Endpoints, time, log);
+        Servers = new PortServers(addressOf, _forwarder, log);
+        _events = new EventRecorder(client, GatewayDemand.AddonName, null, time, log);
+        _statuses = new StatusWriter(client, _events, time, log);
+        _elector = new LeaderElector(client, new LeaderElectionOptions
+        {
+            Namespace = GatewayDemand.AddonNamespace,
+            Name = GatewayDemand.AddonName,
+            Identity = $"{Environment.MachineName}_{Guid.NewGuid()}",
+            ReleaseOnCancel = true,
+        }, time, log);
+    }
+
+    public PortServers Servers { get; }
+
+    /// <summary>Whether the ports are open, with the routes and certificates that existed at the start.</summary>
+    public bool IsReady => _isReady;
+
+    public static async Task RunAsync(GatewayOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
+    {
+        if (!IPAddress.TryParse(options.BindAddress, out var address))
+            throw new FlagException($"--bind-address: \"{options.BindAddress}\" is not an IP address");
+        var settings = new KubeClientOptions { UserAgent = GatewayDemand.AddonName, LoggerFactory = logs, Qps = 50 }.WithQuickPings();
+        await using var client = options.Kubeconfig.Length > 0
+            ? KubeClient.FromKubeConfig(options.Kubeconfig, settings)
+            : KubeClient.InCluster(settings);
+        await using var process = new GatewayProcess(client, port => new IPEndPoint(address, port), logs);
+        var checks = new HealthChecks();
+        checks.Add("sync", HealthEndpoints.Readyz, () => process.IsReady ? null : "routes are not synced yet");
+        await using var health = await HealthServer.StartAsync(
+            new HealthServerOptions { Address = options.BindAddress, Port = options.HealthPort, Tls = false }, checks, null, logs,
+            cancellationToken);
+        await process.RunAsync(cancellationToken);
+    }
+
+    public Task RunAsync(CancellationToken cancellationToken) => new LoopGroup()
+        .Add("watcher", stop => _watcher.RunAsync(ApplyAsync, stop))
+        .Add("events", _events.RunAsync)
+        .Add("statuses", stop => _elector.RunAsync(_statuses.RunAsync, stop))
+        .RunAsync(cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        await Servers.DisposeAsync();
+        await _watcher.DisposeAsync();
+        _forwarder.Dispose();
+    }
+
+    /// <summary>A status is written only when this process serves what it reports.</summary>
+    private async Task ApplyAsync(GatewayPlan plan, bool hasAllSecrets, CancellationToken cancellationToken)
+    {
+        if (!_isReady && !hasAllSecrets) return;
+        await Servers.ApplyAsync(plan.Ports, cancellationToken);
+        _isReady = true;
+        if (hasAllSecrets) _statuses.Publish(plan);
+    }
+}

@@ -1,0 +1,42 @@
+using System.Net.Security;
+using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Controllers.Gateways;
+
+namespace MiniKube.Addons.Gateway.Planning;
+
+/// <summary>Why something is refused, as the reason and message of a condition or an event.</summary>
+internal sealed record Problem(string Reason, string Message)
+{
+    /// <summary>Names the members of the records that are not known, and therefore not honored; null if there are none.</summary>
+    public static Problem? OfUnknown(string reason, params IEnumerable<ApiRecord?> records) =>
+        records.SelectMany(r => r?.UnknownFields?.Keys.ToList() ?? []).Distinct().ToList() is { Count: > 0 } names
+            ? new Problem(reason, $"unsupported field: {string.Join(", ", names)}")
+            : null;
+}
+
+/// <summary>The certificate of a Secret, or why it has none.</summary>
+internal sealed record SecretCertificate(SslStreamCertificateContext? Context, string? Error = null);
+
+/// <summary>What a plan is made from.</summary>
+/// <param name="Certificates">Has an entry for each of the demand's Secrets.</param>
+/// <param name="Addresses">The IP addresses or host names at which clients reach the add-on.</param>
+internal sealed record ClusterState(GatewayDemand Demand, IReadOnlyCollection<HttpRoute> Routes, ILister<Service> Services,
+    ILister<Namespace> Namespaces, IReadOnlyDictionary<(string Namespace, string Name), SecretCertificate> Certificates,
+    IReadOnlyList<string> Addresses, DateTimeOffset Now)
+{
+    /// <summary>Finds the port of a Service by its number, or else by its name.</summary>
+    public (Backend? Backend, Problem? Problem) FindBackend(string ns, string name, int? number, string? portName = null)
+    {
+        var key = $"{ns}/{name}";
+        if (Services.Get(key)?.Spec is not { } service) return (null, new("BackendNotFound", $"Service {key} not found"));
+        if (service.Type == "ExternalName") return (null, new("InvalidKind", $"Service {key}: the type ExternalName is not supported"));
+        var port = service.Ports?.FirstOrDefault(p => p.Protocol is null or "TCP" && (number > 0 ? p.Port == number : p.Name == portName));
+        if (port is null) return (null, new("BackendNotFound", $"Service {key} has no TCP port {portName}{number}"));
+        return port.AppProtocol?.ToLowerInvariant() is "https" or "tls" or "grpcs" or "kubernetes.io/wss"
+            ? (null, new("UnsupportedProtocol", $"Service {key}: the appProtocol {port.AppProtocol} is not supported"))
+            : (new Backend(key, port.Name ?? "", port.AppProtocol is "kubernetes.io/h2c" or "h2c" or "grpc"), null);
+    }
+}

@@ -1,0 +1,77 @@
+using System.Net;
+using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Controllers.Gateways;
+
+namespace MiniKube.Addons.Gateway.Planning;
+
+/// <summary>The listeners of one Gateway. All Gateways share the add-on's addresses, so a listener must also be distinct from those of
+/// older Gateways. Within a Gateway, none of the conflicting listeners is served.</summary>
+internal sealed class GatewayListeners
+{
+    private const int MaxAddresses = 16; // of the definition's status.addresses
+    private readonly ClusterState _state;
+    private readonly Problem? _refusal;
+
+    public GatewayListeners(GatewayObject gateway, IReadOnlyList<GatewayListeners> older, ClusterState state)
+    {
+        (Gateway, _state) = (gateway, state);
+        _refusal = FindRefusal(gateway.Spec!, state.Demand.Classes.First(c => c.Name == gateway.Spec!.GatewayClassName));
+        Listeners = [.. gateway.Spec!.Listeners.Select(l => new ListenerPlan(gateway, l, state))];
+        foreach (var listener in Listeners.Where(l => l.Unsupported is null))
+        {
+            listener.Conflict = ConflictWith(listener, l => l.Unsupported is null) ?? older.Where(g => g._refusal is null)
+                .Select(g => g.ConflictWith(listener, l => (l.Unsupported ?? l.Conflict) is null)).FirstOrDefault(c => c is not null);
+        }
+    }
+
+    public GatewayObject Gateway { get; }
+
+    public IReadOnlyList<ListenerPlan> Listeners { get; }
+
+    public static Problem? ProblemOf(GatewayClass gatewayClass) => Problem.OfUnknown("InvalidParameters", gatewayClass.Spec);
+
+    public void AddTo(Dictionary<int, PortRoutes> ports)
+    {
+        foreach (var listener in Listeners.Where(l => _refusal is null && l.Problem is null))
+        {
+            if (!ports.TryGetValue(listener.Listener.Port, out var port)) ports[listener.Listener.Port] = port = new(listener.IsTls);
+            listener.Routes.SortDescending(route => route.Match.Precedence);
+            port.Listeners.Add(listener.Hostname, listener.Routes);
+            foreach (var certificate in listener.Certificates) port.Certificates.Add(listener.Hostname, certificate);
+        }
+    }
+
+    public GatewayStatus Status()
+    {
+        var invalid = Listeners.Where(l => l.Problem is not null).Select(l => $"listener {l.Listener.Name}: {l.Problem!.Message}").ToList();
+        var problem = _refusal ?? (invalid.Count == 0 ? null : new Problem("ListenersNotValid", string.Join("; ", invalid)));
+        var isAccepted = _refusal is null && Listeners.Any(l => (l.Unsupported ?? l.Conflict) is null);
+        var isServed = _refusal is null && invalid.Count < Listeners.Count;
+        var notProgrammed = !isServed ? new Problem("Invalid", problem?.Message ?? "there are no listeners")
+            : _state.Addresses.Count == 0 ? new Problem("AddressNotAssigned", "Service kube-system/mk-gateway has no address yet") : null;
+        return (Gateway.Status ?? new()) with
+        {
+            Addresses = [.. _state.Addresses.Take(isAccepted ? MaxAddresses : 0)
+                .Select(a => new GatewayAddress { Type = IPAddress.TryParse(a, out _) ? "IPAddress" : "Hostname", Value = a })],
+            Conditions = new ConditionList(Gateway, Gateway.Status?.Conditions, _state.Now)
+                .Add("Accepted", isAccepted, problem ?? new Problem("Accepted", "")).Unless("Programmed", notProgrammed).ToList(),
+            Listeners = [.. Listeners.Select(l => l.Status(_refusal))],
+        };
+    }
+
+    private static Problem? FindRefusal(GatewaySpec spec, GatewayClass gatewayClass)
+    {
+        if (ProblemOf(gatewayClass) is { } ofClass)
+            return ofClass with { Message = $"GatewayClass {gatewayClass.Name}: {ofClass.Message}" };
+        if (spec.Addresses?.Any(a => a.Type is not (null or "IPAddress") || !string.IsNullOrEmpty(a.Value)) == true)
+            return new("UnsupportedAddress", "unsupported field: addresses; all Gateways share the addresses of the add-on");
+        return Problem.OfUnknown(spec.UnknownFields?.ContainsKey("infrastructure") == true ? "InvalidParameters" : "Invalid", spec);
+    }
+
+    private Problem? ConflictWith(ListenerPlan listener, Func<ListenerPlan, bool> counts) => Listeners.Where(counts)
+        .Select(other => listener.ConflictReason(other) is { } reason
+            ? new Problem(reason, $"it conflicts with listener {other.Listener.Name} of Gateway {Gateway.Key}")
+            : null)
+        .FirstOrDefault(conflict => conflict is not null);
+}

@@ -1,0 +1,69 @@
+using System.Text.Json.Nodes;
+using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Controllers.Gateways;
+
+namespace MiniKube.Addons.Gateway.Planning;
+
+/// <summary>What to serve and what to report, computed from the objects of the cluster.</summary>
+internal sealed class GatewayPlan
+{
+    private GatewayPlan(IngressRoutes ingresses) => Ports = new()
+    {
+        [GatewayDemand.HttpPort] = new PortRoutes(isTls: false, ingresses),
+        [GatewayDemand.HttpsPort] = new PortRoutes(isTls: true, ingresses),
+    };
+
+    public Dictionary<int, PortRoutes> Ports { get; }
+
+    /// <summary>The objects whose status has to be written, with their new status, by uid.</summary>
+    public Dictionary<string, IKubeObject> Updates { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The problems of Ingresses, which have no conditions.</summary>
+    public List<(IKubeObject About, Problem Problem)> Warnings { get; } = [];
+
+    public static GatewayPlan For(ClusterState state)
+    {
+        var ingresses = new IngressRoutes();
+        var plan = new GatewayPlan(ingresses);
+
+        // 1. Decide which listeners are valid. Older Gateways get their ports and host names first.
+        List<GatewayListeners> gateways = [];
+        foreach (var gateway in state.Demand.Gateways) gateways.Add(new GatewayListeners(gateway, gateways, state));
+
+        // 2. Attach the routes to them.
+        foreach (var route in GatewayDemand.ByPrecedence(state.Routes))
+        {
+            var status = RouteAttachment.Attach(route, gateways, state);
+            plan.Update(route with { Status = status }, route.Status ?? new(), status);
+        }
+
+        // 3. Open the ports, and report on the Gateways, which count their routes.
+        foreach (var gateway in gateways)
+        {
+            gateway.AddTo(plan.Ports);
+            var status = gateway.Status();
+            plan.Update(gateway.Gateway with { Status = status }, gateway.Gateway.Status ?? new(), status);
+        }
+
+        foreach (var gatewayClass in state.Demand.Classes)
+        {
+            var conditions = new ConditionList(gatewayClass, gatewayClass.Status?.Conditions, state.Now)
+                .Unless("Accepted", GatewayListeners.ProblemOf(gatewayClass)).ToList();
+            var status = (gatewayClass.Status ?? new()) with { Conditions = conditions };
+            plan.Update(gatewayClass with { Status = status }, gatewayClass.Status ?? new(), status);
+        }
+
+        // 4. Ingresses share the ports 80 and 443 with the listeners.
+        new IngressPlanner(state, plan, ingresses).AddAll();
+        return plan;
+    }
+
+    /// <summary>Notes the object for writing, unless its status is unchanged.</summary>
+    public void Update<TStatus>(IKubeObject updated, TStatus before, TStatus after)
+        where TStatus : ApiRecord
+    {
+        if (!JsonNode.DeepEquals(ApiJson.ToDocument(before), ApiJson.ToDocument(after))) Updates[updated.Uid] = updated;
+    }
+}

@@ -1,0 +1,155 @@
+using System.Text.Json.Serialization;
+using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Api.Meta;
+
+namespace MiniKube.Addons.Gateway.Planning;
+
+/// <summary>The kind <c>HTTPRoute</c>. These records have only the members that are honored, so whatever is in their
+/// <see cref="ApiRecord.UnknownFields"/> is refused.</summary>
+public sealed record HttpRoute : ApiRecord, IKubeObject
+{
+    [JsonPropertyName("apiVersion")]
+    public string? ApiVersion { get; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("metadata")]
+    public ObjectMeta? Metadata { get; init; }
+
+    [JsonPropertyName("spec")]
+    public HttpRouteSpec? Spec { get; init; }
+
+    [JsonPropertyName("status")]
+    public RouteStatus? Status { get; init; }
+}
+
+public sealed record HttpRouteSpec : ApiRecord
+{
+    [JsonPropertyName("parentRefs")]
+    public IReadOnlyList<ParentRef> ParentRefs { get => field ?? []; init; }
+
+    [JsonPropertyName("hostnames")]
+    public IReadOnlyList<string> Hostnames { get => field ?? []; init; }
+
+    [JsonPropertyName("rules")]
+    public IReadOnlyList<RouteRule> Rules { get => field ?? []; init; }
+}
+
+public sealed record ParentRef : ApiRecord
+{
+    [JsonPropertyName("group")]
+    public string? Group { get; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("namespace")]
+    public string? Namespace { get; init; }
+
+    [JsonPropertyName("name")]
+    public string Name { get => field ?? ""; init; }
+
+    [JsonPropertyName("sectionName")]
+    public string? SectionName { get; init; }
+
+    [JsonPropertyName("port")]
+    public int? Port { get; init; }
+}
+
+public sealed record RouteRule : ApiRecord
+{
+    [JsonPropertyName("name")]
+    public string? Name { get; init; }
+
+    [JsonPropertyName("matches")]
+    public IReadOnlyList<RouteMatch> Matches { get => field ?? []; init; }
+
+    [JsonPropertyName("filters")]
+    public IReadOnlyList<RouteFilter> Filters { get => field ?? []; init; }
+
+    [JsonPropertyName("backendRefs")]
+    public IReadOnlyList<BackendRef> BackendRefs { get => field ?? []; init; }
+
+    [JsonPropertyName("timeouts")]
+    public RouteTimeouts? Timeouts { get; init; }
+}
+
+public sealed record RouteMatch : ApiRecord
+{
+    [JsonPropertyName("path")]
+    public ValueMatch? Path { get; init; }
+
+    [JsonPropertyName("headers")]
+    public IReadOnlyList<ValueMatch> Headers { get => field ?? []; init; }
+
+    [JsonPropertyName("queryParams")]
+    public IReadOnlyList<ValueMatch> QueryParams { get => field ?? []; init; }
+
+    [JsonPropertyName("method")]
+    public string? Method { get; init; }
+}
+
+/// <summary>The match of a path, a header or a query parameter.</summary>
+public sealed record ValueMatch : ApiRecord
+{
+    [JsonPropertyName("type")]
+    public string? Type { get; init; }
+
+    [JsonPropertyName("name")]
+    public string Name { get => field ?? ""; init; }
+
+    [JsonPropertyName("value")]
+    public string? Value { get; init; }
+}
+
+public sealed record BackendRef : ApiRecord
+{
+    [JsonPropertyName("group")]
+    public string Group { get => field ?? ""; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("namespace")]
+    public string? Namespace { get; init; }
+
+    [JsonPropertyName("name")]
+    public string Name { get => field ?? ""; init; }
+
+    [JsonPropertyName("port")]
+    public int? Port { get; init; }
+
+    [JsonPropertyName("weight")]
+    public int? Weight { get; init; }
+
+    [JsonPropertyName("filters")]
+    public IReadOnlyList<RouteFilter> Filters { get => field ?? []; init; }
+}
+
+public sealed record RouteTimeouts : ApiRecord
+{
+    [JsonPropertyName("request")]
+    public string? Request { get; init; }
+
+    [JsonPropertyName("backendRequest")]
+    public string? BackendRequest { get; init; }
+}
+
+public sealed record RouteStatus : ApiRecord
+{
+    [JsonPropertyName("parents")]
+    public IReadOnlyList<ParentStatus> Parents { get => field ?? []; init; }
+}
+
+public sealed record ParentStatus : ApiRecord
+{
+    [JsonPropertyName("parentRef")]
+    public ParentRef? ParentRef { get; init; }
+
+    [JsonPropertyName("controllerName")]
+    public string ControllerName { get => field ?? ""; init; }
+
+    [JsonPropertyName("conditions")]
+    public IReadOnlyList<Condition> Conditions { get => field ?? []; init; }
+}

@@ -1,0 +1,67 @@
+using System.Net.Security;
+using Microsoft.AspNetCore.Http;
+
+namespace MiniKube.Addons.Gateway.Routing;
+
+/// <summary>The routes of all Ingresses.</summary>
+internal sealed class IngressRoutes
+{
+    public HostTable<Route> Rules { get; } = new(wildcardIsOneLabel: true);
+
+    public HostTable<Route> Defaults { get; } = new(wildcardIsOneLabel: true);
+}
+
+/// <summary>Everything that is served on one port. It is filled by one plan, and only read afterwards.</summary>
+/// <param name="ingresses">Null for a port that only Gateways use.</param>
+internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
+{
+    private static readonly Route NotFound = Route.To(new Target(null) { ErrorStatus = StatusCodes.Status404NotFound });
+    private static readonly Route Misdirected = Route.To(new Target(null) { ErrorStatus = StatusCodes.Status421MisdirectedRequest });
+
+    public bool IsTls => isTls;
+
+    /// <summary>The routes of each listener, by the listener's host name.</summary>
+    public HostTable<HostTable<Route>> Listeners { get; } = new();
+
+    public HostTable<SslStreamCertificateContext> Certificates { get; } = new();
+
+    /// <summary>In lower case, without a port. <see cref="HttpRequest.Host"/> would decode international names.</summary>
+    public static string HostOf(HttpRequest request) =>
+        new HostString(request.Headers.Host.ToString()).Host.TrimEnd('.').ToLowerInvariant();
+
+    /// <summary>Of the certificates of the most specific host, the first that is valid for the name, or else the first.</summary>
+    public SslStreamCertificateContext? CertificateFor(string serverName)
+    {
+        var candidates = Certificates.Find(serverName).FirstOrDefault().Values;
+        return candidates is { Count: > 1 } && Uri.CheckHostName(serverName) == UriHostNameType.Dns
+            ? candidates.Find(c => c.TargetCertificate.MatchesHostname(serverName)) ?? candidates[0]
+            : candidates?[0];
+    }
+
+    /// <summary>Only the most specific listener for the host is asked. If both it and an Ingress have a route, the one with the more
+    /// specific host wins, and the listener if they are equal. Default backends come last.</summary>
+    /// <param name="path">That of the request, normalized.</param>
+    /// <param name="serverName">From the TLS handshake, in lower case; empty if there was none.</param>
+    public Route Find(HttpRequest request, string path, string serverName)
+    {
+        var host = HostOf(request);
+        var listener = ListenerFor(host);
+        var ofListener = Find(listener, host, request, path);
+        var ofIngress = Find(ingresses?.Rules, host, request, path);
+        if (ofIngress.Specificity > ofListener.Specificity) return ofIngress.Route!;
+        if (listener is not null && serverName.Length > 0 && ListenerFor(serverName) != listener) return Misdirected;
+        return ofListener.Route ?? Find(ingresses?.Defaults, host, request, path).Route ?? NotFound;
+    }
+
+    private static (Route? Route, int Specificity) Find(HostTable<Route>? table, string host, HttpRequest request, string path)
+    {
+        foreach (var (pattern, routes) in table?.Find(host) ?? [])
+        {
+            if (routes.Find(r => r.Match.Matches(request, path)) is { } route) return (route, HostPattern.Specificity(pattern));
+        }
+
+        return (null, -1);
+    }
+
+    private HostTable<Route>? ListenerFor(string host) => Listeners.Find(host).FirstOrDefault().Values?[0];
+}

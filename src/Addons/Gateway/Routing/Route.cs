@@ -1,0 +1,37 @@
+using Microsoft.AspNetCore.Http;
+
+namespace MiniKube.Addons.Gateway.Routing;
+
+/// <summary>One match of an Ingress or an HTTPRoute, and what happens to its requests.</summary>
+internal sealed record Route(RequestMatch Match, IReadOnlyList<Target> Targets)
+{
+    /// <summary>The limit for the whole exchange; null if there is none.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>A route for all requests.</summary>
+    public static Route To(Target target) => new(new RequestMatch(TextMatch.PathPrefix("/")), [target]);
+
+    /// <summary>Chooses a target by weight. If all weights are zero, the target is an error.</summary>
+    public Target Choose(Random random)
+    {
+        var left = random.NextInt64(Targets.Sum(t => (long)t.Weight));
+        return Targets.FirstOrDefault(t => (left -= t.Weight) < 0) ?? new Target(null);
+    }
+}
+
+/// <param name="Backend">Null if there is none, or the reference to it is invalid.</param>
+internal sealed record Target(Backend? Backend)
+{
+    public int Weight { get; init; } = 1;
+
+    /// <summary>Those of the rule, and then those of the backend.</summary>
+    public IReadOnlyList<RouteFilter> Filters { get; init; } = [];
+
+    /// <summary>The response if there is neither a backend nor a redirect.</summary>
+    public int ErrorStatus { get; init; } = StatusCodes.Status500InternalServerError;
+}
+
+/// <summary>A port of a Service.</summary>
+/// <param name="Service">Its key, <c>namespace/name</c>.</param>
+/// <param name="PortName">Empty for the only port of a Service, if that has no name.</param>
+internal sealed record Backend(string Service, string PortName, bool IsHttp2);

@@ -1,0 +1,75 @@
+using System.Text.Json.Serialization;
+using MiniKube.Machinery.Api.Meta;
+
+namespace MiniKube.Addons.Gateway.Routing;
+
+/// <summary>A filter of an HTTPRoute.</summary>
+public sealed record RouteFilter : ApiRecord
+{
+    [JsonPropertyName("type")]
+    public string Type { get => field ?? ""; init; }
+
+    [JsonPropertyName("requestHeaderModifier")]
+    public HeaderFilter? RequestHeaderModifier { get; init; }
+
+    [JsonPropertyName("responseHeaderModifier")]
+    public HeaderFilter? ResponseHeaderModifier { get; init; }
+
+    [JsonPropertyName("requestRedirect")]
+    public UrlFilter? RequestRedirect { get; init; }
+
+    [JsonPropertyName("urlRewrite")]
+    public UrlFilter? UrlRewrite { get; init; }
+}
+
+public sealed record HeaderFilter : ApiRecord
+{
+    [JsonPropertyName("set")]
+    public IReadOnlyList<HeaderValue> Set { get => field ?? []; init; }
+
+    [JsonPropertyName("add")]
+    public IReadOnlyList<HeaderValue> Add { get => field ?? []; init; }
+
+    [JsonPropertyName("remove")]
+    public IReadOnlyList<string> Remove { get => field ?? []; init; }
+}
+
+public sealed record HeaderValue : ApiRecord
+{
+    [JsonPropertyName("name")]
+    public string Name { get => field ?? ""; init; }
+
+    [JsonPropertyName("value")]
+    public string Value { get => field ?? ""; init; }
+}
+
+/// <summary>A redirect, or a rewrite, which has only a hostname and a path.</summary>
+public sealed record UrlFilter : ApiRecord
+{
+    [JsonPropertyName("scheme")]
+    public string? Scheme { get; init; }
+
+    [JsonPropertyName("hostname")]
+    public string? Hostname { get; init; }
+
+    [JsonPropertyName("path")]
+    public PathModifier? Path { get; init; }
+
+    [JsonPropertyName("port")]
+    public int? Port { get; init; }
+
+    [JsonPropertyName("statusCode")]
+    public int? StatusCode { get; init; }
+}
+
+public sealed record PathModifier : ApiRecord
+{
+    [JsonPropertyName("type")]
+    public string Type { get => field ?? ""; init; }
+
+    [JsonPropertyName("replaceFullPath")]
+    public string? ReplaceFullPath { get; init; }
+
+    [JsonPropertyName("replacePrefixMatch")]
+    public string? ReplacePrefixMatch { get; init; }
+}

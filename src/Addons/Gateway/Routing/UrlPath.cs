@@ -1,0 +1,64 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace MiniKube.Addons.Gateway.Routing;
+
+/// <summary>Paths in their escaped form. A request is matched and forwarded with the same normalized path, so that <c>/open/../admin</c>
+/// cannot match one rule and mean another to the backend.</summary>
+internal static partial class UrlPath
+{
+    /// <summary>Normalizes escapes and removes dot segments, as in RFC 3986. An escaped slash stays escaped.</summary>
+    public static string Normalize(string path)
+    {
+        path = Escape(path.StartsWith('/') ? path : "/" + path).Replace("?", "%3F", StringComparison.Ordinal)
+            .Replace("\\", "%5C", StringComparison.Ordinal);
+        path = Escaped().Replace(path, Normalized);
+        return path.Contains("/.", StringComparison.Ordinal) ? WithoutDotSegments(path) : path;
+    }
+
+    /// <summary>Escapes only what cannot stand in a request line.</summary>
+    public static string Escape(string text) => Unsafe().Replace(text, found =>
+        string.Concat(Encoding.UTF8.GetBytes(found.Value).Select(b => "%" + Convert.ToHexString([b]))));
+
+    /// <summary>Whether the path begins with the segments of the prefix.</summary>
+    /// <param name="prefix">Without a trailing slash, so the root is empty.</param>
+    public static bool HasPrefix(string path, string prefix) =>
+        path.StartsWith(prefix, StringComparison.Ordinal) && (path.Length == prefix.Length || path[prefix.Length] == '/');
+
+    /// <param name="prefix">The one that the path has matched, without a trailing slash.</param>
+    public static string Modify(string path, string prefix, PathModifier? modifier) => modifier?.Type switch
+    {
+        null => path,
+        "ReplaceFullPath" => Normalize(modifier.ReplaceFullPath ?? ""),
+        _ => Normalize(modifier.ReplacePrefixMatch ?? "").TrimEnd('/') + path[prefix.Length..] is { Length: > 0 } replaced ? replaced : "/",
+    };
+
+    /// <summary>Unreserved characters are unescaped, and a percent sign that begins no escape is escaped itself.</summary>
+    private static string Normalized(Match escape)
+    {
+        if (escape.Length == 1) return "%25";
+        var character = (char)Convert.FromHexString(escape.ValueSpan[1..])[0];
+        return char.IsAsciiLetterOrDigit(character) || character is '-' or '.' or '_' or '~'
+            ? character.ToString() : escape.Value.ToUpperInvariant();
+    }
+
+    private static string WithoutDotSegments(string path)
+    {
+        var segments = path[1..].Split('/');
+        List<string> kept = [];
+        foreach (var segment in segments)
+        {
+            if (segment == ".." && kept.Count > 0) kept.RemoveAt(kept.Count - 1);
+            if (segment is not ("." or "..")) kept.Add(segment);
+        }
+
+        if (segments[^1] is "." or "..") kept.Add("");
+        return "/" + string.Join('/', kept);
+    }
+
+    [GeneratedRegex("%([0-9A-Fa-f]{2})?")]
+    private static partial Regex Escaped();
+
+    [GeneratedRegex("[^!\"$-~]+")]
+    private static partial Regex Unsafe();
+}

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Gateway.Routing;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace MiniKube.Addons.Gateway.Serving;
+
+/// <summary>Sends a request to a random endpoint of a backend. The endpoints on a machine that has lost power stay ready for most of a
+/// minute, so the request goes to another endpoint if that is safe, and endpoints that cannot be reached are avoided for a while.</summary>
+internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider time, ILogger log) : IDisposable
+{
+    private const int MaxAttempts = 5;
+    private static readonly TimeSpan Avoidance = TimeSpan.FromSeconds(10);
+
+    private static readonly ForwarderRequestConfig Http1 =
+        new() { ActivityTimeout = TimeSpan.FromHours(1), Version = HttpVersion.Version11 };
+
+    private static readonly ForwarderRequestConfig Http2 =
+        Http1 with { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
+
+    private readonly ConcurrentDictionary<string, long> _unreachableAt = new(StringComparer.Ordinal);
+    private readonly BackendClients _clients = new();
+
+    /// <param name="target">The path and query to request, escaped.</param>
+    /// <param name="cancellationToken">The timeout of the route.</param>
+    public async Task ForwardAsync(IHttpForwarder yarp, HttpContext http, Backend backend, string target,
+        CancellationToken cancellationToken)
+    {
+        var transformer = new RawTarget(target);
+        var config = backend.IsHttp2 || IsGrpc(http.Request) ? Http2 : Http1;
+        List<string> tried = [];
+        var status = StatusCodes.Status503ServiceUnavailable;
+        for (var attempt = 0; attempt < MaxAttempts && Choose(endpoints.Of(backend), tried) is { } endpoint; attempt++)
+        {
+            var error = await yarp.SendAsync(http, "http://" + endpoint, _clients.For(http), config, transformer, cancellationToken);
+            if (error == ForwarderError.None || http.Response.HasStarted || http.RequestAborted.IsCancellationRequested) return;
+            var cause = http.GetForwarderErrorFeature()?.Exception;
+            var isUnreachable = cause is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+            var isSilent = cause?.GetBaseException() is SocketException { SocketErrorCode: SocketError.TimedOut };
+            status = isSilent || cancellationToken.IsCancellationRequested ? StatusCodes.Status504GatewayTimeout : http.Response.StatusCode;
+            http.Response.Clear();
+            if (isUnreachable || isSilent) Avoid(endpoint, backend, cause!);
+            if (cancellationToken.IsCancellationRequested || !(isUnreachable || (error == ForwarderError.Request && IsSafe(http)))) break;
+
+            // A busy endpoint also drops connections silently, so it may get another attempt.
+            if (!isSilent) tried.Add(endpoint);
+        }
+
+        http.Response.StatusCode = status;
+    }
+
+    public void Dispose() => _clients.Dispose();
+
+    /// <summary>gRPC only works over HTTP/2, so its Service needs no <c>appProtocol</c>. gRPC-Web is not included.</summary>
+    private static bool IsGrpc(HttpRequest request) =>
+        HttpProtocol.IsHttp2(request.Protocol) && request.ContentType?.Split('+', ';')[0] == "application/grpc";
+
+    /// <summary>Whether the request can be repeated although a backend may have received it.</summary>
+    private static bool IsSafe(HttpContext http) => http.Request.Method is "GET" or "HEAD" or "OPTIONS" && !BackendClients.HasBody(http);
+
+    /// <summary>An endpoint that is not avoided, or else the one that failed first.</summary>
+    private string? Choose(string[] candidates, List<string> tried)
+    {
+        if (candidates.Length == 0) return null;
+        var first = candidates[Random.Shared.Next(candidates.Length)];
+        if (!tried.Contains(first) && AvoidedSince(first) is null) return first;
+        return candidates.Except(tried).Shuffle().MinBy(endpoint => AvoidedSince(endpoint) ?? long.MinValue);
+    }
+
+    private long? AvoidedSince(string endpoint) =>
+        _unreachableAt.TryGetValue(endpoint, out var since) && time.GetElapsedTime(since) < Avoidance ? since : null;
+
+    private void Avoid(string endpoint, Backend backend, Exception cause)
+    {
+        if (AvoidedSince(endpoint) is null)
+        {
+            log.Unreachable(endpoint, backend.Service, cause.GetBaseException().Message);
+            foreach (var old in _unreachableAt.Where(e => AvoidedSince(e.Key) is null)) _unreachableAt.TryRemove(old);
+        }
+
+        _unreachableAt[endpoint] = time.GetTimestamp();
+    }
+
+    /// <summary>Copies all headers, including Host, and sends the path and query exactly as they are given.</summary>
+    private sealed class RawTarget(string target) : HttpTransformer
+    {
+        public override async ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest,
+            string destinationPrefix, CancellationToken cancellationToken)
+        {
+            await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
+            proxyRequest.RequestUri =
+                new Uri(destinationPrefix + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+        }
+    }
+}

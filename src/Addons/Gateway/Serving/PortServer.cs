@@ -1,0 +1,95 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Hosting;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace MiniKube.Addons.Gateway.Serving;
+
+/// <summary>A feature of a connection: the name that the client gave in its TLS handshake, in lower case.</summary>
+internal sealed record ServerName(string Value);
+
+/// <summary>The web server of one port. Its routes are replaced while it runs.</summary>
+internal sealed class PortServer : IAsyncDisposable
+{
+    /// <summary>For each connection whose backend reads more slowly than its client sends. The default is a megabyte.</summary>
+    private const int MaxBufferedBytes = 128 * 1024;
+
+    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(10);
+
+    private readonly WebApplication _app;
+    private readonly Lazy<SslStreamCertificateContext> _fallback;
+    private volatile PortRoutes _routes;
+
+    /// <param name="port">As objects name it, and clients see it.</param>
+    /// <param name="fallback">For names that have no certificate.</param>
+    public PortServer(int port, IPEndPoint address, PortRoutes routes, BackendForwarder forwarder,
+        Lazy<SslStreamCertificateContext> fallback)
+    {
+        (_routes, _fallback) = (routes, fallback);
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+
+        // It has no log: YARP would write each request to it, with a query that can contain secrets.
+        builder.Services.AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance).LeaveSignalsToProcess().AddHttpForwarder();
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.MaxReadBufferSize = MaxBufferedBytes)
+            .ConfigureKestrel(kestrel => Configure(kestrel, address));
+        _app = builder.Build();
+        _app.Run(new RequestHandler(port, () => _routes, forwarder, _app.Services.GetRequiredService<IHttpForwarder>()).HandleAsync);
+    }
+
+    /// <summary>They must not change whether the port has TLS.</summary>
+    public PortRoutes Routes
+    {
+        get => _routes;
+        set => _routes = value;
+    }
+
+    /// <summary>With the real port, once it has started.</summary>
+    public Uri Address => new(_app.Urls.First());
+
+    /// <exception cref="IOException">The port is taken.</exception>
+    public Task StartAsync(CancellationToken cancellationToken) => _app.StartAsync(cancellationToken);
+
+    /// <summary>Closes the port, and gives the requests in progress some time to end.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        using var limit = new CancellationTokenSource(DrainTime);
+        await _app.StopAsync(limit.Token);
+        await _app.DisposeAsync();
+    }
+
+    private void Configure(KestrelServerOptions kestrel, IPEndPoint address)
+    {
+        kestrel.AddServerHeader = false;
+        kestrel.AllowAlternateSchemes = true; // see PlainHttp2
+        kestrel.Limits.MaxRequestBodySize = null;
+        kestrel.Limits.MinRequestBodyDataRate = null; // a stream can be idle
+        kestrel.RequestHeaderEncodingSelector = kestrel.ResponseHeaderEncodingSelector = _ => Encoding.Latin1; // bytes pass unchanged
+        kestrel.Listen(address, listen =>
+        {
+            listen.Protocols = HttpProtocols.Http1AndHttp2;
+            if (_routes.IsTls) listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = hello => new(Handshake(hello)) });
+            else listen.Use(PlainHttp2.Detect);
+        });
+    }
+
+    private SslServerAuthenticationOptions Handshake(TlsHandshakeCallbackContext hello)
+    {
+        var name = (hello.ClientHelloInfo.ServerName ?? "").TrimEnd('.').ToLowerInvariant();
+        hello.Connection.Features.Set(new ServerName(name));
+        return new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = _routes.CertificateFor(name) ?? _fallback.Value,
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        };
+    }
+}

@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Addons.Gateway.Serving;
+
+/// <summary>Opens and closes ports as listeners come and go. The other ports keep their connections.</summary>
+/// <param name="addressOf">Where to listen for a port.</param>
+internal sealed class PortServers(Func<int, IPEndPoint> addressOf, BackendForwarder forwarder, ILogger log) : IAsyncDisposable
+{
+    private readonly ConcurrentDictionary<int, PortServer> _servers = new();
+    private readonly List<Task> _closing = [];
+
+    private readonly Lazy<SslStreamCertificateContext> _fallback =
+        new(() => SslStreamCertificateContext.Create(ServerTls.SelfSigned("mk-gateway"), null, offline: true));
+
+    /// <summary>Null if the port is not open.</summary>
+    public Uri? AddressOf(int port) => _servers.GetValueOrDefault(port)?.Address;
+
+    /// <summary>Calls must not overlap.</summary>
+    /// <exception cref="IOException">A port is taken, for example by a server that is still closing. All open ones have their routes.
+    /// </exception>
+    public async Task ApplyAsync(IReadOnlyDictionary<int, PortRoutes> ports, CancellationToken cancellationToken)
+    {
+        _closing.RemoveAll(task => task.IsCompleted);
+        foreach (var (port, server) in _servers)
+        {
+            if (ports.TryGetValue(port, out var routes) && routes.IsTls == server.Routes.IsTls) server.Routes = routes;
+            else if (_servers.TryRemove(port, out _)) _closing.Add(server.DisposeAsync().AsTask());
+        }
+
+        foreach (var (port, routes) in ports.Where(p => !_servers.ContainsKey(p.Key)))
+        {
+            var server = new PortServer(port, addressOf(port), routes, forwarder, _fallback);
+            try
+            {
+                await server.StartAsync(cancellationToken);
+            }
+            catch
+            {
+                await server.DisposeAsync();
+                throw;
+            }
+
+            _servers[port] = server;
+            log.Listening(routes.IsTls ? "HTTPS" : "HTTP", port);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await ApplyAsync(new Dictionary<int, PortRoutes>(), CancellationToken.None);
+        await Task.WhenAll(_closing);
+    }
+}

@@ -1,0 +1,130 @@
+using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Gateway.Planning;
+using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Controllers.Gateways;
+using MiniKube.Machinery.Hosting.Loops;
+
+namespace MiniKube.Addons.Gateway.Watching;
+
+/// <summary>Makes a new plan whenever an object changes, and keeps the endpoints up to date. Both stay as they are while the API server
+/// cannot be reached.</summary>
+internal sealed class ClusterWatcher : IAsyncDisposable
+{
+    private const string PlanKey = "plan";
+    private const string ByService = "service";
+    private const string OwnService = GatewayDemand.AddonNamespace + "/" + GatewayDemand.AddonName;
+
+    /// <summary>Changes within this time share one plan.</summary>
+    private static readonly TimeSpan Batching = TimeSpan.FromMilliseconds(50);
+
+    private readonly WorkQueue<string> _queue;
+    private readonly InformerFactory _informers;
+    private readonly DemandWatcher _demand;
+    private readonly CustomInformer<HttpRoute> _routes;
+    private readonly CertificateWatcher _certificates;
+    private readonly ILister<Service> _services;
+    private readonly ILister<Namespace> _namespaces;
+    private readonly ILister<Node> _nodes;
+    private readonly ILister<EndpointSlice> _slices;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+
+    public ClusterWatcher(KubeClient client, TimeProvider time, ILoggerFactory logs)
+    {
+        (_time, _log, _queue, _informers) = (time, logs.CreateLogger("gateway"), new(time), new(client, logs, time));
+        _demand = new DemandWatcher(client, _informers, Changed, time, _log);
+        _routes = new CustomInformer<HttpRoute>(client, GatewayApi.HttpRoutes, Changed, time, _log);
+        _certificates = new CertificateWatcher(client, Changed, time, _log);
+        _services = Follow(_informers.For<Service, Service>(Kept));
+        _namespaces = Follow(_informers.For<Namespace, Namespace>(ns => new() { Metadata = ns.Identity with { Labels = ns.Labels } }));
+        _nodes = Follow(_informers.For<Node, Node>(n =>
+            new() { Metadata = n.Identity, Status = new() { Addresses = n.Status?.Addresses } }));
+        var slices = _informers.For<EndpointSlice, EndpointSlice>(Kept);
+        _slices = slices.Lister;
+        slices.AddIndex(ByService, slice => [ServiceOf(slice)]);
+        slices.AddHandler(slice => Changed([slice]), (old, now) => Changed([old, now]), slice => Changed([slice]));
+    }
+
+    public EndpointTable Endpoints { get; } = new();
+
+    /// <param name="apply">Gets one plan at a time, and whether all its Secrets have been asked for. It is retried if it throws.</param>
+    public Task RunAsync(Func<GatewayPlan, bool, CancellationToken, Task> apply, CancellationToken cancellationToken) => new LoopGroup()
+        .Add("informers", _informers.RunAsync)
+        .Add("classes and gateways", _demand.RunAsync)
+        .Add("routes", _routes.RunAsync)
+        .Add("plans", async stop =>
+        {
+            await _informers.WaitForSyncAsync(stop);
+            _queue.Add(PlanKey);
+            await ReconcileLoop.RunAsync(_queue, workers: 1, (_, token) => PlanAsync(apply, token), _log, stop);
+        })
+        .RunAsync(cancellationToken);
+
+    public ValueTask DisposeAsync() => _certificates.DisposeAsync();
+
+    private static Service Kept(Service service) => new()
+    {
+        Metadata = service.Identity,
+        Spec = new ServiceSpec { Type = service.Spec?.Type, Ports = service.Spec?.Ports },
+        Status = service.Key == OwnService ? service.Status : null,
+    };
+
+    private static EndpointSlice Kept(EndpointSlice slice) => new()
+    {
+        Metadata = slice.Identity with { Labels = slice.Labels.Where(l => l.Key == WellKnownLabels.ServiceName).ToDictionary() },
+        Ports = slice.Ports,
+        Endpoints = slice.Endpoints?.Where(e => e.Conditions?.Ready != false)
+            .Select(e => new Endpoint { Addresses = e.Addresses, NodeName = e.NodeName }).ToList(),
+    };
+
+    private static string ServiceOf(EndpointSlice slice) =>
+        $"{slice.Namespace}/{slice.Labels.GetValueOrDefault(WellKnownLabels.ServiceName)}";
+
+    private static IEnumerable<string> AddressesOf(Node? node) =>
+        node?.Status?.Addresses?.Where(a => a.Type == "ExternalIP").Select(a => a.Address).ToList() is { Count: > 0 } external
+            ? external
+            : node?.InternalIPs ?? [];
+
+    private async Task PlanAsync(Func<GatewayPlan, bool, CancellationToken, Task> apply, CancellationToken cancellationToken)
+    {
+        if (!_routes.HasSynced || _demand.Read() is not { } demand) return;
+        var (certificates, isComplete) = await _certificates.FollowAsync(demand.Secrets);
+        var state = new ClusterState(demand, _routes.Objects, _services, _namespaces, certificates, Addresses(), _time.GetUtcNow());
+        await apply(GatewayPlan.For(state), isComplete, cancellationToken);
+    }
+
+    /// <summary>Those of the add-on's load balancer. Without one, those of the nodes on which its pod is ready.</summary>
+    private List<string> Addresses()
+    {
+        var addresses = _services.Get(OwnService) is { Spec.Type: "LoadBalancer" } service
+            ? (service.Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip ?? i.Hostname).OfType<string>()
+            : _slices.ByIndex(ByService, OwnService).SelectMany(s => s.Endpoints ?? [])
+                .SelectMany(e => AddressesOf(_nodes.Get(e.NodeName ?? "")));
+        return [.. addresses.Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    private ILister<T> Follow<T>(SharedInformer<T> informer)
+        where T : class, IKubeObject
+    {
+        informer.AddHandler(_ => Changed(), (_, _) => Changed(), _ => Changed());
+        return informer.Lister;
+    }
+
+    private void Changed() => _queue.AddAfter(PlanKey, Batching);
+
+    private void Changed(EndpointSlice[] slices)
+    {
+        foreach (var service in slices.Select(ServiceOf).Distinct())
+        {
+            Endpoints.Set(service, _slices.ByIndex(ByService, service));
+            if (service == OwnService) Changed();
+        }
+    }
+}
