@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.EphemeralVolumes;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Gateways;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeTtl;
@@ -70,5 +71,6 @@ public static class ControllerTable
         new("volumeattributesclass-protection-controller", c => new AttributesClassProtectionController(c)),
         new("ephemeral-volume-controller", c => new EphemeralVolumeController(c)),
         new("pod-garbage-collector-controller", c => new PodGcController(c, options.TerminatedPodGcThreshold)),
+        new("gateway-addon-controller", c => new GatewayAddonController(c)),
     ];
 }

@@ -1,0 +1,100 @@
+using System.Security.Cryptography;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Rbac;
+using MiniKube.Machinery.Controllers.Gateways;
+using MiniKube.Machinery.Controllers.Ownership;
+
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Gateways;
+
+/// <summary>The objects that the add-on <c>mk-gateway</c> has while it runs.</summary>
+internal static class GatewayAddonPlan
+{
+    /// <summary>The Role and RoleBinding that let the add-on read certificates in one namespace.</summary>
+    public const string RoleName = "mk-gateway-certificates";
+
+    /// <summary>On the PodTemplate: <c>LoadBalancer</c> or <c>HostPort</c>.</summary>
+    private const string ExposureKey = "gateway.mk.dev/exposure";
+
+    /// <summary>Shows whether an object is current, whatever defaults the API server has added.</summary>
+    private const string HashKey = "gateway.mk.dev/spec-hash";
+
+    public static DaemonSet DaemonSet(PodTemplate template, IReadOnlyList<int> ports)
+    {
+        var pod = template.Template!;
+        if (UsesHostPorts(template))
+        {
+            var container = pod.Spec!.Containers[0] with
+            {
+                Ports = [.. ports.Select(port => new ContainerPort { ContainerPortValue = port, HostPort = port })],
+            };
+            pod = pod with { Spec = pod.Spec with { Containers = [container, .. pod.Spec.Containers.Skip(1)] } };
+        }
+
+        var spec = new DaemonSetSpec { Selector = new LabelSelector { MatchLabels = pod.Metadata?.Labels }, Template = pod };
+        return new DaemonSet { Metadata = Metadata(template, spec), Spec = spec };
+    }
+
+    /// <summary>Its type tells the add-on which addresses to publish. A load balancer keeps traffic on the node that receives it, so that
+    /// the client's address is preserved, and the loss of a node does not affect the others.</summary>
+    public static Service Service(PodTemplate template, IReadOnlyList<int> ports)
+    {
+        var spec = new ServiceSpec
+        {
+            Type = "ClusterIP",
+            Selector = template.Template!.Metadata?.Labels,
+            Ports = [.. ports.Select(port => new ServicePort { Name = $"port-{port}", Protocol = "TCP", Port = port, TargetPort = port })],
+        };
+        if (!UsesHostPorts(template))
+            spec = spec with { Type = "LoadBalancer", ExternalTrafficPolicy = "Local", AllocateLoadBalancerNodePorts = false };
+        return new Service { Metadata = Metadata(template, spec), Spec = spec };
+    }
+
+    public static bool IsOurs(IKubeObject o) => o.ControllerRef is { Kind: "PodTemplate", Name: GatewayDemand.AddonName };
+
+    /// <summary>The metadata that an object gets with its update; null if it needs none.</summary>
+    public static ObjectMeta? UpdatedMetadata(IKubeObject known, IKubeObject wanted) =>
+        known.Annotations.GetValueOrDefault(HashKey) == wanted.Annotations[HashKey] ? null : known.Metadata! with
+        {
+            Annotations = new Dictionary<string, string>(known.Annotations) { [HashKey] = wanted.Annotations[HashKey] },
+        };
+
+    /// <summary>Every node has a token of the add-on's account, so it may read no other Secrets than these.</summary>
+    /// <param name="secrets">Not empty, because a rule without names covers all.</param>
+    public static Role Role(string ns, IEnumerable<string> secrets) => new()
+    {
+        Metadata = new ObjectMeta { Namespace = ns, Name = RoleName },
+        Rules =
+        [
+            new PolicyRule
+            {
+                ApiGroups = [""],
+                Resources = ["secrets"],
+                ResourceNames = [.. secrets.Order(StringComparer.Ordinal)],
+                Verbs = ["list", "watch"],
+            },
+        ],
+    };
+
+    public static RoleBinding Binding(string ns) => new()
+    {
+        Metadata = new ObjectMeta { Namespace = ns, Name = RoleName },
+        RoleRef = new RoleRef { ApiGroup = "rbac.authorization.k8s.io", Kind = "Role", Name = RoleName },
+        Subjects = [new Subject { Kind = "ServiceAccount", Namespace = GatewayDemand.AddonNamespace, Name = GatewayDemand.AddonName }],
+    };
+
+    private static bool UsesHostPorts(PodTemplate template) => template.Annotations.GetValueOrDefault(ExposureKey) == "HostPort";
+
+    private static string HashOf(ApiRecord spec) => Convert.ToHexStringLower(SHA256.HashData(ApiJson.Serialize(spec)))[..16];
+
+    private static ObjectMeta Metadata(PodTemplate template, ApiRecord spec) => new()
+    {
+        Namespace = template.Namespace,
+        Name = template.Name,
+        Labels = template.Template!.Metadata?.Labels,
+        Annotations = new Dictionary<string, string> { [HashKey] = HashOf(spec) },
+        OwnerReferences = [ControllerReference.To(template) with { BlockOwnerDeletion = null }],
+    };
+}
