@@ -20,7 +20,7 @@ public sealed class AddonTests
     {
         var objects = AddonManifest.Read(addon.Name, Image, "/volumes");
         Assert.All(objects, o => Assert.NotNull(o["metadata"]?["name"]));
-        var pods = objects.Select(o => o["spec"]?["template"]?["spec"]).OfType<JsonObject>().ToList();
+        var pods = objects.Select(o => (o["spec"] ?? o)["template"]?["spec"]).OfType<JsonObject>().ToList();
         Assert.NotEmpty(pods);
         Assert.All(pods, pod =>
         {
@@ -29,6 +29,22 @@ public sealed class AddonTests
             Assert.Contains(pod["volumes"]!.AsArray(), v => (string?)v!["hostPath"]?["path"] == Image.DotnetRoot);
         });
     }
+
+    [Theory]
+    [InlineData(true, "LoadBalancer")]
+    [InlineData(false, "HostPort")]
+    public void The_gateway_is_installed_without_pods_or_an_address(bool hasLoadBalancers, string exposure)
+    {
+        var objects = AddonManifest.Read("gateway", Image, "/volumes", hasLoadBalancers: hasLoadBalancers);
+        Assert.DoesNotContain(objects, o => (string?)o["kind"] is "Deployment" or "DaemonSet" or "Service");
+        var template = Assert.Single(objects, o => (string?)o["kind"] == "PodTemplate");
+        Assert.Equal(exposure, (string?)template["metadata"]!["annotations"]!["gateway.mk.dev/exposure"]);
+    }
+
+    [Fact]
+    public void The_account_of_the_gateway_which_every_node_has_cannot_read_all_Secrets() => Assert.DoesNotContain(
+        AddonManifest.Read("gateway", Image, "/volumes").SelectMany(o => o["rules"]?.AsArray() ?? [])
+            .SelectMany(rule => rule!["resources"]!.AsArray()), resource => (string?)resource is "secrets" or "*");
 
     [Fact]
     public void Program_consists_of_all_assemblies_that_it_refers_to()

@@ -11,5 +11,6 @@ public sealed record Addon(string Name, string Program)
         new("dns", "mk-dns"),
         new("metrics", "mk-metrics"),
         new("storage", "mk-local-provisioner"),
+        new("gateway", "mk-gateway"),
     ];
 }

@@ -21,14 +21,17 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     /// <summary>The address of the DNS server's Service.</summary>
     public string ClusterDns { get; init; } = ClusterNetwork.ClusterDns;
 
+    /// <summary>Whether Services of type LoadBalancer get addresses. Otherwise the gateway uses ports of the nodes.</summary>
+    public bool HasLoadBalancers { get; init; } = true;
+
     /// <summary>How long each method keeps trying.</summary>
     public TimeSpan TimeLimit { get; init; } = LocalCluster.DefaultTimeout;
 
     /// <summary>Changes the objects for a kind of cluster, and may add some.</summary>
     internal Func<IEnumerable<JsonObject>, IEnumerable<JsonObject>> Adapt { get; init; } = objects => objects;
 
-    private List<JsonObject> Manifests =>
-        field ??= [.. Adapt(AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes, ClusterDns)))];
+    private List<JsonObject> Manifests => field ??=
+        [.. Adapt(AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes, ClusterDns, HasLoadBalancers)))];
 
     /// <summary>Applies server-side, so that an unchanged manifest changes nothing. Fields that other managers have changed are reset.
     /// </summary>

@@ -10,10 +10,10 @@ internal static class AddonManifest
     public static IEnumerable<string> Names => ["nodes", .. Addon.All.Select(a => a.Name)];
 
     /// <summary>The objects of a manifest, in order. In its text, <c>$(IMAGE)</c> stands for the image of the add-ons,
-    /// <c>$(DOTNET_ROOT)</c> for the folder of the .NET runtime on the nodes, <c>$(VOLUMES_DIR)</c> for that of the volumes, and
-    /// <c>$(CLUSTER_DNS)</c> for the address of the DNS server.</summary>
+    /// <c>$(DOTNET_ROOT)</c> for the folder of the .NET runtime on the nodes, <c>$(VOLUMES_DIR)</c> for that of the volumes,
+    /// <c>$(CLUSTER_DNS)</c> for the address of the DNS server, and <c>$(EXPOSURE)</c> for how clients reach the gateway.</summary>
     public static IReadOnlyList<JsonObject> Read(string name, ProgramImage image, string volumes,
-        string clusterDns = ClusterNetwork.ClusterDns)
+        string clusterDns = ClusterNetwork.ClusterDns, bool hasLoadBalancers = true)
     {
         using var stream = typeof(AddonManifest).Assembly.GetManifestResourceStream(name + ".yaml")
             ?? throw new ClusterException($"add-on {name} has no manifest");
@@ -22,6 +22,7 @@ internal static class AddonManifest
             .Replace("$(IMAGE)", image.Name, StringComparison.Ordinal)
             .Replace("$(DOTNET_ROOT)", JsonValue.Create(image.DotnetRoot).ToJsonString(), StringComparison.Ordinal)
             .Replace("$(CLUSTER_DNS)", clusterDns, StringComparison.Ordinal)
+            .Replace("$(EXPOSURE)", hasLoadBalancers ? "LoadBalancer" : "HostPort", StringComparison.Ordinal)
             .Replace("$(VOLUMES_DIR)", volumes, StringComparison.Ordinal);
         return [.. YamlDocuments.Parse(text).Cast<JsonObject>()];
     }

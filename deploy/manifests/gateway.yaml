@@ -1,0 +1,122 @@
+# Ingress and Gateway API, src/Addons/Gateway. Nothing here runs a pod: the controller manager creates a DaemonSet and a Service from the
+# PodTemplate while an object asks for the add-on.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: mk-gateway, namespace: kube-system}
+---
+# Every node has a token of this account, so the role does not cover Secrets. The controller manager grants those that are used, by name.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "system:mk-gateway"}
+rules:
+- {apiGroups: [""], resources: [namespaces, nodes, services], verbs: [list, watch]}
+- {apiGroups: [""], resources: [events], verbs: [create, patch]}
+- {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
+- {apiGroups: [networking.k8s.io], resources: [ingressclasses, ingresses], verbs: [list, watch]}
+- {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
+- {apiGroups: [gateway.networking.k8s.io], resources: [gatewayclasses, gateways, httproutes, referencegrants], verbs: [list, watch]}
+- {apiGroups: [gateway.networking.k8s.io], resources: [gatewayclasses/status, gateways/status, httproutes/status], verbs: [update]}
+- apiGroups: [apiextensions.k8s.io]
+  resources: [customresourcedefinitions]
+  resourceNames:
+  - gatewayclasses.gateway.networking.k8s.io
+  - gateways.gateway.networking.k8s.io
+  - httproutes.gateway.networking.k8s.io
+  - referencegrants.gateway.networking.k8s.io
+  verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: "system:mk-gateway"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:mk-gateway"}
+subjects: [{kind: ServiceAccount, name: mk-gateway, namespace: kube-system}]
+---
+# The pod that holds this Lease writes the statuses. It is created here, because a permission to create Leases cannot be limited to a name.
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata: {name: mk-gateway, namespace: kube-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: "system:mk-gateway", namespace: kube-system}
+rules:
+- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [mk-gateway], verbs: [get, update, watch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: "system:mk-gateway", namespace: kube-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: "system:mk-gateway"}
+subjects: [{kind: ServiceAccount, name: mk-gateway, namespace: kube-system}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "system:controller:gateway-addon-controller"}
+rules:
+- {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [create]}
+- apiGroups: [rbac.authorization.k8s.io]
+  resources: [roles, rolebindings]
+  resourceNames: [mk-gateway-certificates]
+  verbs: [delete, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: "system:controller:gateway-addon-controller"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:controller:gateway-addon-controller"}
+subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "system:kube-controller-manager"}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: "system:controller:gateway-addon-controller", namespace: kube-system}
+rules:
+- {apiGroups: [""], resources: [services], verbs: [create]}
+- {apiGroups: [""], resources: [services], resourceNames: [mk-gateway], verbs: [delete, update]}
+- {apiGroups: [apps], resources: [daemonsets], verbs: [create]}
+- {apiGroups: [apps], resources: [daemonsets], resourceNames: [mk-gateway], verbs: [delete, update]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: "system:controller:gateway-addon-controller", namespace: kube-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: "system:controller:gateway-addon-controller"}
+subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "system:kube-controller-manager"}]
+---
+# It is not marked as the default, so that another class can be. Until then, it also serves Ingresses without a class.
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: mk}
+spec: {controller: mk.dev/gateway}
+---
+apiVersion: v1
+kind: PodTemplate
+metadata:
+  name: mk-gateway
+  namespace: kube-system
+  annotations: {gateway.mk.dev/exposure: $(EXPOSURE)}
+template:
+  metadata:
+    labels: {app: mk-gateway}
+  spec:
+    serviceAccountName: mk-gateway
+    priorityClassName: system-cluster-critical
+    tolerations: [{operator: Exists}]
+    containers:
+    - name: gateway
+      image: $(IMAGE)
+      command: [mk-gateway]
+      startupProbe: {httpGet: {path: /readyz, port: 10254}, periodSeconds: 1, failureThreshold: 300}
+      readinessProbe: {httpGet: {path: /readyz, port: 10254}, timeoutSeconds: 5}
+      livenessProbe: {httpGet: {path: /livez, port: 10254}, timeoutSeconds: 5, periodSeconds: 30}
+      # Requests are sent here for a moment after the pod has left the Service.
+      lifecycle: {preStop: {sleep: {seconds: 3}}}
+      resources:
+        requests: {cpu: 50m, memory: 70Mi}
+        limits: {memory: 512Mi}
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        runAsNonRoot: true
+        runAsUser: 1000
+        capabilities: {drop: [ALL]}
+      volumeMounts:
+      - {name: dotnet, mountPath: /usr/share/dotnet, readOnly: true}
+    volumes:
+    - {name: dotnet, hostPath: {path: $(DOTNET_ROOT), type: Directory}}
