@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Cluster.Network;
 /// <summary>The machine's side of the nodes' way to the API and to other networks. <c>way-out.sh</c> has the rules.</summary>
 internal static class WayOut
 {
-    public static string Script { get; } = ReadScript();
+    public static string Script { get; } = FirewallScripts.Read("way-out.sh");
 
     /// <summary>Creates or repairs it. Call it when the <see cref="BridgeNetwork"/> exists.</summary>
     public static Task OpenAsync(ClusterSpec spec, CancellationToken cancellationToken) => RunAsync("open", spec, cancellationToken);
@@ -31,11 +31,5 @@ internal static class WayOut
         var result = await Tool.RunAsync("sh", ["-c", Script, "way-out", action], null, Variables(spec), cancellationToken)
             .ConfigureAwait(false);
         return (result with { Command = $"way-out.sh {action}" }).Require();
-    }
-
-    private static string ReadScript()
-    {
-        using var reader = new StreamReader(typeof(WayOut).Assembly.GetManifestResourceStream("way-out.sh")!);
-        return reader.ReadToEnd();
     }
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # way-out.sh open|check|close: lets nodes reach the API through the machine's firewall, and other networks through the machine, as its own programs do.
 # Nothing outside gets a way in, and the machine forwards no other traffic than before. `close` undoes all of it.
-# WayOut.cs sets the variables below. The resolver's port is empty if the cluster has no resolver.
+# WayOut.cs puts firewalls.sh in front, and sets the variables below. The resolver's port is empty if the cluster has no resolver.
 set -eu
 : "${device:?}" "${network:?}" "${address:?}" "${api_ports:?}" "${resolver_port?}"
 notes=/run/mk/way-out
@@ -15,25 +15,11 @@ remember() { # name command...: saves the output of the first call
   [ -e "$note" ] || { "$@" >"$note.new" && mv "$note.new" "$note"; }
 }
 
-devices() { for folder in "$conf"/*; do echo "${folder##*/}"; done | grep -vxE 'all|lo'; }
-
-forwarding_devices() { devices | while read -r name; do ! grep -qs 1 "$conf/$name/forwarding" || echo "$name"; done; }
-
-is_router() { grep -q 1 /proc/sys/net/ipv4/ip_forward; }
-
 # Forwarding is switched on for each device, not with ip_forward. So `close` can tell whether another program, such as Docker, has asked for it meanwhile.
 set_forwarding() { # 0|1
   devices | grep -vxFf "$notes/forwarding" | while read -r name; do
     { echo "$1" >"$conf/$name/forwarding"; } 2>/dev/null || [ ! -e "$conf/$name" ]
   done
-}
-
-# Drops what the machine would not have forwarded without us. The bridges of container engines are left to these, which may be started later.
-not_a_router() {
-  echo "-A MK-FORWARD -m conntrack --ctstate ESTABLISHED,RELATED,DNAT -j RETURN"
-  for name in $(grep -vx default "$notes/forwarding") docker+ br-+ podman+ cni-+ virbr+ lxcbr+ lxdbr+ incusbr+; do echo "-A MK-FORWARD -i $name -j RETURN"; done
-  for name in $(ip -o link show type bridge | cut -d' ' -f2 | tr -d :); do echo "-A MK-FORWARD -i $name -o $name -j RETURN"; done
-  echo "-A MK-FORWARD -j DROP"
 }
 
 resolver_rules() { # table
@@ -64,7 +50,7 @@ $(resolver_rules filter)
 -A MK-FORWARD -o $device $replies -j ACCEPT
 -A MK-FORWARD -o $device -m conntrack --ctstate DNAT -j RETURN
 -A MK-FORWARD -o $device -j DROP
-$(is_router || not_a_router)
+$(is_router || not_a_router MK-FORWARD "$notes/forwarding")
 COMMIT
 *nat
 :MK-PREROUTING - [0:0]
@@ -80,34 +66,20 @@ hook() { # -C|-I|-D table:chain
   iptables -w -t "${2%:*}" "$1" "${2#*:}" -j "MK-${2#*:}"
 }
 
-# Prints "family table chain hook" for each base chain of nftables. Prints nothing if the kernel has none.
-base_chains() {
-  nft list chains 2>/dev/null | awk '$1 == "table" { table = $2 " " $3 } $1 == "chain" { chain = $2 } $1 == "type" { print table, chain, $4 }'
-}
-
-# A packet that one table accepts can still be dropped by another, so a firewall that is written for nftables needs rules of its own.
-native_chains() { base_chains | grep -E '^(ip|inet) .* (input|forward|output)$' | grep -vE '^ip (filter|nat|mangle|raw|security) [A-Z]+ |^inet firewalld '; }
-
-accept_natively() { # family table chain hook
-  case $4 in
+native_matches() { # hook
+  case $1 in
     input)
       echo "iifname $device ct state established,related"
       echo "iifname $device ip daddr $address tcp dport ${api_ports%:*}-${api_ports#*:}"
       [ -z "$resolver_port" ] || echo "iifname $device ip daddr $address meta l4proto { tcp, udp } th dport $resolver_port" ;;
     forward) printf '%s\n' "iifname $device" "oifname $device ct state established,related" ;;
     output) echo "oifname $device" ;;
-  esac | while read -r match; do echo "insert rule $1 $2 $3 $match accept comment \"$device\""; done
-}
-
-remove_natively() { # family table chain
-  nft -a list chain "$1" "$2" "$3" | sed -n "s/.* comment \"$device\" # handle //p" | while read -r handle; do echo "delete rule $1 $2 $3 handle $handle"; done
+  esac
 }
 
 # A table that a running program owns refuses changes. If it blocks the nodes, `mk up` says so when it tests their connection.
 change_native_firewalls() { # open|close
-  native_chains | while read -r family table chain at; do
-    { remove_natively "$family" "$table" "$chain"; [ "$1" = close ] || accept_natively "$family" "$table" "$chain" "$at"; } | nft -f - 2>/dev/null || true
-  done
+  change_native_chains "$1" "$device"
   firewall-cmd --state >/dev/null 2>&1 || return 0
   if [ "$1" = open ]; then change=change; else change=remove; fi
   firewall-cmd --quiet --zone=trusted "--$change-interface=$device" || true

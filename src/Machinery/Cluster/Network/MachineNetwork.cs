@@ -1,0 +1,57 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using MiniKube.Machinery.Api.Rules;
+
+namespace MiniKube.Machinery.Cluster.Network;
+
+/// <summary>What the links of a machine of <c>mk init</c> mean for its pods and load balancers.</summary>
+public static class MachineNetwork
+{
+    /// <summary>The headers of IPv4, UDP, VXLAN and Ethernet.</summary>
+    private const int TunnelOverhead = 50;
+
+    /// <summary>The MTU of this machine's pods. It leaves room for VXLAN even if all machines share a link, because one from another subnet
+    /// can join while pods run. Machines need not agree on it: TCP uses the smaller one of two pods, and routers fragment the tunnel's
+    /// packets.</summary>
+    /// <exception cref="ClusterException">No link has the address.</exception>
+    public static int PodMtu(string address)
+    {
+        var own = IPAddress.Parse(address);
+        var link = Links().FirstOrDefault(l => l.UnicastAddresses.Any(a => a.Address.Equals(own)))
+            ?? throw new ClusterException($"no network interface of this machine has the address {address}");
+        return link.GetIPv4Properties().Mtu - TunnelOverhead;
+    }
+
+    /// <param name="pool">The networks from which load balancers get their addresses.</param>
+    /// <exception cref="ClusterException">The pool has an address that this machine knows to be taken.</exception>
+    public static void CheckPool(IReadOnlyList<string> pool) => CheckPool(pool, Links(withLoopback: false).SelectMany(TakenAddresses));
+
+    internal static void CheckPool(IReadOnlyList<string> pool, IEnumerable<(IPAddress Address, string Use)> taken)
+    {
+        foreach (var (address, use) in taken.Where(t => pool.Any(cidr => IPNetwork.Parse(cidr).Contains(t.Address))))
+        {
+            throw new ClusterException(
+                $"{AddressPools.Flag} must not contain {address}, which is {use}; name unused addresses, as a range FIRST-LAST if need be");
+        }
+    }
+
+    /// <summary>A /31 or /32 has no addresses of its own.</summary>
+    internal static IEnumerable<(IPAddress Address, string Use)> TakenAddresses(IPAddress own, int prefixLength)
+    {
+        yield return (own, "an address of this machine");
+        if (prefixLength > 30) yield break;
+        var subnet = new IPNetwork(own, prefixLength);
+        yield return (subnet.BaseAddress, $"the address of the network {subnet}");
+        yield return (IpFamily.V4.Address(IpFamily.Number(own) | (uint.MaxValue >> prefixLength)), $"the broadcast address of {subnet}");
+    }
+
+    private static IEnumerable<(IPAddress Address, string Use)> TakenAddresses(IPInterfaceProperties link) => link.UnicastAddresses
+        .Where(own => own.Address.AddressFamily == AddressFamily.InterNetwork)
+        .SelectMany(own => TakenAddresses(own.Address, own.PrefixLength))
+        .Concat(link.GatewayAddresses.Select(gateway => (gateway.Address, "a router of this machine")));
+
+    /// <param name="withLoopback">The loopback device has the load balancer addresses that this machine answers for.</param>
+    private static IEnumerable<IPInterfaceProperties> Links(bool withLoopback = true) => NetworkInterface.GetAllNetworkInterfaces()
+        .Where(link => withLoopback || link.NetworkInterfaceType != NetworkInterfaceType.Loopback).Select(link => link.GetIPProperties());
+}

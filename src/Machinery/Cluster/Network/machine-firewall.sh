@@ -1,0 +1,147 @@
+#!/bin/sh
+# machine-firewall.sh open|check|close|identify: lets the traffic of pods pass the firewall of a machine of `mk init`.
+# The machine forwards no other traffic than before. `close` undoes all of it.
+# MachineFirewall.cs puts firewalls.sh in front, and sets the variables below. The tunnel's port is empty if another CNI plugin is used.
+set -eu
+: "${notes:?}" "${address:?}" "${pods:?}" "${pod_ports:?}" "${tunnel_port?}" "${settings:?}"
+comment=mk-machine
+chains="INPUT FORWARD OUTPUT"
+replies="-m conntrack --ctstate ESTABLISHED,RELATED"
+# The proxy gives this mark to connections to Services that it forwards for others.
+services=0x4000
+
+# Both are empty while no link has the address.
+link=$(ip -4 -o address show to "$address/32" | awk '{ print $2; exit }')
+subnet=$(ip -4 -o address show to "$address/32" | awk '{ print $4; exit }')
+
+is_configured_router() {
+  # shellcheck disable=SC2086 # patterns of file names
+  grep -hsE '^\s*-?net.ipv4.(ip_forward|conf.all.forwarding)\s*=' $settings | tail -n 1 | grep -qE '=\s*1'
+}
+
+routes_for_others() { [ ! -e "$notes/forwarding" ] || is_configured_router; }
+
+forward_rules() {
+  if [ -z "$tunnel_port" ]; then
+    # The plugin accepts its own traffic, after its policies. Its devices are unknown.
+    printf -- '-A MK-MACHINE-FORWARD %s -j RETURN\n' "-s $pods" "-d $pods"
+    routes_for_others || [ -z "$link" ] || not_a_router MK-MACHINE-FORWARD "$notes/forwarding" "-i $link"
+    return
+  fi
+  printf -- '-A MK-MACHINE-FORWARD %s -j ACCEPT\n' "$replies" "-i veth+ -s $pods" "-o veth+ -s $pods${subnet:+,$subnet} -d $pods" \
+    "-m mark --mark $services/$services"
+  routes_for_others || not_a_router MK-MACHINE-FORWARD "$notes/forwarding"
+}
+
+# Other ports of the machine are left to its firewall. The proxy opens the tunnel's port, for the addresses of nodes.
+rules() {
+  cat <<END
+*filter
+:MK-MACHINE-INPUT - [0:0]
+:MK-MACHINE-FORWARD - [0:0]
+:MK-MACHINE-OUTPUT - [0:0]
+-A MK-MACHINE-INPUT -s $pods $replies -j ACCEPT
+-A MK-MACHINE-INPUT ${tunnel_port:+-i veth+} -s $pods -p tcp -m multiport --dports $pod_ports -j ACCEPT
+-A MK-MACHINE-OUTPUT -d $pods -j ACCEPT
+${tunnel_port:+-A MK-MACHINE-OUTPUT -p udp --dport $tunnel_port -j ACCEPT}
+$(forward_rules)
+-A MK-MACHINE-FORWARD -j RETURN
+COMMIT
+END
+}
+
+native_matches() { # hook
+  case $1 in
+    input) printf '%s\n' "ip saddr $pods ct state established,related" "${tunnel_port:+iifname \"veth*\"} ip saddr $pods tcp dport { $pod_ports }" ;;
+    forward)
+      printf '%s\n' "ct state established,related" "ip saddr $pods" "meta mark & $services != 0"
+      [ -z "$subnet" ] || echo "ip saddr $subnet ip daddr $pods" ;;
+    output) echo "ip daddr $pods" ;;
+  esac
+  [ -z "$tunnel_port" ] || [ "$1" = forward ] || echo "meta nfproto ipv4 udp dport $tunnel_port"
+}
+
+has_firewalld() { firewall-cmd --state >/dev/null 2>&1; }
+
+change_firewalld() { # add|remove
+  has_firewalld || return 0
+  firewall-cmd --quiet --zone=trusted "--$1-source=$pods" || true
+  [ -z "$tunnel_port" ] || firewall-cmd --quiet "--$1-port=$tunnel_port/udp" || true
+}
+
+is_hooked() { iptables -w -C "$1" -j "MK-MACHINE-$1" 2>/dev/null; }
+
+# The proxy's rules refuse some of what is accepted here, so they must come first. The proxy inserts its own at the top.
+hook() { # chain
+  last=$(iptables -w -S "$1" | grep '^-A' | grep -nE -- '-j (KUBE|MK-POD|MK-VXLAN)-' | tail -n 1 | cut -d: -f1)
+  iptables -w -I "$1" $((${last:-0} + 1)) -j "MK-MACHINE-$1"
+}
+
+# After a reboot, the proxy may switch forwarding on before this script runs. So the notes are kept, even by `close`.
+take_notes() {
+  if cmp -s "$notes/closed" /proc/sys/kernel/random/boot_id; then rm -r "$notes"; fi
+  rm -f "$notes/closed"
+  [ ! -d "$notes" ] || return 0
+  new=$(mktemp -d "$notes.XXXXXX")
+  if ! is_router; then
+    forwarding_devices >"$new/forwarding"
+  elif iptables -w -S FORWARD | grep -qx -- '-P FORWARD DROP'; then
+    : >"$new/dropping"
+  fi
+  mv -T "$new" "$notes"
+}
+
+open() {
+  take_notes
+  # Docker sets this policy only if it is the one that switches forwarding on.
+  if [ -e "$notes/dropping" ] && ! is_hooked FORWARD; then iptables -w -P FORWARD DROP; fi
+  rules >"$notes/rules"
+  iptables-restore -w --noflush <"$notes/rules"
+  for at in $chains; do is_hooked "$at" || hook "$at"; done
+  change_native_chains open $comment
+  change_firewalld add
+  is_router || echo 1 >/proc/sys/net/ipv4/ip_forward
+}
+
+# Prints what is missing, if anything.
+check() {
+  for at in $chains; do is_hooked "$at" || { echo "its rules in iptables have been removed"; return; }; done
+  iptables -w -C MK-MACHINE-FORWARD -j RETURN 2>/dev/null || { echo "its rules in iptables have been removed"; return; }
+  rules | cmp -s - "$notes/rules" || { echo "the machine's bridges, address or forwarding settings have changed"; return; }
+  is_router || { echo "forwarding is switched off"; return; }
+  if has_firewalld && ! firewall-cmd --quiet --zone=trusted "--query-source=$pods"; then echo "firewalld does not trust pods"; return; fi
+  native_chains | while read -r family table chain _; do
+    nft list chain "$family" "$table" "$chain" | grep -q "comment \"$comment\"" || { echo "the nftables table $table lacks its rules"; break; }
+  done
+}
+
+has_engine() { devices | grep -qE "^($(engine_bridges | paste -sd'|'))"; }
+
+close() {
+  [ -d "$notes" ] && [ ! -e "$notes/closed" ] || return 0
+  if ! routes_for_others && ! has_engine; then
+    echo 0 >/proc/sys/net/ipv4/ip_forward
+    while read -r name; do { echo 1 >"/proc/sys/net/ipv4/conf/$name/forwarding"; } 2>/dev/null || true; done <"$notes/forwarding"
+  fi
+  change_native_chains close $comment
+  change_firewalld remove
+  for at in $chains; do
+    while iptables -w -D "$at" -j "MK-MACHINE-$at" 2>/dev/null; do :; done
+    for action in -F -X; do iptables -w $action "MK-MACHINE-$at" 2>/dev/null || true; done
+  done
+  cat /proc/sys/kernel/random/boot_id >"$notes/closed"
+}
+
+# Prints what keeps other machines out: firewalld, ufw, iptables, nftables, or nothing.
+identify() {
+  if has_firewalld; then
+    echo firewalld
+  elif iptables -w -S INPUT | grep -qE '^-P INPUT DROP|^-A INPUT -j (DROP|REJECT)'; then
+    if iptables -w -S INPUT | grep -q -- '-j ufw-'; then echo ufw; else echo iptables; fi
+  else
+    native_chains | grep ' input$' | while read -r family table chain _; do nft list chain "$family" "$table" "$chain"; done |
+      grep -qE 'policy drop|^\s*(counter .*)?(drop|reject)' && echo nftables || true
+  fi
+}
+
+"$1"

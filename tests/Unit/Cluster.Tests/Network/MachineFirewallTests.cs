@@ -1,0 +1,123 @@
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cluster.Tests.Network;
+
+/// <summary>A machine in private namespaces, with a pod and two networks that send everything to it: <c>lan</c>, which has its address,
+/// and <c>wan</c>. A port that refuses a connection has been reached.</summary>
+public sealed class MachineFirewallTests
+{
+    private const string Router = "echo 1 >/proc/sys/net/ipv4/ip_forward";
+    private const string Docker = Router + "; iptables -P FORWARD DROP";
+    private const string Denying = "for chain in INPUT FORWARD OUTPUT; do iptables -P $chain DROP; done";
+    private const string Rejecting = "for chain in INPUT FORWARD; do iptables -A $chain -j REJECT --reject-with icmp-host-prohibited; done";
+    private const string Reboot = "nft flush ruleset; " + Router;
+
+    private const string Native = """
+        nft add table inet filter
+        for hook in input forward output; do nft "add chain inet filter $hook { type filter hook $hook priority 0; policy drop; }"; done
+        """;
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData(Docker, "")]
+    [InlineData(Denying, "iptables ")]
+    [InlineData(Denying + "; iptables -N ufw-before-input; iptables -A INPUT -j ufw-before-input", "ufw ")]
+    [InlineData(Rejecting, "iptables ")]
+    [InlineData(Native, "nftables ")]
+    public async Task Pods_get_through_and_others_do_not_until_the_machine_is_as_before(string machine, string firewall) =>
+        Assert.Equal(firewall + "reached reached reached reached reached - - same", await RunAsync($"""
+            {machine}
+            before=$(state)
+            wall identify; wall open; wall open
+            reach pod 198.51.100.1 80
+            reach pod 192.0.2.2 6443
+            reach pod 192.0.2.2 10250
+            reach "" 10.244.1.1 80
+            reach lan 10.244.1.1 80
+            blocked lan 198.51.100.1 80
+            blocked wan 10.244.1.1 80
+            wall check; wall close; wall close
+            [ "$(state)" = "$before" ] && echo same || state
+            """));
+
+    [Theory]
+    [InlineData(Router + "; wall open", true)]
+    [InlineData("wall open; echo 'net.ipv4.ip_forward = 1' >/run/settings; wall open", true)]
+    [InlineData("wall open; wall close; " + Router + "; wall open", true)]
+    [InlineData("wall open; " + Reboot + "; wall open", false)]
+    [InlineData("wall open; wall close; echo earlier >/run/firewall/closed; " + Reboot + "; wall open", false)]
+    [InlineData(Docker + "; wall open; " + Reboot + "; wall open", false)]
+    public async Task The_machine_forwards_for_others_only_if_it_would_without_the_cluster(string history, bool forwards) =>
+        Assert.Equal(forwards ? "reached" : "-", await RunAsync($"{history}; {(forwards ? "reach" : "blocked")} lan 198.51.100.1 80"));
+
+    [Fact]
+    public async Task Another_CNI_plugin_decides_about_its_pods() => Assert.Equal("reached - -", await RunAsync("""
+        wall open
+        reach pod 198.51.100.1 80
+        blocked lan 198.51.100.1 80
+        iptables -A FORWARD -j DROP
+        blocked pod 198.51.100.1 80
+        """, podNetwork: "none"));
+
+    [Fact]
+    public async Task The_rules_of_the_proxy_come_first_and_other_ports_stay_closed() => Assert.Equal("- -", await RunAsync($"""
+        {Denying}
+        iptables -N KUBE-SERVICES; iptables -A KUBE-SERVICES -j DROP; iptables -A FORWARD -j KUBE-SERVICES
+        wall open
+        blocked pod 198.51.100.1 80
+        blocked pod 192.0.2.2 22
+        """));
+
+    [Fact]
+    public async Task Forwarding_stays_on_for_an_engine_that_was_started_meanwhile() =>
+        Assert.Equal("1", await RunAsync("wall open; ip link add docker0 type bridge; wall close; cat /proc/sys/net/ipv4/ip_forward"));
+
+    [Theory]
+    [InlineData("nft flush ruleset", "its rules in iptables have been removed")]
+    [InlineData("echo 0 >/proc/sys/net/ipv4/ip_forward", "forwarding is switched off")]
+    [InlineData("ip link add vms type bridge", "the machine's bridges, address or forwarding settings have changed")]
+    [InlineData(Native, "the nftables table filter lacks its rules")]
+    public async Task Damage_is_named_and_repaired(string damage, string text) =>
+        Assert.Equal(text + " reached",
+            await RunAsync($"wall open; {damage}; wall check; wall open; wall check; reach pod 198.51.100.1 80"));
+
+    [Theory]
+    [InlineData("ufw", true, "sudo ufw allow proto tcp from MACHINES to any port 6443,2379,2380,10250,10260\n  sudo ufw allow 6443/tcp")]
+    [InlineData("ufw", false, "sudo ufw allow proto tcp from MACHINES to any port 10250,10260")]
+    [InlineData("firewalld", false, "--add-source=MACHINES --add-source=10.244.0.0/16\n  sudo firewall-cmd --reload")]
+    [InlineData("", true, null)]
+    public void The_advice_has_the_commands_for_the_ports_of_the_machine(string firewall, bool isControlPlane, string? end) =>
+        Assert.Equal(end, MachineFirewall.Advice(firewall, Spec("auto", isControlPlane))?[^(end?.Length ?? 1)..]);
+
+    private static ClusterSpec Spec(string podNetwork, bool isControlPlane = true) => new ClusterSpec().On(
+        new MachineSpec { Name = "one", Address = "192.0.2.2", PodNetwork = podNetwork, IsControlPlane = isControlPlane });
+
+    /// <returns>The lines of the output, joined by spaces.</returns>
+    private static async Task<string> RunAsync(string script, string podNetwork = "auto")
+    {
+        var result = await Tool.RunAsync("unshare", ["--net", "--mount", "sh", "-e"], $$"""
+            mount -t tmpfs none /run
+            ip link set lo up
+            echo 0 >/proc/sys/net/ipv4/ip_forward
+            wall() { settings=/run/settings sh -c "$SCRIPT" machine-firewall "$1" </dev/null; }
+            try() {
+              nsenter ${2:+--net=/run/netns/$2} timeout $1 env LC_ALL=C bash -c ": </dev/tcp/$3/$4" 2>&1 </dev/null |
+                grep -q refused && echo reached || echo -
+            }
+            reach() { try 60 "$@"; }
+            blocked() { try 0.5 "$@"; }
+            state() { iptables -S; nft -s list table inet filter 2>/dev/null || true; grep . /proc/sys/net/ipv4/conf/*/forwarding; }
+            connect() {
+              ip netns add $1
+              ip link add $2 up type veth peer name eth0 netns $1; ip address add $3.2/24 dev $2
+              printf '%s\n' "link set eth0 up" "address add $3.1/24 dev eth0" "route add default via $3.2" | ip -n $1 -batch -
+            }
+            connect wan wan 198.51.100; connect lan lan 192.0.2; connect pod veth1 10.244.1
+            cd /
+            {{script}}
+            """, [("SCRIPT", MachineFirewall.Script), .. MachineFirewall.Variables(Spec(podNetwork), new ClusterPaths("/run"))]);
+        return string.Join(' ', result.Require().Split('\n', StringSplitOptions.RemoveEmptyEntries));
+    }
+}

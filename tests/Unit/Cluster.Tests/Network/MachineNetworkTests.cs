@@ -1,0 +1,30 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Network;
+
+namespace MiniKube.Cluster.Tests.Network;
+
+public sealed class MachineNetworkTests
+{
+    [Fact]
+    public void The_MTU_of_pods_leaves_room_for_VXLAN()
+    {
+        var loopback = NetworkInterface.GetAllNetworkInterfaces().Single(link => link.Name == "lo");
+        Assert.Equal(loopback.GetIPProperties().GetIPv4Properties().Mtu - 50, MachineNetwork.PodMtu("127.0.0.1"));
+        Assert.Contains("203.0.113.77", Assert.Throws<ClusterException>(() => MachineNetwork.PodMtu("203.0.113.77")).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("192.168.1.8/30", "192.168.1.11, which is an address of this machine")]
+    [InlineData("192.168.1.112/28", "192.168.1.127, which is the broadcast address of 192.168.1.0/25")]
+    [InlineData("192.168.1.0-192.168.1.5", "192.168.1.0, which is the address of the network 192.168.1.0/25")]
+    [InlineData("192.168.1.112-192.168.1.126", null)]
+    public void A_pool_must_not_contain_addresses_that_are_taken(string pool, string? reason)
+    {
+        var taken = MachineNetwork.TakenAddresses(IPAddress.Parse("192.168.1.11"), 25);
+        var refusal = Record.Exception(() => MachineNetwork.CheckPool(AddressPools.Networks(pool), taken));
+        Assert.Equal(reason, refusal?.Message.Split("must not contain ")[1].Split(';')[0]);
+    }
+}
