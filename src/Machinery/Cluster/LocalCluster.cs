@@ -105,7 +105,8 @@ public sealed class LocalCluster
     /// <summary>Starts whatever is not running, and returns when every node is Ready or locked out. Needs root.</summary>
     /// <exception cref="ClusterException">A step failed, or the cluster did not become ready.</exception>
     public Task StartAsync(Progress progress, CancellationToken cancellationToken) =>
-        new ClusterStarter(this, progress, _time).RunAsync(cancellationToken);
+        Spec.Machine is null ? new ClusterStarter(this, progress, _time).RunAsync(cancellationToken)
+        : new MachineStarter(this, progress, _time).RunAsync(cancellationToken);
 
     /// <summary>The status of every process, in the order of <see cref="Processes"/>.</summary>
     /// <param name="sample">How long to measure the CPU usage; zero to leave it out.</param>

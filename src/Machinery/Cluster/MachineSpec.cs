@@ -72,16 +72,11 @@ public sealed record MachineSpec
             throw new ClusterException($"--pod-network must be auto, vxlan or none, not \"{PodNetwork}\"");
         if (TlsSans.FirstOrDefault(name => !IsCertificateName(name)) is { } wrong)
             throw new ClusterException($"--tls-san must be a DNS name in lower case or an IP address, without a port, not \"{wrong}\"");
-        (string Flag, string Cidr)[] networks =
-            [("--pod-cidr", cluster.PodCidr), ("--service-cidr", cluster.ServiceCidr), .. LoadBalancerPool.Select(p => (AddressPools.Flag, p))];
-        foreach (var (flag, cidr) in networks)
-        {
-            if (IPNetwork.Parse(cidr).Contains(address))
-                throw new ClusterException($"the address of this machine, {Address}, is in the cluster's {flag} {cidr}");
-            var own = IPNetwork.Parse(cidr);
-            if (flag == AddressPools.Flag && networks[..2].Any(n => ClusterRanges.Overlap(IPNetwork.Parse(n.Cidr), own)))
-                throw new ClusterException($"{flag} {cidr} overlaps the network of pods or of Services");
-        }
+        if (ClusterRanges.Of(cluster).FirstOrDefault(r => IPNetwork.Parse(r.Get(cluster)).Contains(address)) is { } range)
+            throw new ClusterException($"the address of this machine, {Address}, is in the cluster's {range.Flag} {range.Get(cluster)}");
+        if (LoadBalancerPool.FirstOrDefault(pool => ClusterRanges.Of(cluster)
+            .Any(r => ClusterRanges.Overlap(IPNetwork.Parse(r.Get(cluster)), IPNetwork.Parse(pool)))) is { } overlap)
+            throw new ClusterException($"{AddressPools.Flag} {overlap} overlaps the network of pods or of Services");
     }
 
     private static bool IsCertificateName(string name) => IPAddress.TryParse(name, out var address)

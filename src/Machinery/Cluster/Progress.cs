@@ -10,8 +10,14 @@ public sealed class Progress(TextWriter output, TimeProvider time)
 
     public TimeSpan Elapsed => time.GetElapsedTime(_started);
 
+    public Task StepAsync(string name, Func<Task> work, string outcome) => StepAsync(name, async () =>
+    {
+        await work().ConfigureAwait(false);
+        return outcome;
+    }, text => text);
+
     /// <param name="outcome">What to print of the result; null prints nothing.</param>
-    internal async Task<T> StepAsync<T>(string name, Func<Task<T>> work, Func<T, string?> outcome)
+    public async Task<T> StepAsync<T>(string name, Func<Task<T>> work, Func<T, string?> outcome)
     {
         var begin = time.GetTimestamp();
         try

@@ -44,6 +44,13 @@ internal sealed class HostedControlPlane : IAsyncDisposable
         _client = KubeClient.FromKubeConfig(_paths.AdminKubeconfig);
     }
 
+    public ClusterPaths Paths => _paths;
+
+    public Uri Server => new($"https://127.0.0.1:{_apiPort}");
+
+    /// <summary>The administrator's client.</summary>
+    public KubeClient Client => _client;
+
     public async Task StartAsync()
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
@@ -52,7 +59,7 @@ internal sealed class HostedControlPlane : IAsyncDisposable
         builder.Services.LeaveSignalsToProcess()
             .AddStore(Bind<StoreOptions>(StoreProcess.Of(1, Spec, _paths)))
             .AddApiServer(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, _paths),
-                "--bind-address=127.0.0.1", $"--secure-port={_apiPort}"))
+                "--bind-address=127.0.0.1", $"--secure-port={_apiPort}", "--enable-bootstrap-token-auth=true"))
             .AddScheduler(Bind<SchedulerOptions>(SchedulerProcess.Of(1, Spec, _paths), "--leader-elect=false"))
             .AddControllerManager(Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Spec, _paths), "--leader-elect=false"));
         _host?.Dispose();

@@ -46,6 +46,10 @@ public static class NodeImages
             await CtrAsync(socket, ["images", "tag", "--force", name, full], cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Gives an image a further name, which another one may have had.</summary>
+    internal static Task TagAsync(string socket, string image, string name, CancellationToken cancellationToken) =>
+        CtrAsync(socket, ["images", "tag", "--force", image, name], cancellationToken);
+
     /// <summary>Removes the images that differ from this one only in their tag, unless a container uses them.</summary>
     public static async Task RemoveOtherTagsAsync(string socket, string name, CancellationToken cancellationToken)
     {

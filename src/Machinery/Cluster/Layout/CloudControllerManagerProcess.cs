@@ -32,7 +32,9 @@ public static class CloudControllerManagerProcess
     }
 
     /// <summary>The addresses and machines of the cloud. It is read again when it changes.</summary>
-    public static string Config(ClusterSpec spec) => string.Create(CultureInfo.InvariantCulture, $"""
+    public static string Config(ClusterSpec spec) => spec.Machine is { } machine
+        ? $"loadBalancerAddresses: [{string.Join(", ", machine.LoadBalancerPool)}]\n"
+        : string.Create(CultureInfo.InvariantCulture, $"""
         # Written by `mk up`. A node that is not ready and not listed any more is deleted.
         loadBalancerAddresses: [{spec.Network.LoadBalancerCidr}]
         instances: [{string.Join(", ", spec.NodeNumbers.Select(n => $"{{name: {ClusterNetwork.NodeName(n)}}}"))}]

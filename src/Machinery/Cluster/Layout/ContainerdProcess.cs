@@ -43,8 +43,9 @@ public static class ContainerdProcess
         runtime ??= GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Crun);
         var node = paths.Node(n);
         var handlers = new[] { runtime, GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Runc) }
-            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program))
+            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program, machine.Member?.HasSystemd == true))
             .Concat(machine.Shims.Select(shim => Handler(shim, GuardedRuntimes.RunscOptionsOf(n, paths))));
+        var hasOwnCni = machine.Member is { HasPodNetwork: false };
         return $"""
             version = 2
             root = "{node}/containerd"
@@ -78,9 +79,9 @@ public static class ContainerdProcess
               stream_server_address = "127.0.0.1"
               stream_server_port = "0"
               [plugins."io.containerd.grpc.v1.cri".cni]
-                bin_dir = "{machine.CniFolder}"
-                conf_dir = "{node}/cni"
-                conf_template = "{node}/cni.template"
+                bin_dir = "{(hasOwnCni ? OwnCni.Programs : machine.CniFolder)}"
+                conf_dir = "{(hasOwnCni ? OwnCni.Configuration : node + "/cni")}"
+                conf_template = "{(hasOwnCni ? "" : node + "/cni.template")}"
               [plugins."io.containerd.grpc.v1.cri".containerd]
                 snapshotter = "overlayfs"
                 default_runtime_name = "{Path.GetFileName(runtime)}"
@@ -91,12 +92,12 @@ public static class ContainerdProcess
             """;
     }
 
-    private static string Handler(string node, string program) => $"""
+    private static string Handler(string node, string program, bool hasSystemd) => $"""
             [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.{Path.GetFileName(program)}]
               runtime_type = "io.containerd.runc.v2"
               [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.{Path.GetFileName(program)}.options]
                 BinaryName = "{program}"
-                SystemdCgroup = false
+                SystemdCgroup = {(hasSystemd ? "true" : "false")}
                 Root = "{node}/{Path.GetFileName(program)}"
         """;
 
@@ -112,9 +113,11 @@ public static class ContainerdProcess
     /// The template of the CNI configuration that containerd writes when the kubelet passes it the pod CIDR (CRI UpdateRuntimeConfig). Each
     /// pod has a link of its own to the node. On a bridge, a pod could answer for the addresses of others and read their traffic.
     /// </summary>
-    public static string CniTemplate(int n, ClusterPaths paths) => $$$"""
+    public static string CniTemplate(int n, ClusterPaths paths) => CniTemplate(n, paths, 1500);
+
+    internal static string CniTemplate(int n, ClusterPaths paths, int mtu) => $$$"""
         {"cniVersion": "0.4.0", "name": "podnet", "plugins": [
-          {"type": "ptp", "ipMasq": false, "mtu": 1500,
+          {"type": "ptp", "ipMasq": false, "mtu": {{{mtu}}},
            "ipam": {"type": "host-local", "dataDir": "{{{paths.Node(n)}}}/cni-addresses",
             "ranges": [{{range $i, $range := .PodCIDRRanges}}{{if $i}}, {{end}}[{"subnet": "{{$range}}"}]{{end}}],
             "routes": [{{range $i, $route := .Routes}}{{if $i}}, {{end}}{"dst": "{{$route}}"}{{end}}]}},

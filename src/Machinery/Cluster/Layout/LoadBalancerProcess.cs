@@ -22,10 +22,16 @@ public static class LoadBalancerProcess
 
     public static string ConfigFile(ClusterPaths paths) => Path.Combine(paths.Conf, "haproxy.cfg");
 
-    public static string Config(ClusterSpec spec) => $"""
+    public static string Config(ClusterSpec spec) => Config([], [$"{spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
+            $"127.0.0.1:{ClusterNetwork.LoadBalancerPort}"],
+        [.. Enumerable.Range(1, spec.ApiServers).Select(spec.Addresses.ApiServer).Select(server => $"{server.Host}:{server.Port}")]);
+
+    /// <param name="globals">Further lines of the section <c>global</c>.</param>
+    /// <param name="servers">The address of each API server, perhaps followed by options. The n-th is called <c>apiserver-n</c>.</param>
+    internal static string Config(string[] globals, string[] addresses, string[] servers) => $"""
         global
           nbthread 1
-          maxconn {ProcessLimits.Connections.Max}
+          maxconn {ProcessLimits.Connections.Max}{string.Concat(globals.Select(line => $"\n  {line}"))}
 
         defaults
           mode tcp
@@ -42,8 +48,7 @@ public static class LoadBalancerProcess
           retries 3
 
         frontend kubernetes
-          bind {spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}
-          bind 127.0.0.1:{ClusterNetwork.LoadBalancerPort}
+        {string.Join('\n', addresses.Select(address => $"  bind {address}"))}
           stick-table type ip size 100k expire 1m store conn_cur
           # Pods come from the address of their node, which gives them low ports. They must not use up its own connections.
           tcp-request connection track-sc0 src table pods if {"{ src_port lt 32768 }"}
@@ -55,7 +60,7 @@ public static class LoadBalancerProcess
         backend pods
           stick-table type ip size 100k expire 1m store conn_cur
 
-        {Backends(spec)}
+        {Backends(servers)}
 
         """;
 
@@ -63,7 +68,7 @@ public static class LoadBalancerProcess
     /// down: when the server has lacked the store for at least 12 seconds during which <c>with-store</c> was not empty. Servers do not
     /// notice at the same time that the store has lost or regained its quorum, and that must not close any connections. The checks run
     /// one after the other, so removing a server takes about 20 to 30 seconds in all.</summary>
-    private static string Backends(ClusterSpec spec)
+    private static string Backends(string[] servers)
     {
         const string Check = "check check-ssl verify none inter 4s fastinter 500ms downinter 500ms fall 2 rise 1";
         const string Send = "http-check send meth GET uri-lf \"/readyz?exclude=%[var(check.exclude)]&exclude=kms-providers\""
@@ -96,7 +101,7 @@ public static class LoadBalancerProcess
               server {name} {address} check check-ssl verify none inter 4s downinter 500ms fall 4 rise 1
             """;
 
-        string ForEach(Func<string, string, string> line) => string.Join('\n', Enumerable.Range(1, spec.ApiServers)
-            .Select(n => line($"apiserver-{n}", $"{spec.Addresses.ApiServer(n).Host}:{spec.Addresses.ApiServer(n).Port}")));
+        string ForEach(Func<string, string, string> line) =>
+            string.Join('\n', servers.Select((server, i) => line($"apiserver-{i + 1}", server)));
     }
 }

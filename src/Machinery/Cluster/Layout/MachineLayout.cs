@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -22,17 +23,22 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--name", machine.StoreName),
         ("--initial-cluster", machine.InitialCluster ?? $"{machine.StoreName}={spec.Addresses.StorePeer(1)}"),
         ("--initial-cluster-state", machine.InitialCluster is null ? "new" : "existing"),
-        ("--backup-interval", machine.Backups.Interval));
+        ("--backup-interval", machine.Backups.Interval),
+        ("--backup-attachment", paths.PkiFile(ClusterKeys.SealedFile)),
+        ("--backup-s3-url", machine.Backups.Url),
+        ("--backup-s3-config", machine.Backups.Url is null ? null : paths.PkiFile(ClusterKeys.BucketFile)));
 
     private ProcessSpec ApiServer() => WithFlags(Rename(ApiServerProcess.Of(1, spec, paths), "apiserver"),
         ("--bind-address", "0.0.0.0"),
         ("--control-plane-endpoint", null),
+        ("--etcd-discover-members", "true"),
         ("--enable-bootstrap-token-auth", "true"));
 
     private IEnumerable<ProcessSpec> Controllers()
     {
         yield return Candidate(ControllerManagerProcess.Of(1, spec, paths), "controller-manager");
-        if (spec.CloudControllerManagers > 0) yield return Candidate(CloudControllerManagerProcess.Of(1, paths), "cloud-controller-manager");
+        if (spec.CloudControllerManagers > 0)
+            yield return Candidate(CloudControllerManagerProcess.Of(1, paths), "cloud-controller-manager");
         yield return Candidate(SchedulerProcess.Of(1, spec, paths), "scheduler");
     }
 

@@ -29,7 +29,7 @@ internal static class ClusterOwner
     {
         var owner = File.Exists(OwnerFile) ? File.ReadAllText(OwnerFile).Trim() : "";
         return owner.Length > 0 && owner != paths.Root && File.Exists(new ClusterPaths(owner).SpecFile)
-            && BridgeNetwork.Namespaces().Count > 0
+            && (BridgeNetwork.Namespaces().Count > 0 || ClusterSpec.Load(new ClusterPaths(owner))?.Machine is not null)
             ? owner
             : null;
     }

@@ -15,11 +15,14 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     {
         if (cluster.Spec.HasContainers)
             throw new ClusterException("this cluster runs in containers; stop it with `docker compose down`; -v also deletes its data");
-        await StepAsync("node agents", kind => kind is ProcessKind.Kubelet or ProcessKind.Proxy, cancellationToken).ConfigureAwait(false);
+        await StepAsync("node agents", kind => kind is ProcessKind.Kubelet or ProcessKind.Proxy or ProcessKind.Agent, cancellationToken)
+            .ConfigureAwait(false);
         await progress.StepAsync("pods", () => RemovePodsAsync(cancellationToken), n => $"{n} removed").ConfigureAwait(false);
         await StepAsync("control plane", kind => kind is not (ProcessKind.Containerd or ProcessKind.Store),
             cancellationToken).ConfigureAwait(false);
         await StepAsync("store, runtimes", _ => true, cancellationToken).ConfigureAwait(false);
+        if (cluster.Spec.Machine is { HasSystemd: true })
+            await new SystemdUnits(cluster.Paths).DisableAsync(cancellationToken).ConfigureAwait(false);
         await cluster.Faults.HealAsync(null, cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("leftovers", () => Task.FromResult(Leftovers.Clear(cluster.Paths)),
             cleared => cleared.ToString()).ConfigureAwait(false);
@@ -32,11 +35,18 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     {
         await Leftovers.WaitForContainersAsync(cancellationToken).ConfigureAwait(false);
         await Leftovers.RemoveCgroupsAsync("/sys/fs/cgroup", cancellationToken).ConfigureAwait(false);
+        await (cluster.Spec.Machine is null ? RemoveNodesAsync(cancellationToken)
+            : progress.StepAsync("network", () => MachineKernel.ReleaseAsync(cluster, cancellationToken), "rules and routes removed"))
+            .ConfigureAwait(false);
+        LocalMachine.Release();
+    }
+
+    private async Task RemoveNodesAsync(CancellationToken cancellationToken)
+    {
         await NodeMounts.RemoveAsync(cancellationToken).ConfigureAwait(false);
         await WayOut.CloseAsync(cluster.Spec, cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("network", () => BridgeNetwork.RemoveAsync(cancellationToken),
             n => $"{n} namespaces removed").ConfigureAwait(false);
-        LocalMachine.Release();
     }
 
     private Task<int> StepAsync(string name, Func<ProcessKind, bool> includes, CancellationToken cancellationToken) =>

@@ -1,5 +1,7 @@
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -14,7 +16,9 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
 
     public async Task WriteAsync(CancellationToken cancellationToken)
     {
-        await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), LoadBalancerProcess.Config(_spec),
+        var balancer = _spec.Machine is null ? LoadBalancerProcess.Config(_spec)
+            : MachineBalancer.Config(ControlPlaneList.Load(_paths), _paths);
+        await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), balancer,
             p => p.Spec.Kind == ProcessKind.LoadBalancer, cancellationToken).ConfigureAwait(false);
         await File.WriteAllTextAsync(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths),
             cancellationToken).ConfigureAwait(false);
@@ -23,7 +27,8 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         if (_spec.HasResolver)
             RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(_spec.Network.ControlPlane));
         if (!_spec.HasContainers) RuntimeCopies.Ensure(_paths, Programs.Find);
-        var machine = _spec.HasContainers ? RuntimeMachine.Container : RuntimeMachine.Read();
+        var machine = _spec.HasContainers ? RuntimeMachine.Container : RuntimeMachine.Read() with { Member = _spec.Machine };
+        if (_spec.Machine is { HasPodNetwork: false }) OwnCni.Prepare(machine.CniFolder);
         var shims = machine.Shims;
         if (shims.Count > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", shims.Select(s => s.Name))}");
         foreach (var n in _spec.NodeNumbers)
@@ -45,7 +50,9 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
         GuardedRuntimes.Write(n, _paths);
         RegistryMirror.Write(ContainerdProcess.RegistryFolder(n, _paths), (_spec.RegistryMirrors ?? []).Select(RegistryMirror.Parse));
-        RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths));
+        RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"), _spec.Machine is { } own
+            ? ContainerdProcess.CniTemplate(n, _paths, MachineNetwork.PodMtu(own.Address))
+            : ContainerdProcess.CniTemplate(n, _paths));
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, machine),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);

@@ -24,7 +24,7 @@ public static class LocalMachine
     {
         if (spec.HasContainers) return spec;
         // It is never taken away again, because running pods may use it.
-        spec = spec with { HasResolver = spec.HasResolver || NameServers.Read().NeedResolver };
+        if (spec.Machine is null) spec = spec with { HasResolver = spec.HasResolver || NameServers.Read().NeedResolver };
         if (givenNetworks is null) return spec;
         var routed = await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false);
         return ClusterRanges.Choose(spec, givenNetworks, routed.Concat(NetworksInUse.Reserved()).Select(u => u.Network));
@@ -55,6 +55,11 @@ public static class LocalMachine
         var missing = DebianPackages.Missing(cluster.Spec);
         MachineProblem.Report(await BasicProblemsAsync(cluster, missing, cancellationToken).ConfigureAwait(false), progress);
         if (missing.Count > 0 && Apt.IsPresent) await Apt.InstallAsync(missing, progress, cancellationToken).ConfigureAwait(false);
+        await PrepareKernelAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
+    }
+
+    internal static async Task PrepareKernelAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
+    {
         await KernelSettings.LoadModulesAsync(cancellationToken).ConfigureAwait(false);
         MachineProblem.Report(await MachineIptables.LinkAsync(cancellationToken).ConfigureAwait(false), progress);
         ClusterOwner.Claim(cluster.Paths);
@@ -79,8 +84,10 @@ public static class LocalMachine
         .. KernelChecks.OfMachine.Cgroups(),
         .. Apt.IsPresent ? [] : DebianPackages.Problems(missing),
         .. await FolderChecks.FindAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false),
-        .. NetworkChecks.Overlaps(cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
-            isNew: !File.Exists(cluster.Paths.SpecFile)),
+        .. cluster.Spec.Machine is null
+            ? NetworkChecks.Overlaps(cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
+                isNew: !File.Exists(cluster.Paths.SpecFile))
+            : await MemberChecks.FindAsync(cluster, cancellationToken).ConfigureAwait(false),
         .. NetworkChecks.Ports(cluster),
         .. NetworkChecks.NameServers(NameServers.Read()),
     ];

@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Cluster.Machine;
 /// <param name="Shims">Further runtime handlers.</param>
 internal sealed record RuntimeMachine(string CniFolder, bool MayLowerOomScores, IReadOnlyList<RuntimeShim> Shims)
 {
+    /// <summary>Null unless it is a machine of <c>mk init</c> or <c>mk join</c>.</summary>
+    public MachineSpec? Member { get; init; }
+
     /// <summary>A node of <c>docker compose</c>, which may lack CAP_SYS_RESOURCE.</summary>
     public static RuntimeMachine Container { get; } = new("/usr/lib/cni", MayLowerOomScores: false, []);
 

@@ -5,7 +5,11 @@ namespace MiniKube.Machinery.Cluster.Pki;
 
 /// <param name="Name">As kubeadm names it: the file without its folder and extension, or the name of a kubeconfig.</param>
 /// <param name="Authority">Who signed it; null for an authority.</param>
-public sealed record IssuedFile(string Name, DateTimeOffset Expires, string? Authority);
+public sealed record IssuedFile(string Name, DateTimeOffset Expires, string? Authority)
+{
+    /// <summary>From when it is valid.</summary>
+    public DateTimeOffset Issued { get; init; }
+}
 
 /// <summary>Lists the certificates of a cluster, those in kubeconfigs included.</summary>
 public static class CertificateInventory
@@ -25,6 +29,9 @@ public static class CertificateInventory
         using var certificate = X509Certificate2.CreateFromPem(pem);
         var isAuthority = certificate.Subject == certificate.Issuer;
         return new IssuedFile(name, certificate.NotAfter.ToUniversalTime(),
-            isAuthority ? null : certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true));
+            isAuthority ? null : certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true))
+        {
+            Issued = certificate.NotBefore.ToUniversalTime(),
+        };
     }
 }

@@ -15,13 +15,19 @@ public static class ClusterKeys
     /// <summary>In <c>pki</c>: goes with each backup.</summary>
     public const string SealedFile = "keys.sealed";
 
+    /// <summary>In <c>pki</c>: the endpoint and the credentials for backups.</summary>
+    public const string BucketFile = "backup-s3.json";
+
+    /// <summary>In <c>pki</c>: the cluster's settings, which a restore needs before its API server starts.</summary>
+    public const string SettingsFile = "settings.json";
+
     private const byte Format = 1;
     private const int NonceSize = 12, TagSize = 16, HeaderSize = 1 + NonceSize + TagSize;
 
     private static readonly string[] Files =
     [
         "ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "etcd/ca.crt", "etcd/ca.key", "sa.key", "sa.pub",
-        "encryption.yaml", "backup-s3.json", RecoveryKeyFile,
+        "encryption.yaml", BucketFile, SettingsFile, RecoveryKeyFile,
     ];
 
     /// <summary>128 random bits, as text.</summary>

@@ -1,0 +1,94 @@
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
+
+namespace MiniKube.Machinery.Cluster.Lifecycle;
+
+/// <summary>Waits for the processes of one machine. A wait that runs out says what was still wrong.</summary>
+internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, TimeProvider time)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan HintDelay = TimeSpan.FromSeconds(30);
+
+    /// <summary>A process that has ended this often during a wait will not recover.</summary>
+    private const int MaxRestarts = 3;
+
+    /// <summary>Until the API responds through the machine's balancer, and its store has a majority.</summary>
+    public async Task WaitForApiAsync(CancellationToken cancellationToken)
+    {
+        await using var client = cluster.ConnectAsNode();
+        var others = string.Join(", ", ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})"));
+        await UntilAsync("the API", async limit =>
+            (await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null, limit).ConfigureAwait(false)).Status switch
+            {
+                System.Net.HttpStatusCode.OK => null,
+                System.Net.HttpStatusCode.Unauthorized => "it refuses this machine's certificate; see `mk certs check-expiration`",
+                System.Net.HttpStatusCode.Forbidden => throw Removed(),
+                _ => $"it needs a majority of the control plane: {others}",
+            }, cancellationToken, $"it needs a majority of the control plane: {others}").ConfigureAwait(false);
+    }
+
+    /// <summary>Until the Node is Ready. Without a pod network it cannot be, so it only has to exist.</summary>
+    public async Task WaitForNodeAsync(CancellationToken cancellationToken)
+    {
+        await using var client = cluster.ConnectAsNode();
+        var (machine, kubelet) = (cluster.Spec.Machine!, cluster.Process("kubelet"));
+        await UntilAsync($"the node {machine.Name}", async limit =>
+            await client.Resource<Node>().FindAsync(null, machine.Name, limit).ConfigureAwait(false) switch
+            {
+                null => "it has not registered; see `mk logs kubelet`",
+                var node when !machine.HasPodNetwork || ClusterReadiness.IsReady(node, kubelet.ReadRecord()) => null,
+                var node => node.Status?.Conditions?.FirstOrDefault(c => c is { Type: "Ready", Status: not "True" })?.Message
+                    ?? "it has no network for its pods yet; each node needs a /24 of the cluster's --pod-cidr",
+            }, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task WaitForHealthAsync(ClusterProcess process, CancellationToken cancellationToken)
+    {
+        using var http = HealthProbe.CreateClient(TimeSpan.FromSeconds(8));
+        await UntilAsync(process.Name, async limit => !process.IsRunning ? "it is not running"
+            : await HealthProbe.CheckAsync(process.Spec, http, limit).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <param name="check">Returns what is wrong, or null.</param>
+    /// <param name="unreachable">What to say in place of an error of the connection.</param>
+    private async Task UntilAsync(string what, Func<CancellationToken, Task<string?>> check, CancellationToken cancellationToken,
+        string? unreachable = null)
+    {
+        var (begin, isReported) = (time.GetTimestamp(), false);
+        var restarts = cluster.Processes.ToDictionary(p => p, p => p.ReadRecord()?.Restarts ?? 0);
+        while (await ProblemAsync(check, unreachable, cancellationToken).ConfigureAwait(false) is { } problem)
+        {
+            var waited = time.GetElapsedTime(begin);
+            if (waited > cluster.Timeout)
+                throw new ClusterException($"{what} is not ready after {cluster.Timeout.TotalSeconds:0.###}s: {problem}");
+            if (waited > HintDelay && !isReported) progress.Line("…", "waiting", Installation.Hint($"for {what}: {problem}"));
+            isReported = waited > HintDelay;
+            // The machine works without its console, whose port may be taken.
+            if (restarts.FirstOrDefault(r => r.Key.Spec.Kind != ProcessKind.Console
+                && r.Key.ReadRecord()?.Restarts >= r.Value + MaxRestarts).Key is { } failing)
+                throw new ClusterException($"{failing.Name} keeps ending; the end of its log:\n{LogTail.Of(failing.Spec.LogFile, 8)}");
+            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<string?> ProblemAsync(Func<CancellationToken, Task<string?>> check, string? unreachable,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await check(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or StatusException)
+        {
+            return e is StatusException refusal && Departures.IsLockedOut(refusal) && !MachineFolder.IsJoining(cluster.Paths)
+                ? throw Removed()
+                : unreachable ?? e.Message;
+        }
+    }
+
+    private ClusterException Removed() => new($"{cluster.Spec.Machine!.Name} has been removed from its cluster, or is locked out; "
+        + "to use it again, clear it with `mk leave`, and join anew");
+}

@@ -1,0 +1,146 @@
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Lifecycle;
+
+/// <summary>The steps that bring one machine to its planned state. Each does only what is missing. <see cref="RunAsync"/> is their order
+/// for a machine that is a member; <c>mk join</c> has steps of its own between them.</summary>
+public sealed class MachineStarter(LocalCluster cluster, Progress progress, TimeProvider time)
+{
+    private static readonly byte[] ControlPlaneLabel =
+        System.Text.Encoding.UTF8.GetBytes($$$$"""{"metadata": {"labels": {"{{{{MachineAddons.ControlPlaneLabel}}}}": ""}}}""");
+
+    private readonly ClusterPaths _paths = cluster.Paths;
+    private readonly MachineSpec _machine = cluster.Spec.Machine ?? throw new ArgumentException("not a machine", nameof(cluster));
+    private readonly MachineReadiness _readiness = new(cluster, progress, time);
+
+    /// <summary>Starts whatever is not running, and returns when the node is Ready.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        var isFirstStart = !Directory.Exists(_paths.Node(1));
+        await PrepareAsync(cancellationToken).ConfigureAwait(false);
+        await ConfigureAsync(cancellationToken).ConfigureAwait(false);
+        // The other machines may be off, so a member starts all at once. The clients of a new API would only slow it down.
+        await StartAsync("processes", p => !isFirstStart || IsServer(p.Kind), cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(ImportImagesAsync(cancellationToken), WaitForApiAsync(cancellationToken)).ConfigureAwait(false);
+        await RestartUnregisteredKubeletAsync(isFirstStart, cancellationToken).ConfigureAwait(false);
+        if (isFirstStart) await StartAsync("components", _ => true, cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(WaitForNodeAsync(cancellationToken), InstallAddonsAsync(isFirstStart, cancellationToken)).ConfigureAwait(false);
+        if (!_machine.IsControlPlane) return;
+        await EnterControlPlaneAsync(cancellationToken).ConfigureAwait(false);
+        if (isFirstStart && _machine.HasPodNetwork) await WaitForAddonsAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Checks the machine, and installs the packages that it lacks. The state folder is not touched.</summary>
+    /// <exception cref="ClusterException">It cannot be a node.</exception>
+    public Task PrepareAsync(CancellationToken cancellationToken) => LocalMachine.PrepareAsync(cluster, progress, cancellationToken);
+
+    /// <summary>Saves the spec, issues the certificates on the control plane, and writes all configuration files and units.</summary>
+    public async Task ConfigureAsync(CancellationToken cancellationToken)
+    {
+        MachineFolder.Create(cluster);
+        if (_machine.IsControlPlane)
+        {
+            var issued = await new MachineCertificates(cluster.Spec, _paths, time).EnsureAsync(cancellationToken).ConfigureAwait(false);
+            if (issued > 0) progress.Line("✓", "certificates", $"{issued} created");
+            if (ControlPlaneList.Load(_paths).Machines.Count == 0)
+                ControlPlaneList.Empty.With([new(_machine.Name, _machine.Address)]).Save(_paths);
+        }
+
+        await new ConfigurationFiles(cluster, progress, TimeSpan.FromSeconds(5)).WriteAsync(cancellationToken).ConfigureAwait(false);
+        await MachineKernel.PrepareAsync(cluster, cancellationToken).ConfigureAwait(false);
+        if (cluster.Spec.ConsolePort != 0 && !File.Exists(_paths.ConsoleToken)) Hosting.Tls.PemFiles.WritePrivate(_paths.ConsoleToken, "");
+        if (cluster.User is { } user) await user.ShareAsync(_paths, cancellationToken).ConfigureAwait(false);
+        if (_machine.HasSystemd)
+            await new SystemdUnits(_paths).InstallAsync(cluster.Processes.Select(p => p.Spec), cancellationToken).ConfigureAwait(false);
+    }
+
+    public Task StartAsync(string step, Func<ProcessSpec, bool> includes, CancellationToken cancellationToken) =>
+        progress.StepAsync(step, async () =>
+        {
+            var started = 0;
+            foreach (var process in cluster.Processes.Where(p => includes(p.Spec)))
+                if (await process.StartAsync(cancellationToken).ConfigureAwait(false)) started++;
+            return started;
+        }, started => started == 0 ? "all are running" : $"{started} started");
+
+    public Task ImportImagesAsync(CancellationToken cancellationToken) => progress.StepAsync("images", async () =>
+    {
+        var local = LocalImages.EnsureAsync(_paths.Images, cancellationToken);
+        var addons = await ProgramImage.OfAddonsAsync(_paths.Binaries, cancellationToken).ConfigureAwait(false);
+        var link = new FileInfo(MachineAddons.RuntimeLink(_paths));
+        if (link.LinkTarget != addons.DotnetRoot)
+        {
+            link.Delete();
+            link.CreateAsSymbolicLink(addons.DotnetRoot);
+        }
+
+        var socket = _paths.ContainerdSocket(1);
+        string[] archives = [addons.EnsureArchive(_paths.Images), await local.ConfigureAwait(false)];
+        var isNew = await NodeImages.ImportAsync(socket, archives, time, cancellationToken).ConfigureAwait(false);
+        await NodeImages.TagAsync(socket, addons.Name, MachineAddons.Image, cancellationToken).ConfigureAwait(false);
+        return isNew;
+    }, isNew => isNew ? "pause, busybox, the example's web server and the add-ons are available" : null);
+
+    public Task WaitForApiAsync(CancellationToken cancellationToken) =>
+        progress.StepAsync("API", () => _readiness.WaitForApiAsync(cancellationToken), "responds through this machine's balancer");
+
+    /// <summary>Also waits for the proxy: a node is Ready without it, but no Service works there.</summary>
+    public Task WaitForNodeAsync(CancellationToken cancellationToken) => progress.StepAsync("node", async () =>
+    {
+        await _readiness.WaitForNodeAsync(cancellationToken).ConfigureAwait(false);
+        await WaitForHealthAsync(cluster.Process("proxy"), cancellationToken).ConfigureAwait(false);
+    }, _machine.HasPodNetwork ? $"{_machine.Name} is Ready" : $"{_machine.Name} is registered, and will be Ready with a CNI plugin");
+
+    public Task WaitForHealthAsync(ClusterProcess process, CancellationToken cancellationToken) =>
+        _readiness.WaitForHealthAsync(process, cancellationToken);
+
+    /// <summary>Has the balancers of all machines use this one. A kubelet may not give its node the label itself.</summary>
+    public async Task EnterControlPlaneAsync(CancellationToken cancellationToken)
+    {
+        await using var admin = cluster.Connect();
+        await admin.Resource<Node>().PatchAsync(null, _machine.Name, PatchKind.Merge, ControlPlaneLabel, null, cancellationToken)
+            .ConfigureAwait(false);
+        await ClusterRecord.EnterAsync(admin, cluster.Spec, _paths, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Applies the manifests, unless this is a worker, or a newer version has applied its own.</summary>
+    public async Task InstallAddonsAsync(bool isFirstStart, CancellationToken cancellationToken)
+    {
+        if (!_machine.IsControlPlane) return;
+        await using var admin = cluster.Connect();
+        if (!isFirstStart && await ClusterRecord.FindAsync(admin, cancellationToken).ConfigureAwait(false) is { } record
+            && record.Settings.CompareVersion(_machine.Version) < 0) return;
+        foreach (var text in await MachineAddons.Installer(cluster, admin, time).ApplyAsync(cancellationToken).ConfigureAwait(false))
+            progress.Line("!", "add-ons", text);
+    }
+
+    private static bool IsServer(ProcessKind kind) =>
+        kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.LoadBalancer or ProcessKind.Containerd;
+
+    /// <summary>A kubelet registers only when it starts, and its Node may have been deleted, or lost in a restore.</summary>
+    private async Task RestartUnregisteredKubeletAsync(bool isFirstStart, CancellationToken cancellationToken)
+    {
+        var kubelet = cluster.Process("kubelet");
+        if (isFirstStart || time.GetUtcNow() - kubelet.ReadRecord()?.StartedAt < progress.Elapsed) return;
+        await using var client = cluster.ConnectAsNode();
+        if (await client.Resource<Node>().FindAsync(null, _machine.Name, cancellationToken).ConfigureAwait(false) is not null) return;
+        await kubelet.StopAsync(cancellationToken).ConfigureAwait(false);
+        await kubelet.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task WaitForAddonsAsync(CancellationToken cancellationToken)
+    {
+        await using var admin = cluster.Connect();
+        var installer = MachineAddons.Installer(cluster, admin, time);
+        var missing = await progress.StepAsync("add-ons", () => installer.WaitAsync(cancellationToken),
+            left => left.Count == 0 ? "ready" : null).ConfigureAwait(false);
+        foreach (var text in missing) progress.Line("!", "add-ons", text);
+    }
+}

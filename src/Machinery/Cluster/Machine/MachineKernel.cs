@@ -1,0 +1,43 @@
+using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Machine;
+
+/// <summary>What a machine of <c>mk init</c> or <c>mk join</c> needs in its kernel. A reboot undoes all of it.</summary>
+public static class MachineKernel
+{
+    private const string UnifiedControllers = "/sys/fs/cgroup/unified/cgroup.controllers";
+
+    /// <summary>Volumes that a pod mounts reach the node only below a shared mount. crun refuses to run if it sees controllers in both
+    /// versions of cgroups, so the list of version 2 is hidden if it has any.</summary>
+    private const string Mounts = """
+        mount --make-shared "$(findmnt --first-only --noheadings --output TARGET --target "$1")" || exit
+        ! grep -qs . "$2" || mount --bind /dev/null "$2"
+        """;
+
+    /// <summary>All that the processes need before they start after a reboot. It installs nothing.</summary>
+    public static async Task PrepareBootAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
+    {
+        await LocalMachine.PrepareKernelAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
+        await PrepareAsync(cluster, cancellationToken).ConfigureAwait(false);
+    }
+
+    internal static async Task PrepareAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    {
+        // The file of faults outlives them.
+        await cluster.Faults.HealAsync(null, cancellationToken).ConfigureAwait(false);
+        (await Tool.RunAsync("sh", ["-c", Mounts, "mounts", cluster.Paths.Root, UnifiedControllers], cancellationToken: cancellationToken)
+            .ConfigureAwait(false)).Require();
+        await MachineFirewall.OpenAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Removes the proxy's rules and routes, and closes the firewall again.</summary>
+    internal static async Task ReleaseAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    {
+        var proxy = cluster.Process("proxy").Spec;
+        await Tool.RunAsync(proxy.FileName, [.. proxy.Arguments, "--cleanup"], cancellationToken: cancellationToken).ConfigureAwait(false);
+        await MachineFirewall.CloseAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
+        await Tool.RunAsync("sh", ["-c", """[ ! -c "$0" ] || umount "$0" """, UnifiedControllers], cancellationToken: cancellationToken)
+            .ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,39 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using MiniKube.Machinery.Cluster.Network;
+
+namespace MiniKube.Machinery.Cluster.Machine;
+
+/// <summary>What only a machine of <c>mk init</c> or <c>mk join</c> has to have: its address, and name servers that pods can reach.
+/// </summary>
+public static class MemberChecks
+{
+    /// <summary>The servers behind systemd-resolved.</summary>
+    private const string ResolvedFile = "/run/systemd/resolve/resolv.conf";
+
+    /// <summary>The file that pods get in place of <c>/etc/resolv.conf</c>; null if that will do, or there is no better one.</summary>
+    public static string? FindResolvConf() => NameServers.Read().NeedResolver && File.Exists(ResolvedFile) ? ResolvedFile : null;
+
+    internal static async Task<IEnumerable<MachineProblem>> FindAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    {
+        var machine = cluster.Spec.Machine!;
+        var isNew = !File.Exists(cluster.Paths.SpecFile);
+        List<MachineProblem> problems = [];
+        if (!OwnAddresses().Contains(IPAddress.Parse(machine.Address)))
+            problems.Add(new(true, $"this machine does not have the address {machine.Address}", "The other machines look for it there.",
+                isNew ? "name one of its addresses with --address" : "give it that address again, and make it a fixed one"));
+        // The routes of a member include those of its own pod network.
+        if (!isNew) return problems;
+        MachineNetwork.CheckPool(machine.LoadBalancerPool);
+        var overlaps = NetworkChecks.Overlaps(cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
+            isNew);
+        problems.AddRange(overlaps.Select(p => p with { Fix = $"remove the other network, or create the cluster anew and {p.Fix}" }));
+        if (machine.ResolvConf is null && !NameServers.Read().Addresses.Any(NameServers.IsReachableFromPods))
+            problems.Add(new(false, "the name servers of this machine listen only on its loopback address",
+                "Pods cannot resolve names outside the cluster.", "give --resolv-conf a file that names other servers"));
+        return problems;
+    }
+
+    private static IEnumerable<IPAddress> OwnAddresses() =>
+        NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().UnicastAddresses).Select(a => a.Address);
+}

@@ -1,0 +1,66 @@
+using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Machinery.Cluster.Pki;
+
+/// <summary>Keeps the certificates of one machine valid. On the control plane it has the keys of the authorities, and issues them itself,
+/// also when they have expired while it was off. A worker asks the cluster.</summary>
+public sealed class MachineCertificates(ClusterSpec spec, ClusterPaths paths, TimeProvider time)
+{
+    private readonly MachineSpec _machine = spec.Machine ?? throw new ArgumentException("not a machine", nameof(spec));
+
+    /// <summary>Whether a certificate has less than a third of its lifetime left. One that ends with its authority cannot be extended.
+    /// </summary>
+    public bool IsDue()
+    {
+        using var authority = X509Certificate2.CreateFromPem(File.ReadAllText(paths.PkiFile("ca.crt")));
+        var now = time.GetUtcNow().UtcDateTime;
+        return CertificateInventory.Read(paths).Any(c => c.Authority is not null && c.Expires < authority.NotAfter.ToUniversalTime()
+            && (now < c.Issued || c.Expires - now < (c.Expires - c.Issued) / 3));
+    }
+
+    /// <summary>For the control plane: issues what is missing or due, and what lacks a name of <see cref="MachineSpec.TlsSans"/>.</summary>
+    /// <returns>How many certificates were issued.</returns>
+    public async Task<int> EnsureAsync(CancellationToken cancellationToken)
+    {
+        using var _ = await FileLock.TakeAsync(Path.Combine(paths.Run, "certificates.lock"), time, cancellationToken).ConfigureAwait(false);
+        var (pki, plan) = (new ClusterPki(paths, time), PkiPlan.Local(spec));
+        var issued = pki.Ensure(plan);
+        if (IsDue() || !HasAllNames(plan)) issued = pki.Renew(plan);
+        var (file, settings) = (paths.PkiFile(ClusterKeys.SettingsFile), ClusterSettings.Of(spec, paths).ToJson());
+        if (RegularFiles.ReadEnd(file) != settings) PemFiles.WritePrivate(file, settings);
+        ClusterKeys.EnsureSealed(paths);
+        return issued;
+    }
+
+    /// <summary>For the control plane: saves further names for the API server, and issues its certificate with them.</summary>
+    public Task AddNamesAsync(IEnumerable<string> names, CancellationToken cancellationToken)
+    {
+        var changed = spec.On(_machine with { TlsSans = [.. _machine.TlsSans.Union(names)] });
+        changed.Validate();
+        changed.Save(paths);
+        return new MachineCertificates(changed, paths, time).EnsureAsync(cancellationToken);
+    }
+
+    /// <summary>Renews what is due.</summary>
+    /// <param name="node">A client with the node's identity.</param>
+    /// <returns>Whether anything was.</returns>
+    public async Task<bool> RenewDueAsync(KubeClient node, CancellationToken cancellationToken)
+    {
+        if (_machine.IsControlPlane) return await EnsureAsync(cancellationToken).ConfigureAwait(false) > 0;
+        if (!IsDue()) return false;
+        await new NodeCredentials(_machine, paths, time).RenewAsync(node, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    private bool HasAllNames(PkiPlan plan)
+    {
+        using var server = X509Certificate2.CreateFromPem(File.ReadAllText(paths.PkiFile("apiserver.crt")));
+        var names = server.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(e => e.EnumerateDnsNames().Concat(e.EnumerateIPAddresses().Select(a => a.ToString())));
+        return !plan.ApiServerNames.Except(names).Any();
+    }
+}

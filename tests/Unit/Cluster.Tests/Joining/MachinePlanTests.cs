@@ -1,0 +1,106 @@
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Network;
+
+namespace MiniKube.Cluster.Tests.Joining;
+
+public sealed class MachinePlanTests
+{
+    private static readonly ClusterPaths Paths = new("/state");
+    private static readonly MachineSpec Worker = new() { Name = "w", Address = "192.0.2.9" };
+
+    [Fact]
+    public void A_worker_has_no_server_and_no_address_of_the_store()
+    {
+        var processes = Processes(Worker);
+
+        Assert.Equal(["containerd-w", "haproxy-w", "agent-w", "kubelet-w", "proxy-w"], processes.Select(p => p.Name));
+        Assert.DoesNotContain(processes.SelectMany(p => p.Arguments), flag => flag.Contains("etcd", StringComparison.Ordinal));
+        Assert.All(processes, p => Assert.Equal((null, null), (p.NetworkNamespace, p.Unit)));
+    }
+
+    [Fact]
+    public void A_member_that_joins_advertises_its_address_and_names_the_others()
+    {
+        var processes = Processes(Worker with { IsControlPlane = true, Supervisor = "systemd", InitialCluster = "a=x,store-w=y" });
+
+        Assert.Superset(new HashSet<string>
+        {
+            "--initial-cluster=a=x,store-w=y", "--initial-cluster-state=existing", "--advertise-client-urls=https://192.0.2.9:2379",
+        }, processes.Single(p => p.Name == "store-w").Arguments.ToHashSet());
+        Assert.Contains("--cgroup-driver=systemd", processes.Single(p => p.Name == "kubelet-w").Arguments);
+        Assert.All(processes, p => Assert.StartsWith("mk-", p.Unit, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("Upper", "192.0.2.9", "auto", "--name")]
+    [InlineData("kubernetes", "192.0.2.9", "auto", "--name")]
+    [InlineData("w", "192.0.2", "auto", "--address")]
+    [InlineData("w", "10.96.0.7", "auto", "--service-cidr")]
+    [InlineData("w", "192.0.2.9", "flannel", "--pod-network")]
+    public void Bad_settings_name_their_flag(string name, string address, string podNetwork, string flag)
+    {
+        var spec = new ClusterSpec().On(new MachineSpec { Name = name, Address = address, PodNetwork = podNetwork });
+
+        Assert.Contains(flag, Assert.Throws<ClusterException>(spec.Validate).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_machine_keeps_its_server_in_the_balancer_when_others_come_and_go()
+    {
+        ControlPlaneMachine a = new("a", "192.0.2.1"), b = new("b", "192.0.2.2"), c = new("c", "192.0.2.3");
+        var list = ControlPlaneList.Empty.With([a, b]).With([b]);
+        Assert.Contains("set server apiservers/apiserver-1 state maint", MachineBalancer.Commands(list));
+
+        list = list.With([b, c]);
+        Assert.Equal([c, b], list.Machines);
+        Assert.Contains("set server apiservers/apiserver-1 addr 192.0.2.3", MachineBalancer.Commands(list));
+        Assert.Contains("server apiserver-2 192.0.2.2:6443 ", MachineBalancer.Config(list, Paths), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("192.0.2.240/28", "192.0.2.240/28")]
+    [InlineData("192.0.2.7", "192.0.2.7/32")]
+    [InlineData("192.0.2.239-192.0.2.250", "192.0.2.239/32 192.0.2.240/29 192.0.2.248/31 192.0.2.250/32")]
+    [InlineData("192.0.2.9-192.0.2.8", null)]
+    [InlineData("192.0.2.241/28", null)]
+    [InlineData("10.0.0.0/8", null)]
+    [InlineData("192.0.2.240-250", null)]
+    public void A_pool_becomes_networks_with_exactly_its_addresses(string pool, string? networks)
+    {
+        if (networks is null) Assert.Throws<ClusterException>(() => AddressPools.Networks(pool));
+        else Assert.Equal(networks.Split(' '), AddressPools.Networks(pool));
+    }
+
+    [Theory]
+    [InlineData("0.2.9+abc", 0)]
+    [InlineData("0.1.7", -1)]
+    [InlineData("0.10.0", 1)]
+    public void Patch_releases_count_as_the_same_version(string version, int order)
+    {
+        var settings = ClusterSettings.Parse(ClusterSettings.Of(new ClusterSpec().On(Worker with { Version = "0.2.0" }), Paths).ToJson());
+
+        Assert.Equal(order, Math.Sign(settings.CompareVersion(version)));
+    }
+
+    [Fact]
+    public void DNS_runs_on_every_machine_of_the_control_plane_and_other_add_ons_leave_a_dead_one_early()
+    {
+        var image = new ProgramImage("image", "/dotnet", []);
+        var objects = AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, "/volumes")).Select(MachineAddons.Adapt)
+            .ToLookup(item => (string?)item["kind"]);
+
+        var dns = objects["DaemonSet"].Select(ApiJson.FromDocument<DaemonSet>).Single(set => set.Name == "mk-dns");
+        Assert.Equal([MachineAddons.ControlPlaneLabel], dns.Spec!.Template!.Spec!.NodeSelector!.Keys);
+        Assert.NotEmpty(objects["Deployment"]);
+        Assert.All(objects["Deployment"].Select(ApiJson.FromDocument<Deployment>), deployment =>
+            Assert.Contains(deployment.Spec!.Template!.Spec!.Tolerations!, t => t.Key == "node.kubernetes.io/unreachable"));
+    }
+
+    private static List<Machinery.Cluster.Processes.ProcessSpec> Processes(MachineSpec machine) =>
+        [.. new LocalCluster(new ClusterSpec().On(machine), Paths, TimeProvider.System).Processes.Select(p => p.Spec)];
+}
