@@ -4,6 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Agent.Membership;
 
 namespace MiniKube.Node.Agent;
 
@@ -16,10 +17,16 @@ internal static class AgentProcess
         if (ClusterSpec.Load(paths) is not { Machine: not null } spec)
             throw new FlagException($"--state: {paths.Root} is not the state folder of `mk init` or `mk join`");
         var cluster = new LocalCluster(spec, paths, time);
-        await using var node = cluster.ConnectAsNode(new KubeClientOptions { UserAgent = "mk-agent", LoggerFactory = logs });
-        var informers = new InformerFactory(node, logs, time);
-        await new LoopGroup(time)
+        var (log, settings) = (logs.CreateLogger("agent"), new KubeClientOptions { UserAgent = "mk-agent", LoggerFactory = logs });
+        await using var client = spec.Machine.IsControlPlane
+            ? KubeClient.FromKubeConfig(paths.AdminKubeconfig, settings)
+            : cluster.ConnectAsNode(settings);
+        var informers = new InformerFactory(client, logs, time);
+        var loops = new LoopGroup(time)
             .Add("informers", informers.RunAsync)
-            .RunAsync(cancellationToken);
+            .Add("control plane", new ClusterFollower(paths, informers, time, log).RunAsync)
+            .Add("upkeep", new MachineUpkeep(paths, client, time, log).RunAsync);
+        if (spec.Machine.IsControlPlane) loops.Add("membership", new MembershipController(client, informers, time, log).RunAsync);
+        await loops.RunAsync(cancellationToken);
     }
 }
