@@ -84,9 +84,9 @@ run_tool() { # project folder, program, arguments
   run "$here/artifacts/bin/$program" "$@"
 }
 
-case "${1:-} ${2:-}" in "drill run" | "certs renew") require_root "$@" ;; esac
+case "${1:-} ${2:-}" in "drill run" | "certs renew" | "token create") require_root "$@" ;; esac
 case "${1:-}" in
-  up | down | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
+  up | down | init | join | leave | upgrade | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
   test)
     require_dotnet
     run "$here/tests/run" "${@:2}"

@@ -3,6 +3,7 @@ using System.Globalization;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
 
@@ -50,6 +51,12 @@ public static class CertsCommand
             var period = ShortDuration.Parse(result.GetValue(validity)!);
             if (period <= TimeSpan.Zero) throw new CommandException("--validity must be more than 0");
             var progress = new Progress(Console.Error, time);
+            if (cluster.Spec.Machine is { IsControlPlane: false } worker)
+            {
+                await RenewWorkerAsync(cluster, worker, period, time, cancellationToken);
+                return;
+            }
+
             var pki = new ClusterPki(cluster.Paths, time, progress) { Validity = period };
             var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
             if (await SudoUser.FindAsync(cancellationToken) is { } user)
@@ -58,6 +65,16 @@ public static class CertsCommand
             if (pki.HasSkippedNode) throw new CommandException("some nodes still have their old certificates");
         });
         return command;
+    }
+
+    private static async Task RenewWorkerAsync(LocalCluster cluster, MachineSpec worker, TimeSpan validity, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        if (validity < TimeSpan.FromMinutes(10) || validity > TimeSpan.FromDays(365))
+            throw new CommandException("on a worker, --validity must be between 10m and 8760h, because the cluster signs its certificates");
+        await using var node = cluster.ConnectAsNode();
+        await new NodeCredentials(worker, cluster.Paths, time) { Validity = validity }.RenewAsync(node, cancellationToken);
+        await Console.Out.WriteLineAsync("3 certificates renewed");
     }
 
     private static string Date(DateTimeOffset date) => date.ToString("MMM dd, yyyy HH:mm 'UTC'", CultureInfo.InvariantCulture);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Machines;
 using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Cli.Mk.Commands.Verbs;
@@ -14,6 +15,13 @@ public static class CommandTree
         {
             UpCommand.Build(time),
             DownCommand.Build(time),
+            InitCommand.Build(time),
+            JoinCommand.Build(time),
+            LeaveCommand.Build(time),
+            TokenCommand.Build(time),
+            KubeconfigCommand.Build(time),
+            UpgradeCommand.Build(time),
+            UpgradeCommand.Prepare(time),
             StatusCommand.Build(time),
             DoctorCommand.Build(time),
             DrillCommand.Build(time),

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -18,9 +20,9 @@ public static class DownCommand
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             var progress = new Progress(Console.Error, time);
-            var limit = timeout.Read(result);
-            await cluster.StopAsync((socket, token) => RemovePodsAsync(socket, limit, progress, token), progress, cancellationToken);
+            await StopAsync(cluster, timeout.Read(result), progress, cancellationToken);
             if (!result.GetValue(wipe)) return 0;
+            if (cluster.Spec.Machine is { } machine) await ForgetMachineAsync(machine, cluster.Paths, progress, cancellationToken);
             if (await SudoUser.FindAsync(cancellationToken) is { } user)
                 await new UserKubeconfig(user, cluster.Paths, progress).RemoveAsync(cancellationToken);
             cluster.Paths.Delete();
@@ -28,6 +30,19 @@ public static class DownCommand
             return 0;
         });
         return command;
+    }
+
+    /// <param name="timeout">For each call to a container runtime.</param>
+    internal static Task StopAsync(LocalCluster cluster, TimeSpan timeout, Progress progress, CancellationToken cancellationToken) =>
+        cluster.StopAsync((socket, token) => RemovePodsAsync(socket, timeout, progress, token), progress, cancellationToken);
+
+    private static async Task ForgetMachineAsync(MachineSpec machine, ClusterPaths paths, Progress progress,
+        CancellationToken cancellationToken)
+    {
+        if (machine.HasSystemd) await new SystemdUnits(paths).RemoveAsync(cancellationToken);
+        if (ControlPlaneList.Load(paths).Machines.Any(m => m.Name != machine.Name))
+            progress.Line("!", "cluster",
+                $"if it goes on, remove this machine from it: run `sudo mk leave {machine.Name}` on its control plane");
     }
 
     private static async Task<int> RemovePodsAsync(string socket, TimeSpan timeout, Progress progress, CancellationToken cancellationToken)

@@ -19,6 +19,9 @@ internal sealed class NetworkOptions
 
     public IEnumerable<Option> All => [_nodes, _pods, _services, _mirrors];
 
+    /// <summary>Those of <c>mk init</c>, whose nodes have the addresses of their machines.</summary>
+    public IEnumerable<Option> OfMachines => [_pods, _services, _mirrors];
+
     /// <summary>The flags of the networks that the user has chosen.</summary>
     public IReadOnlyCollection<string> Given(ParseResult result) =>
         [.. new[] { _nodes, _pods, _services }.Where(option => result.GetValue(option) is not null).Select(option => option.Name)];

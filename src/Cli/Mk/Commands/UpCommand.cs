@@ -54,6 +54,12 @@ public sealed class UpCommand
         var progress = new Progress(Console.Error, time);
         var paths = ClusterPaths.From(result.GetValue(_state));
         var saved = ClusterSpec.Load(paths);
+        if (saved is { Machine: not null })
+        {
+            await StartMachineAsync(result, saved, paths, progress, time, cancellationToken);
+            return;
+        }
+
         var spec = await LocalMachine.AdaptAsync(StoreGrowth.Plan(Apply(result, Defaults(result, saved)), saved),
             saved is null ? _networks.Given(result) : null, cancellationToken);
         var user = await SudoUser.FindAsync(cancellationToken);
@@ -66,6 +72,18 @@ public sealed class UpCommand
             + UpHints.Text(cluster, context, program => Programs.Find(program) is not null));
         if (ConsoleProcess.Url(cluster.Spec, paths) is { } url)
             await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");
+    }
+
+    private async Task StartMachineAsync(ParseResult result, ClusterSpec spec, ClusterPaths paths, Progress progress, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        if (result.CommandResult.Command.Options.Except([_timeout, _state]).FirstOrDefault(o => result.GetResult(o) is { Implicit: false })
+            is { } given)
+            throw new CommandException($"{given.Name} does not apply, because this machine is in a cluster of mk init; "
+                + "add machines with `mk join`, and change settings with `mk init`");
+        var cluster =
+            new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = await SudoUser.FindAsync(cancellationToken) };
+        await Machines.UpgradeCommand.StartAsync(new Machines.Member(cluster, time), progress, cancellationToken);
     }
 
     /// <summary>In the layout of kubeadm, the node of each new store also gets the other processes of the control plane.</summary>

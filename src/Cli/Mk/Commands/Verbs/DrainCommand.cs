@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -45,12 +46,24 @@ public sealed class DrainCommand(TimeProvider time)
     public static Command Build(TimeProvider time)
     {
         var drain = new DrainCommand(time);
+        return new Connection().Verb(Define(drain), drain.RunAsync);
+    }
+
+    /// <summary>Runs <c>mk drain</c> with these words, on a connection that stays open.</summary>
+    internal static Task RunAsync(KubeClient client, string[] words, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var drain = new DrainCommand(time);
+        return drain.RunAsync(new ApiSession(client, "default"), Define(drain).Parse(words), cancellationToken);
+    }
+
+    private static Command Define(DrainCommand drain)
+    {
         var command = new Command("drain", "Drain node in preparation for maintenance")
         {
             drain._node, drain._ignoreDaemonSets, drain._deleteEmptyDir, drain._force, drain._timeout, drain._grace, drain._disableEviction,
         };
         drain._dryRun.AddTo(command);
-        return new Connection().Verb(command, drain.RunAsync);
+        return command;
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -103,11 +116,24 @@ public sealed class DrainCommand(TimeProvider time)
         foreach (var pod in list.Items.Where(p => !p.Annotations.ContainsKey(MirrorPod.Annotation)))
         {
             var isOrphan = pod.ControllerRef is { Kind: "DaemonSet" } owner && (NameRules.Dns1123Subdomain(owner.Name ?? "") is not null
-                || await TryGetAsync<DaemonSet>(session, ApiPath.Of<DaemonSet>(pod.Namespace, owner.Name), cancellationToken) is null);
+                || await IsMissingAsync(session, ApiPath.Of<DaemonSet>(pod.Namespace, owner.Name), cancellationToken));
             pods.Add(isOrphan ? pod with { Metadata = pod.Metadata! with { OwnerReferences = null } } : pod);
         }
 
         return pods;
+    }
+
+    /// <summary>A node that drains itself may not read DaemonSets.</summary>
+    private static async Task<bool> IsMissingAsync(ApiSession session, string daemonSet, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryGetAsync<DaemonSet>(session, daemonSet, cancellationToken) is null;
+        }
+        catch (StatusException e) when (e.IsForbidden)
+        {
+            return false;
+        }
     }
 
     private static bool IsFinished(Pod pod) => pod.IsTerminal;
@@ -172,7 +198,9 @@ public sealed class DrainCommand(TimeProvider time)
         }
 
         if (_dryRun.IsServer(arguments)) return;
-        while (await TryGetAsync<Pod>(session, path, cancellationToken) is { } left && left.Uid == pod.Uid)
+        // A node that drains itself may list only its own pods, and gets no answer about one that is gone.
+        var onNode = $"{ApiPath.Of<Pod>(ns)}?fieldSelector={Uri.EscapeDataString($"spec.nodeName={pod.Spec?.NodeName},metadata.name={name}")}";
+        while ((await session.GetAsync<PodList>(onNode, cancellationToken)).Items.Any(left => left.Uid == pod.Uid))
             await Task.Delay(TimeSpan.FromMilliseconds(300), time, cancellationToken);
         await Console.Out.WriteLineAsync($"pod/{name} evicted");
     }

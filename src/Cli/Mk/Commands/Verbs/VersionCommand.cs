@@ -56,7 +56,7 @@ public static class VersionCommand
         ["platform"] = $"linux/{System.Runtime.InteropServices.RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
     };
 
-    private static string OwnVersion() =>
+    internal static string OwnVersion() =>
         "v" + typeof(VersionCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 
     /// <summary>Empty if it is unknown. It is in a file, so that a new commit compiles nothing.</summary>

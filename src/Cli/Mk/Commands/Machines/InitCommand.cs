@@ -1,0 +1,138 @@
+using System.CommandLine;
+using System.Net.Sockets;
+using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary><c>mk init</c>. On a machine that is already in the control plane, it changes the settings of the cluster.</summary>
+internal sealed class InitCommand(TimeProvider time)
+{
+    private readonly MachineOptions _machine = new();
+    private readonly NetworkOptions _networks = new();
+    private readonly BackupOptions _backups = new();
+    private readonly Option<string?> _podNetwork = new("--pod-network")
+    {
+        Description =
+            "auto (default): direct routes on a shared link, else VXLAN; vxlan: always that; none: another CNI plugin provides it",
+        HelpName = "NAME",
+    };
+    private readonly Option<string[]> _pool = new("--load-balancer-pool")
+    {
+        Description = "free addresses for Services of type LoadBalancer, such as 192.168.1.240-192.168.1.250; can be repeated",
+        HelpName = "CIDR|RANGE",
+    };
+    private readonly Option<string?> _proxyMode =
+        new("--proxy-mode") { Description = "packet filter for Services: iptables (default) or nftables", HelpName = "NAME" };
+    private readonly MachineRestore _restore = new();
+
+    public static Command Build(TimeProvider time)
+    {
+        var init = new InitCommand(time);
+        var command = new RepairingCommand("init", "Make this machine a cluster that others can join");
+        Option[] options =
+        [
+            .. init._machine.All, .. init._networks.OfMachines, init._podNetwork, init._pool, init._proxyMode, .. init._backups.All,
+            .. init._restore.All,
+        ];
+        foreach (var option in options) command.Options.Add(option);
+        command.SetAction(init.RunAsync);
+        return command;
+    }
+
+    private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        using var _ = Member.Lock();
+        var (progress, paths) = (new Progress(Console.Error, time), ClusterPaths.From(result.GetValue(_machine.State)));
+        var saved = Member.Find(paths, time)?.RequireControlPlane();
+        if (MachineFolder.IsJoining(paths))
+            throw new CommandException("a join or a restore was interrupted on this machine; undo a join with `mk leave`, "
+                + "and a restore with `mk down --wipe`");
+        var isRestore = _restore.IsGiven(result, saved);
+        Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode];
+        if (isRestore && Array.Find(fixedByBackup, option => result.GetResult(option) is not null) is { } given)
+            throw new CommandException($"{given.Name} cannot be combined with --restore: the cluster keeps what it had");
+        var spec = saved is null ? await NewAsync(result, paths, cancellationToken) : Change(result, saved.Cluster.Spec);
+        var member = new Member(new LocalCluster(spec, paths, time)
+        {
+            Timeout = _machine.Timeout(result),
+            User = await SudoUser.FindAsync(cancellationToken),
+        }, time);
+        var bucket = await _backups.CheckAsync(result, paths, mustBeEmpty: saved is null && !isRestore, cancellationToken);
+        member = saved is null ? await CreateAsync(result, member, bucket, progress, cancellationToken)
+            : await ChangeAsync(result, member.With(saved.Cluster.Spec), bucket, progress, cancellationToken);
+        await Console.Out.WriteLineAsync(await JoinHints.OfInitAsync(member, progress, time, cancellationToken));
+    }
+
+    private async Task<ClusterSpec> NewAsync(ParseResult result, ClusterPaths paths, CancellationToken cancellationToken)
+    {
+        MachineFolder.RequireUnused(paths);
+        var spec = Apply(result, _machine.New(result, isControlPlane: true, DefaultRoute.SourceAddress(AddressFamily.InterNetwork)));
+        return await LocalMachine.AdaptAsync(spec, _networks.Given(result), cancellationToken);
+    }
+
+    private ClusterSpec Apply(ParseResult result, ClusterSpec spec)
+    {
+        spec = _networks.Apply(result, _machine.Apply(result, spec)) with { ProxyMode = result.GetValue(_proxyMode) ?? spec.ProxyMode };
+        var machine = spec.Machine!;
+        return spec.On(machine with
+        {
+            PodNetwork = result.GetValue(_podNetwork) ?? machine.PodNetwork,
+            LoadBalancerPool = result.GetValue(_pool) is [_, ..] pools
+                ? [.. pools.SelectMany(list => list.Split(',')).SelectMany(AddressPools.Networks).Distinct()]
+                : machine.LoadBalancerPool,
+            Backups = _backups.Apply(result, machine.Backups),
+        });
+    }
+
+    private ClusterSpec Change(ParseResult result, ClusterSpec saved)
+    {
+        var spec = Apply(result, saved);
+        MachineOptions.RequireSame(result, _podNetwork, saved.Machine!.PodNetwork);
+        return (spec.PodCidr, spec.ServiceCidr) == (saved.PodCidr, saved.ServiceCidr) ? spec
+            : throw new CommandException($"the networks of pods ({saved.PodCidr}) and Services ({saved.ServiceCidr}) cannot be changed");
+    }
+
+    private async Task<Member> CreateAsync(ParseResult result, Member member, BucketAccess? bucket, Progress progress,
+        CancellationToken cancellationToken)
+    {
+        await new MachineStarter(member.Cluster, progress, time).PrepareAsync(cancellationToken);
+        if (_restore.IsGiven(result, null))
+        {
+            member = await _restore.RunAsync(result, _backups, member, bucket, progress, time, cancellationToken);
+        }
+        else
+        {
+            MachineFolder.Create(member.Cluster);
+            bucket?.Save(member.Paths);
+        }
+
+        await member.Cluster.StartAsync(progress, cancellationToken);
+        return member;
+    }
+
+    /// <summary>Starts the machine as it is, and then applies the options to the cluster's settings, which may be newer than its own.
+    /// </summary>
+    private async Task<Member> ChangeAsync(ParseResult result, Member member, BucketAccess? bucket, Progress progress,
+        CancellationToken cancellationToken)
+    {
+        await member.Cluster.StartAsync(progress, cancellationToken);
+        await using var admin = member.Cluster.Connect();
+        var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
+        var changed = member.With(Change(result, record.Settings.ApplyTo(member.Cluster.Spec)));
+        MachineNetwork.CheckPool(changed.Machine.LoadBalancerPool);
+        var settings = ClusterSettings.Of(changed.Cluster.Spec, member.Paths) with { Version = record.Settings.Version };
+        bucket?.Save(member.Paths);
+        await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
+        var restarted = await new MachineUpgrade(member, changed, progress, time).RunAsync(isNewPackage: false, cancellationToken);
+        if (restarted > 0 || bucket is not null)
+            progress.Line("!", "settings", Installation.Hint(bucket is null ? "the other machines take them over with `mk upgrade`"
+                : "give the other machines of the control plane the same options, because the bucket's credentials stay on this one"));
+        return changed;
+    }
+}

@@ -1,0 +1,63 @@
+using System.CommandLine;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary><c>mk kubeconfig</c>.</summary>
+internal static class KubeconfigCommand
+{
+    public static Command Build(TimeProvider time)
+    {
+        var server = new Option<string?>("--server")
+        {
+            Description = "where the other computer reaches the API, such as a name of --tls-san (default: this machine's address)",
+            HelpName = "HOST[:PORT]",
+        };
+        var state = StateOption.Create();
+        var command = new Command("kubeconfig", "Print an administrator's kubeconfig that works on another computer") { server, state };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            var member = Member.Open(result, state, time).RequireControlPlane();
+            var url = ClusterDiscovery.ParseServer(result.GetValue(server) ?? member.Machine.Address);
+            var pem = await File.ReadAllTextAsync(member.Paths.PkiFile("apiserver.crt"), cancellationToken);
+            using var certificate = X509Certificate2.CreateFromPem(pem);
+            await Console.Out.WriteAsync(Text(await File.ReadAllTextAsync(member.Paths.AdminKubeconfig, cancellationToken), url,
+                certificate.MatchesHostname(url.Host, allowCommonName: false), ControlPlaneList.Load(member.Paths).Machines));
+        });
+        return command;
+    }
+
+    /// <summary>Besides the context <c>mk</c>, there is <c>mk-NAME</c> for each machine of the control plane, for when one is down.
+    /// </summary>
+    /// <param name="admin">The kubeconfig of this machine's administrator.</param>
+    /// <param name="isCertified">Whether the API servers' certificates have the host. If not, clients verify another of their names.
+    /// </param>
+    internal static string Text(string admin, Uri server, bool isCertified, IEnumerable<ControlPlaneMachine> machines)
+    {
+        var config = YamlDocuments.Parse(admin)[0]!.AsObject();
+        var authority = (string?)config["clusters"]![0]!["cluster"]!["certificate-authority-data"];
+        var user = (string?)config["users"]![0]!["name"];
+        (string Name, string Url)[] contexts =
+        [
+            ("mk", $"https://{server.Host}:{server.Port}"),
+            .. machines.Select(m => ($"mk-{m.Name}", $"https://{m.Address}:{ClusterNetwork.LoadBalancerPort}")),
+        ];
+        config["clusters"] = new JsonArray([.. contexts.Select(c => new JsonObject
+        {
+            ["name"] = c.Name,
+            ["cluster"] = new JsonObject { ["server"] = c.Url, ["certificate-authority-data"] = authority },
+        })]);
+        if (!isCertified) config["clusters"]![0]!["cluster"]!["tls-server-name"] = "kubernetes";
+        config["contexts"] = new JsonArray([.. contexts.Select(c => new JsonObject
+        {
+            ["name"] = c.Name,
+            ["context"] = new JsonObject { ["cluster"] = c.Name, ["user"] = user },
+        })]);
+        return YamlText.From(JsonSerializer.SerializeToUtf8Bytes(config));
+    }
+}

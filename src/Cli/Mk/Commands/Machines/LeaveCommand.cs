@@ -1,0 +1,65 @@
+using System.CommandLine;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary><c>mk leave</c>.</summary>
+internal sealed class LeaveCommand(TimeProvider time)
+{
+    private readonly Argument<string?> _name = new("NAME")
+    {
+        Description = "another machine, which may be dead; only on a machine of the control plane (default: this one)",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "also delete pods that no controller would replace, and ignore disruption budgets; "
+            + "clear a worker even if the cluster does not respond",
+    };
+    private readonly TimeoutOption _timeout = new("the pods to be evicted", LocalCluster.DefaultTimeout);
+    private readonly Option<string?> _state = StateOption.Create();
+
+    public static Command Build(TimeProvider time)
+    {
+        var leave = new LeaveCommand(time);
+        var command = new RepairingCommand("leave", "Drain a machine, and remove it from its cluster")
+        {
+            leave._name, leave._force, leave._timeout, leave._state,
+        };
+        command.SetAction(leave.RunAsync);
+        return command;
+    }
+
+    private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        using var _ = Member.Lock();
+        var (member, progress) = (Member.Open(result, _state, time), new Progress(Console.Error, time));
+        var removal = new MachineRemoval(member, progress, time) { Timeout = _timeout.Read(result), IsForced = result.GetValue(_force) };
+        if (result.GetValue(_name) is { } name && name != member.Machine.Name)
+        {
+            member.RequireControlPlane();
+            var isAlive = await removal.RemoveAsync(name, cancellationToken);
+            await Console.Out.WriteLineAsync($"{name} is removed from the cluster. "
+                + $"{(isAlive ? "It still runs:" : "If it returns,")} run `sudo mk leave` on it to clear it.");
+            return;
+        }
+
+        try
+        {
+            if (MachineFolder.IsJoining(member.Paths)) await removal.WithdrawAsync(cancellationToken);
+            else await removal.LeaveAsync(cancellationToken);
+        }
+        catch (ClusterException e)
+        {
+            // The others may need this machine's store member when they return.
+            if (member.Machine.IsControlPlane || !removal.IsForced)
+                throw new CommandException($"{e.Message}. If the cluster is gone for good, clear this machine with "
+                    + (member.Machine.IsControlPlane ? "`mk down --wipe`" : "`mk leave --force`"));
+            progress.Line("!", "cluster", $"{e.Message}. If it returns, run `sudo mk leave {member.Machine.Name}` on its control plane.");
+        }
+
+        await member.ClearAsync(progress, cancellationToken);
+        await Console.Out.WriteLineAsync($"{member.Machine.Name} has left the cluster.");
+    }
+}

@@ -1,0 +1,75 @@
+using System.CommandLine;
+using System.Net;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary>The options of <c>mk init</c> and <c>mk join</c> that describe this machine.</summary>
+internal sealed class MachineOptions
+{
+    private readonly Option<string?> _name =
+        new("--name", "--node-name") { Description = "name of this machine's node (default: its host name)", HelpName = "NAME" };
+    private readonly Option<string?> _address = new("--address", "--node-ip")
+    {
+        Description = "IPv4 address at which the other machines reach this one (default: that of the route to them)",
+        HelpName = "IP",
+    };
+    private readonly Option<string[]> _names = new("--tls-san")
+    {
+        Description = "further name or address at which clients reach the API servers; can be repeated",
+        HelpName = "NAME",
+    };
+    private readonly Option<string?> _resolvConf =
+        new("--resolv-conf") { Description = "file with the name servers for pods (default: those of this machine)", HelpName = "FILE" };
+    private readonly Option<int?> _console = new("--console-port")
+    {
+        Description = "port of the console on 127.0.0.1, on the control plane; 0 for no console (default 8080)",
+        HelpName = "PORT",
+    };
+    private readonly TimeoutOption _timeout = new("each of the API, the node and the add-ons", LocalCluster.DefaultTimeout);
+
+    public Option<string?> State { get; } = StateOption.Create();
+
+    public IEnumerable<Option> All => [_name, _address, _names, _resolvConf, _console, _timeout, State];
+
+    public TimeSpan Timeout(ParseResult result) => _timeout.Read(result);
+
+    /// <summary>The spec of a machine that is in no cluster yet.</summary>
+    /// <param name="address">Its address, unless the user names one; null if there is no route to take it from.</param>
+    public ClusterSpec New(ParseResult result, bool isControlPlane, string? address) => new ClusterSpec().On(new MachineSpec
+    {
+        Name = result.GetValue(_name) ?? Dns.GetHostName().ToLowerInvariant(),
+        Address = result.GetValue(_address) ?? (address is null || IPAddress.IsLoopback(IPAddress.Parse(address))
+            ? throw new CommandException("cannot tell at which address the other machines reach this one; name it with --address")
+            : address),
+        IsControlPlane = isControlPlane,
+        Supervisor = SystemdUnits.IsAvailable ? "systemd" : "shell",
+        Version = Member.Version,
+        ResolvConf = MemberChecks.FindResolvConf(),
+    });
+
+    /// <exception cref="CommandException">An option does not apply to this machine, or would change what cannot be changed.</exception>
+    public ClusterSpec Apply(ParseResult result, ClusterSpec spec)
+    {
+        var machine = spec.Machine!;
+        RequireSame(result, _name, machine.Name);
+        RequireSame(result, _address, machine.Address);
+        if (!machine.IsControlPlane && Array.Find<Option>([_names, _console], o => result.GetResult(o) is { Implicit: false }) is { } given)
+            throw new CommandException($"{given.Name} is for the machines of the control plane");
+        var resolvConf = result.GetValue(_resolvConf) is { } file
+            ? File.Exists(file) ? Path.GetFullPath(file) : throw new CommandException($"--resolv-conf: there is no file \"{file}\"")
+            : machine.ResolvConf;
+        var names = (result.GetValue(_names) ?? []).SelectMany(list => list.Split(',')).Select(name => name.ToLowerInvariant());
+        return (spec with { ConsolePort = result.GetValue(_console) ?? spec.ConsolePort })
+            .On(machine with { ResolvConf = resolvConf, TlsSans = [.. machine.TlsSans.Union(names)] });
+    }
+
+    /// <exception cref="CommandException">The option has another value.</exception>
+    public static void RequireSame(ParseResult result, Option<string?> option, string value)
+    {
+        if (result.GetValue(option) is { } given && given != value)
+            throw new CommandException($"{option.Name} cannot be changed from {value} to {given} while this machine is in the cluster");
+    }
+}

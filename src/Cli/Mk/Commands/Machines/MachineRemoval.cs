@@ -1,0 +1,150 @@
+using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.Commands.Verbs;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary>Takes a machine out of the cluster: its pods, its store member, its place in the balancers, and its Node, in this order. Each
+/// step does nothing if it has been done, so an interrupted removal can be repeated.</summary>
+/// <param name="member">The machine on which the command runs.</param>
+internal sealed class MachineRemoval(Member member, Progress progress, TimeProvider time)
+{
+    private readonly MachineSpec _own = member.Machine;
+
+    /// <summary>For the drain.</summary>
+    public TimeSpan Timeout { get; init; } = LocalCluster.DefaultTimeout;
+
+    /// <summary>Whether pods without a controller are deleted, and disruption budgets are ignored.</summary>
+    public bool IsForced { get; init; }
+
+    private string Kubeconfig => _own.IsControlPlane ? member.Paths.AdminKubeconfig : member.Paths.Kubeconfig($"kubelet-{_own.Name}");
+
+    /// <summary>Drains and removes this machine. Its processes are left to the caller.</summary>
+    public async Task LeaveAsync(CancellationToken cancellationToken)
+    {
+        if (_own.IsControlPlane && ControlPlaneList.Load(member.Paths).Machines.All(m => m.Name == _own.Name))
+            throw new CommandException($"{_own.Name} is the only machine of the control plane, so the cluster would end with it; "
+                + "to delete the cluster and its data, run: mk down --wipe");
+        await using var client = await ConnectAsync(_own.Name, cancellationToken);
+        if (_own.IsControlPlane) await RequireQuorumAsync(_own.Name, _own.Address, cancellationToken);
+        if (await FindOwnNodeAsync(client, cancellationToken) is { IsReady: true } node) await DrainAsync(client, node, cancellationToken);
+        await WithdrawAsync(cancellationToken);
+    }
+
+    /// <summary>Removes this machine without a drain.</summary>
+    public async Task WithdrawAsync(CancellationToken cancellationToken)
+    {
+        if (!File.Exists(Kubeconfig)) return;
+        await using var client = await ConnectAsync(_own.Name, cancellationToken);
+        if (_own.IsControlPlane) await RemoveFromControlPlaneAsync(client, _own.Name, _own.Address, cancellationToken);
+        await member.Cluster.Process("kubelet").StopAsync(cancellationToken);
+        if (await FindOwnNodeAsync(client, cancellationToken) is null) return;
+        await progress.StepAsync("node", () => _own.IsControlPlane ? Departures.RemoveAsync(client, _own.Name, cancellationToken)
+            : Departures.RequestAsync(client, _own.Name, time, cancellationToken), $"{_own.Name} is removed");
+    }
+
+    /// <summary>Removes another machine, which is drained only if it is Ready.</summary>
+    /// <returns>Whether it was.</returns>
+    public async Task<bool> RemoveAsync(string name, CancellationToken cancellationToken)
+    {
+        await using var admin = await ConnectAsync(name, cancellationToken);
+        var node = await FindNodeAsync(admin, name, cancellationToken);
+        var address = (await ClusterRecord.FindAsync(admin, cancellationToken))?.ControlPlane.FirstOrDefault(m => m.Name == name)?.Address;
+        // A join that was interrupted may have left a store member, and nothing else.
+        var members = await member.Store().ListAsync(cancellationToken);
+        address ??= members.Select(m => (m.Name, new Uri(m.PeerUrl).Host))
+            .FirstOrDefault(m => m.Name == $"store-{name}" || (m.Name.Length == 0 && m.Host == name)).Host;
+        if (node is null && address is null)
+            throw new CommandException($"the cluster has no machine with the name \"{name}\"; see `mk status`");
+        if (address is not null) await RequireQuorumAsync(name, address, cancellationToken);
+        if (node is { IsReady: true }) await DrainAsync(admin, node, cancellationToken);
+        if (address is not null) await RemoveFromControlPlaneAsync(admin, name, address, cancellationToken);
+        if (node is not null)
+            await progress.StepAsync("node", () => Departures.RemoveAsync(admin, name, cancellationToken), $"{name} is removed");
+        return node is { IsReady: true };
+    }
+
+    private async Task RequireQuorumAsync(string name, string address, CancellationToken cancellationToken)
+    {
+        var members = await member.Store().ListAsync(cancellationToken);
+        if (members.FirstOrDefault(m => m.PeerUrl == Member.PeerUrl(address)) is { } leaving
+            && StoreMembership.RefusalToRemove(members, leaving) is { } refusal)
+            throw new CommandException($"{name} cannot leave, because that would destroy the quorum: {refusal}");
+    }
+
+    private async Task RemoveFromControlPlaneAsync(KubeClient admin, string name, string address, CancellationToken cancellationToken)
+    {
+        await progress.StepAsync("store", () => member.Store().RemoveAsync(Member.PeerUrl(address), cancellationToken),
+            $"store-{name} is removed");
+        if ((await ClusterRecord.FindAsync(admin, cancellationToken))?.ControlPlane.Contains(new(name, address)) == true)
+            await ClusterRecord.RemoveAsync(admin, name, cancellationToken);
+    }
+
+    /// <summary>A drain that fails leaves the node as schedulable as it was.</summary>
+    private async Task DrainAsync(KubeClient client, Node node, CancellationToken cancellationToken)
+    {
+        string[] words =
+        [
+            node.Name, "--ignore-daemonsets", "--delete-emptydir-data", $"--timeout={Math.Ceiling(Timeout.TotalSeconds)}s",
+            .. IsForced ? ["--force", "--disable-eviction"] : Array.Empty<string>(),
+        ];
+        try
+        {
+            await progress.StepAsync("drain", () => DrainCommand.RunAsync(client, words, time, cancellationToken), "the pods are evicted");
+        }
+        catch (Exception) when (node.Spec?.Unschedulable != true)
+        {
+            var uncordon = """{"spec": {"unschedulable": null}}"""u8.ToArray();
+            await client.Resource<Node>().PatchAsync(null, node.Name, PatchKind.Merge, uncordon, null, CancellationToken.None);
+            throw;
+        }
+    }
+
+    /// <returns>Null if there is none, or if another machine has taken the name since this one was removed.</returns>
+    private async Task<Node?> FindOwnNodeAsync(KubeClient client, CancellationToken cancellationToken) =>
+        await FindNodeAsync(client, _own.Name, cancellationToken) is { } node && node.InternalIPs.All(a => a == _own.Address) ? node : null;
+
+    /// <returns>Null if it has been removed.</returns>
+    private static async Task<Node?> FindNodeAsync(KubeClient client, string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.Resource<Node>().FindAsync(null, name, cancellationToken);
+        }
+        catch (StatusException e) when (Departures.IsLockedOut(e))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A client of an API server that is ready, and that does not go away with the machine that leaves.</summary>
+    private async Task<KubeClient> ConnectAsync(string leaving, CancellationToken cancellationToken)
+    {
+        var others = ControlPlaneList.Load(member.Paths).Machines.Where(m => m.Name != leaving).ToList();
+        await foreach (var probe in Task.WhenEach(others.Select(m => ProbeAsync(m.Address, cancellationToken))))
+            if (await probe is { } server) return MachineJoin.ConnectDirectly(Kubeconfig, server);
+        throw new ClusterException(
+            $"the control plane ({Member.Names(others)}) does not respond, or its store has no quorum; see `mk status`");
+    }
+
+    private async Task<Uri?> ProbeAsync(string address, CancellationToken cancellationToken)
+    {
+        var server = new Uri($"https://{address}:{ClusterNetwork.LoadBalancerPort}");
+        await using var client = KubeClient.FromConfig(ClusterDiscovery.Verified(server, File.ReadAllText(member.Paths.PkiFile("ca.crt"))),
+            new KubeClientOptions { Timeout = TimeSpan.FromSeconds(15) });
+        try
+        {
+            return (await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null, cancellationToken)).IsSuccess ? server : null;
+        }
+        catch (HttpRequestException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.Commands.Verbs;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary>This machine as a member of a cluster of <c>mk init</c>, for the commands that change it.</summary>
+internal sealed class Member(LocalCluster cluster, TimeProvider time)
+{
+    public LocalCluster Cluster => cluster;
+
+    public MachineSpec Machine => cluster.Spec.Machine!;
+
+    public ClusterPaths Paths => cluster.Paths;
+
+    /// <summary>The version of this program.</summary>
+    public static string Version => VersionCommand.OwnVersion().TrimStart('v');
+
+    /// <exception cref="CommandException">This machine is not a member.</exception>
+    public static Member Open(ParseResult result, Option<string?> state, TimeProvider time) =>
+        Find(ClusterPaths.From(result.GetValue(state)), time)
+        ?? throw new CommandException("this machine is not in a cluster; start one with `mk init`, or add it to one with `mk join`");
+
+    /// <returns>Null if the state folder has no cluster.</returns>
+    /// <exception cref="CommandException">It has one of <c>mk up</c>.</exception>
+    public static Member? Find(ClusterPaths paths, TimeProvider time) => ClusterSpec.Load(paths) switch
+    {
+        null => null,
+        { Machine: null } => throw new CommandException($"{paths.Root} has a local cluster, which cannot span machines; "
+            + "this command is for the clusters of mk init. To delete the local one with its data, run: mk down --wipe"),
+        var spec => new Member(new LocalCluster(spec, paths, time), time),
+    };
+
+    /// <exception cref="CommandException">This machine is a worker.</exception>
+    public Member RequireControlPlane() => Machine.IsControlPlane ? this : throw new CommandException(
+        $"{Machine.Name} is a worker; run this on a machine of the control plane ({Names(ControlPlaneList.Load(Paths).Machines)})");
+
+    /// <summary>Only one command at a time may add or remove this machine, or restart its processes.</summary>
+    /// <exception cref="CommandException">Another one runs.</exception>
+    public static IDisposable Lock() => Machinery.Hosting.Files.FileLock.TryTake("/run/mk-machine.lock")
+        ?? throw new CommandException("another mk init, join, leave or upgrade is running on this machine");
+
+    public static string Names(IEnumerable<ControlPlaneMachine> machines) => string.Join(", ", machines.Select(m => m.Name));
+
+    public static string PeerUrl(string address) => $"https://{address}:{ControlPlaneAddresses.StorePeerPort}";
+
+    /// <summary>The members of the store, through every machine that this one knows.</summary>
+    public StoreMembership Store() => new(
+        ControlPlaneList.Load(Paths).Machines.Select(m => $"https://{m.Address}:{ControlPlaneAddresses.StoreClientPort}"), Paths, time);
+
+    public Member With(ClusterSpec spec) =>
+        new(new LocalCluster(spec, Paths, time) { Timeout = cluster.Timeout, User = cluster.User }, time);
+
+    /// <summary>Stops everything, and deletes this machine's keys and data, except persistent volumes. The cluster is not told.</summary>
+    public async Task ClearAsync(Progress progress, CancellationToken cancellationToken)
+    {
+        await DownCommand.StopAsync(cluster, Nodes.NodeSandboxes.DefaultTimeout, progress, cancellationToken);
+        if (Machine.HasSystemd) await new SystemdUnits(Paths).RemoveAsync(cancellationToken);
+        if (await SudoUser.FindAsync(cancellationToken) is { } user)
+            await new UserKubeconfig(user, Paths, progress).RemoveAsync(cancellationToken);
+        var hasVolumes = MachineFolder.Clear(Paths);
+        progress.Line("✓", "state", hasVolumes ? $"deleted, except the persistent volumes in {Paths.Volumes}" : "deleted");
+    }
+
+    /// <summary>Gives the user of sudo a context for the cluster, if this machine has the administrator's credentials.</summary>
+    /// <returns>The first command that the user needs in order to use kubectl; null if there is none.</returns>
+    public async Task<string?> ShareAsync(Progress progress, CancellationToken cancellationToken)
+    {
+        if (!Machine.IsControlPlane) return null;
+        var context = cluster.User is { } user ? await new UserKubeconfig(user, Paths, progress).AddAsync(cancellationToken) : null;
+        return context is not { } own ? $"export KUBECONFIG={Installation.Quote(Paths.AdminKubeconfig)}"
+            : own.IsCurrent ? null : $"kubectl config use-context {own.Name}";
+    }
+}

@@ -1,0 +1,89 @@
+using System.CommandLine;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Pki;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary><c>mk upgrade</c>, and the other commands that start the processes of a machine that is in a cluster.</summary>
+internal static class UpgradeCommand
+{
+    public static Command Build(TimeProvider time)
+    {
+        var (timeout, state) = (new TimeoutOption("each process", LocalCluster.DefaultTimeout), StateOption.Create());
+        var command =
+            new RepairingCommand("upgrade", "Restart this machine's processes from a new package, one at a time; pods keep running")
+        {
+            timeout, state,
+        };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            using var _ = Member.Lock();
+            var saved = Member.Open(result, state, time).Cluster;
+            var cluster = new LocalCluster(saved.Spec, saved.Paths, time)
+            {
+                Timeout = timeout.Read(result),
+                User = await SudoUser.FindAsync(cancellationToken),
+            };
+            await RunAsync(new Member(cluster, time), new Progress(Console.Error, time), time, cancellationToken);
+        });
+        return command;
+    }
+
+    /// <summary>Called by systemd after a reboot, not by users.</summary>
+    public static Command Prepare(TimeProvider time)
+    {
+        var state = StateOption.Create();
+        var command = new Command("prepare", "Prepare the kernel for the processes of this machine") { state };
+        command.Hidden = true;
+        command.SetAction((result, cancellationToken) =>
+            MachineKernel.PrepareBootAsync(Member.Open(result, state, time).Cluster, new Progress(Console.Error, time), cancellationToken));
+        return command;
+    }
+
+    /// <summary><c>mk up</c> on a machine: starts what is not running.</summary>
+    public static async Task StartAsync(Member member, Progress progress, CancellationToken cancellationToken)
+    {
+        RequireJoined(member);
+        await member.Cluster.StartAsync(progress, cancellationToken);
+        await member.ShareAsync(progress, cancellationToken);
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
+        await Console.Out.WriteLineAsync($"\n{member.Machine.Name} is ready after {progress.Elapsed.TotalSeconds:0.0}s.");
+    }
+
+    private static async Task RunAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
+    {
+        RequireJoined(member);
+        if (!member.Cluster.Process("haproxy").IsRunning)
+            throw new CommandException("this machine is stopped; `mk up` starts it from the package that is installed");
+        await using var node = member.Cluster.ConnectAsNode();
+        var settings = (await ClusterRecord.FindAsync(node, cancellationToken))?.Settings
+            ?? ClusterSettings.Of(member.Cluster.Spec, member.Paths);
+        if (!member.Machine.IsControlPlane && settings.CompareVersion(Member.Version) > 0)
+            throw new CommandException($"the control plane has version {settings.Version}; upgrade its machines to {Member.Version} first");
+        var upgraded = member.With(settings.ApplyTo(member.Cluster.Spec.On(member.Machine with { Version = Member.Version })));
+        if (upgraded.Machine is { IsControlPlane: true, Backups.Url: not null }
+            && !File.Exists(member.Paths.PkiFile(ClusterKeys.BucketFile)))
+            throw new CommandException($"the cluster's backups go to {upgraded.Machine.Backups.Url}, but this machine has no credentials "
+                + "for that; give them to it: mk init --backup-url URL --backup-credentials FILE");
+        await new MachineStarter(upgraded.Cluster, progress, time).PrepareAsync(cancellationToken);
+        await new MachineUpgrade(member, upgraded, progress, time).RunAsync(isNewPackage: true, cancellationToken);
+        if (member.Machine.IsControlPlane && settings.Version != Member.Version && settings.CompareVersion(Member.Version) >= 0)
+        {
+            await using var admin = member.Cluster.Connect();
+            await ClusterRecord.PublishAsync(admin, settings with { Version = Member.Version }, cancellationToken);
+        }
+
+        await upgraded.ShareAsync(progress, cancellationToken);
+        await Console.Out.WriteLineAsync($"\n{member.Machine.Name} runs version {Member.Version}. The pods of the add-ons get it when they "
+            + $"next start. After the last machine, you can restart them:\n  kubectl rollout restart daemonset,deployment -n kube-system");
+    }
+
+    private static void RequireJoined(Member member)
+    {
+        if (MachineFolder.IsJoining(member.Paths))
+            throw new CommandException("a join of this machine was interrupted; repeat it, or undo it with `mk leave`");
+    }
+}
