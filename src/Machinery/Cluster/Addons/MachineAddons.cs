@@ -29,6 +29,7 @@ internal static class MachineAddons
         return new AddonInstaller(client, image, cluster.Paths.Volumes, time)
         {
             ClusterDns = cluster.Spec.ClusterDns,
+            HasLoadBalancers = cluster.Spec.Machine!.LoadBalancerPool.Count > 0,
             TimeLimit = cluster.Timeout,
             Adapt = objects => AddonManifest.Read("machines", image, cluster.Paths.Volumes).Concat(objects.Select(Adapt)),
         };
