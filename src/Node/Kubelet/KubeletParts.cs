@@ -108,8 +108,8 @@ public sealed class KubeletParts : IAsyncDisposable
         AppArmor = facts.AppArmor,
         MaxPids = pids.OnePod,
         Sandbox = new SandboxDefaults(
-            settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain,
-            File.Exists(settings.ResolvConf) ? ResolverConfig.Parse(File.ReadAllText(settings.ResolvConf)) : ResolverConfig.Empty,
+            settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain, ResolverConfig.Empty,
             settings.CgroupDriver),
+        ResolvConf = settings.ResolvConf,
     };
 }

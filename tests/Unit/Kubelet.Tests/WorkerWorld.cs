@@ -42,6 +42,9 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
     /// <summary>Of the latest event with each reason.</summary>
     public ConcurrentDictionary<string, string> FieldPaths { get; } = [];
 
+    /// <summary>The node's resolv.conf, which does not exist until a test writes it.</summary>
+    public string ResolvConf => Path.Combine(_folder, "resolv.conf");
+
     public bool ObjectsAway { get; set; }
 
     public ProbeVerdict Verdict { get; set; } = ProbeVerdict.Success;
@@ -217,6 +220,7 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
             Allocatable = new Dictionary<string, Quantity>(),
             MemoryBytes = 1L << 30,
             Sandbox = new SandboxDefaults(paths.Logs, "/test", [], "cluster.local", ResolverConfig.Empty),
+            ResolvConf = ResolvConf,
         };
         var probes = new ProbeResults();
         var hooks = new HookRunner(new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time)), Time);

@@ -27,6 +27,14 @@ public sealed record NodeEnvironment
     /// <summary>The node's own /etc/hosts.</summary>
     public string HostsFile { get; init; } = "/etc/hosts";
 
+    /// <summary>The file with the node's name servers.</summary>
+    public string? ResolvConf { get; init; }
+
+    /// <summary><see cref="Sandbox"/> with the name servers that the node has now. After a boot, DHCP can provide them late.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public SandboxDefaults ReadSandbox() =>
+        File.Exists(ResolvConf) ? Sandbox with { NodeResolver = ResolverConfig.Parse(File.ReadAllText(ResolvConf)) } : Sandbox;
+
     public PodFacts Facts(Pod pod, IReadOnlyList<string> podAddresses) =>
         new(pod.Spec?.HostNetwork == true ? Addresses : podAddresses, Addresses, Allocatable);
 }
