@@ -77,7 +77,8 @@ internal static class BackupCommands
                 ["BACKUP", "AGE", "REVISION", "KEYS", "SIZE", "STATE", copy is null ? "" : "S3"],
                 backups.Select(b => new[]
                 {
-                    b.File, Age(now - b.TakenAt), Known(b, b.Revision), Known(b, b.Keys), Text(b.Size), State(b, now), copy?.Invoke(b) ?? "",
+                    b.File, Age(now - b.TakenAt), Known(b, b.Revision), Known(b, b.Keys), Text(b.Size), State(b, now),
+                    copy?.Invoke(b) ?? "",
                 })),
             _ => throw new InvalidOperationException($"unknown output format {format}, expected table or json"),
         };

@@ -121,8 +121,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             && saved with { ConsolePort = _spec.ConsolePort, RegistryMirrors = _spec.RegistryMirrors } != _spec)
             throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
                 + "to start over without the data, run `docker compose down -v` with the old profile first");
-        var grows = _spec.Stores > saved.Stores && _spec.StoresGrowingFrom is not null;
-        var changed = saved.Stores != _spec.Stores && !grows ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
+        var fits = _spec.Stores == saved.Stores || (_spec.Stores > saved.Stores && _spec.StoresGrowingFrom is not null);
+        var changed = !fits ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
             : saved.Layout != _spec.Layout ? $"the layout cannot be changed from {saved.Layout} to {_spec.Layout}"
             : saved.DualStack != _spec.DualStack ? $"dual stack cannot be switched {(_spec.DualStack ? "on" : "off")}"
             : ClusterRanges.All.Where(r => r.Get(saved) != r.Get(_spec))

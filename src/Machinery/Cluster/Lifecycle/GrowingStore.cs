@@ -79,7 +79,8 @@ public sealed class GrowingStore(LocalCluster cluster, Progress progress, TimePr
         while (await HealthProbe.CheckAsync(process.Spec, http, cancellationToken).ConfigureAwait(false) is { } problem)
         {
             if (time.GetElapsedTime(begin) > cluster.Timeout)
-                throw new ClusterException($"{process.Name} is not ready: {problem}; see `mk logs {process.Name}`, and run `mk up` to go on");
+                throw new ClusterException(
+                    $"{process.Name} is not ready: {problem}; see `mk logs {process.Name}`, and run `mk up` to go on");
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
         }
     }

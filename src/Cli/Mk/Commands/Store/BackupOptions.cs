@@ -16,7 +16,8 @@ public sealed class BackupOptions
     private readonly Option<string?> _authority = Text("--backup-cacert", "CA bundle to verify the S3 server's certificate", "FILE");
     private readonly Option<string?> _interval = Text("--backup-interval", "time between scheduled backups (default 1h)", "DURATION");
     private readonly Option<string?> _credentials = Text("--backup-credentials",
-        "file with aws_access_key_id and aws_secret_access_key (default the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY)", "FILE");
+        "file with aws_access_key_id and aws_secret_access_key (default the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY)",
+        "FILE");
 
     /// <summary>For <c>mk init</c>.</summary>
     public IEnumerable<Option> All => [.. Bucket, _interval];

@@ -47,8 +47,8 @@ internal static class RecoverCommand
             throw new CommandException($"{string.Join(", ", running)} must be stopped first: mk stop {string.Join(' ', running)}");
         var isMachine = cluster.Spec.Machine is not null;
         if (confirmed && isMachine) await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
-        var result = await StoreProgram.CallAsync(Arguments(Enumerable.Range(1, cluster.Spec.Stores).Select(cluster.Paths.Store), confirmed),
-            cancellationToken);
+        var folders = Enumerable.Range(1, cluster.Spec.Stores).Select(cluster.Paths.Store);
+        var result = await StoreProgram.CallAsync(Arguments(folders, confirmed), cancellationToken);
         if (result.ExitCode != 0 || !confirmed) return await StoreProgram.PrintAsync(result);
         // The steps that mk-store prints are for members that are started by hand.
         var advice = isMachine ? result.Output.Split("Next steps:")[0] + MachineStore.NextSteps : result.Output + Installation.Hint(
