@@ -5,8 +5,11 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.Types.Rbac;
 
 namespace MiniKube.ControllerManager.Tests.World;
 
@@ -22,6 +25,7 @@ internal sealed class ControllerRights : DelegatingHandler
             from role in ComponentRoles.All.Concat(ControllerRoles.All).Concat(NamespacedRoles.All)
             where role.Name == binding.Role && role.Namespace == binding.Namespace
             select role),
+        .. AddonRoles(),
     ];
 
     private readonly InMemoryApi _api;
@@ -40,6 +44,18 @@ internal sealed class ControllerRights : DelegatingHandler
         {
             Content = new StringContent(Encoding.UTF8.GetString(refusal.ToUtf8Json()), Encoding.UTF8, "application/json"),
         });
+    }
+
+    /// <summary>The roles that the manifest of the gateway binds to the controller manager.</summary>
+    private static IEnumerable<StandardRole> AddonRoles()
+    {
+        using var manifest = new StreamReader(typeof(ControllerRights).Assembly.GetManifestResourceStream("gateway.yaml")!);
+        var objects = YamlDocuments.Parse(manifest.ReadToEnd());
+        return from binding in objects.Where(o => o["roleRef"] is not null).Select(o => ApiJson.FromDocument<RoleBinding>(o))
+               where binding.Subjects!.Any(s => s.Kind == "User" && s.Name == User.Name)
+               from role in objects.Where(o => o["rules"] is not null).Select(o => ApiJson.FromDocument<Role>(o))
+               where role.Name == binding.RoleRef!.Name && role.Namespace == binding.Namespace
+               select new StandardRole(role.Name, role.Rules!, Namespace: role.Namespace);
     }
 
     private static bool IsAllowed(string verb, ApiPath path)

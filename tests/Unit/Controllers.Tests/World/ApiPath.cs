@@ -8,7 +8,7 @@ internal sealed record ApiPath(ResourceType Kind, string Namespace, string Name,
     private static readonly Dictionary<string, ResourceType> Kinds = BuiltInResources.All
         .ToDictionary(p => p.Root + "/" + p.Plural, StringComparer.Ordinal);
 
-    public static ApiPath? Parse(string path)
+    public static ApiPath? Parse(string path, params IEnumerable<ResourceType> custom)
     {
         var parts = path.Trim('/').Split('/').Select(Uri.UnescapeDataString).ToList();
         var rootLength = parts[0] == "api" ? 2 : 3;
@@ -21,7 +21,8 @@ internal sealed record ApiPath(ResourceType Kind, string Namespace, string Name,
             ns = rest[1];
             rest = rest[2..];
         }
-        return Kinds.TryGetValue($"{root}/{rest[0]}", out var kind)
+        var kind = Kinds.GetValueOrDefault($"{root}/{rest[0]}") ?? custom.FirstOrDefault(k => k.Root == root && k.Plural == rest[0]);
+        return kind is not null
             ? new ApiPath(kind, ns, rest.ElementAtOrDefault(1) ?? "", rest.ElementAtOrDefault(2) ?? "")
             : null;
     }

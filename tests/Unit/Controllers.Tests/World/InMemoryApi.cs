@@ -27,6 +27,9 @@ internal sealed partial class InMemoryApi : HttpMessageHandler
     /// <summary>Called inside every write, before it is seen: what other parts of a cluster would do to the object.</summary>
     public Action<ResourceType, JsonObject> OnWrite { get; set; } = (_, _) => { };
 
+    /// <summary>Served besides the built-in kinds, but without discovery and patches.</summary>
+    public IReadOnlyList<ResourceType> CustomKinds { get; set; } = [];
+
     /// <summary>The plural name of a resource that cannot be listed, as with a broken conversion webhook.</summary>
     public string? Unlistable { get; set; }
 
@@ -118,7 +121,7 @@ internal sealed partial class InMemoryApi : HttpMessageHandler
     {
         var path = request.RequestUri!.AbsolutePath;
         if (Discovery.Answer(path, Undiscovered) is { } discovery) return Answer(HttpStatusCode.OK, discovery);
-        var target = ApiPath.Parse(path) ?? throw ApiErrors.PathNotFound();
+        var target = ApiPath.Parse(path, CustomKinds) ?? throw ApiErrors.PathNotFound();
         var query = HttpUtility.ParseQueryString(request.RequestUri.Query);
         if (request.Method == HttpMethod.Get && query["watch"] is "true" or "1")
             return Watch(target, query["labelSelector"], query["fieldSelector"], query["resourceVersion"], cancellationToken);
