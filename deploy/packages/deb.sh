@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2154 # The variables are those of `build`, which sources this file.
-# The Debian package. It has no maintainer scripts and depends on no package with a service, so installing it starts nothing.
+# The Debian package. It depends on no package with a service, so installing it starts nothing.
 
 maintainer="${DEBFULLNAME:-MiniKube developers} <${DEBEMAIL:-root@localhost}>"
 
@@ -21,11 +21,20 @@ Section: admin
 Priority: optional
 Description: $summary
  MiniKube runs a replicated store, API servers, schedulers, controller managers
- and nodes as processes of one machine, for use with the real kubectl.
+ and nodes on one machine or several, for use with the real kubectl.
  .
- The package contains its own .NET runtime and starts no service. "sudo mk up"
- installs the other programs that a cluster needs, and starts one.
+ The package contains its own .NET runtime and starts no service. "sudo mk up",
+ "sudo mk init" and "sudo mk join" install the other programs that a cluster
+ needs, and start it.
 END
+}
+
+# Different files get a different folder to run from, even if the version is the same.
+add_maintainer_scripts() { # tree
+  local build script
+  build=$(grep -E " usr/lib/$name/(lib|dotnet)/" "$1/DEBIAN/md5sums" | sha256sum | cut -c1-12)
+  ln -sfn "builds/$build/lib/mk" "$1/usr/lib/$name/mk"
+  for script in postinst prerm postrm; do sed "s/@BUILD@/$build/" "$here/maintainer-script" | install /dev/stdin "$1/DEBIAN/$script"; done
 }
 
 build_deb() { # architecture, folder
@@ -33,7 +42,7 @@ build_deb() { # architecture, folder
   local file=$work/${name}_${version}_$architecture.deb share=$tree/usr/share
   mkdir -p "$tree"/{DEBIAN,usr/lib}
   cp -al "$2" "$tree/usr/lib/$name"
-  link "../lib/$name/lib/mk" "$tree/usr/bin/mk"
+  link "../lib/$name/mk" "$tree/usr/bin/mk"
   link "../../../lib/$name/examples" "$share/doc/$name/examples"
   link "../../../lib/$name/docs" "$share/doc/$name/docs"
   install -D -m 644 "$2/completions/mk.bash" "$share/bash-completion/completions/mk"
@@ -44,6 +53,7 @@ build_deb() { # architecture, folder
   printf '%s (%s) unstable; urgency=medium\n\n  * Built from commit %s.\n\n -- %s  %s\n' "$name" "$version" \
     "$(cat "$2/lib/mk.commit" 2>/dev/null || echo unknown)" "$maintainer" "$(date -R)" | gzip -9n >"$share/doc/$name/changelog.gz"
   (cd "$tree" && find usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
+  add_maintainer_scripts "$tree"
   deb_control "$architecture" "$(du -sk --apparent-size "$tree/usr" | cut -f1)" >"$tree/DEBIAN/control"
   chmod -R g-s "$tree"
   [ -z "$quick" ] || compression=(-Zzstd -z1)

@@ -25,7 +25,8 @@ public static class Installation
 }
 
 /// <summary>How this program was started.</summary>
-/// <param name="Binaries">The folder with the executables: <c>lib</c> in a package, <c>artifacts/bundle</c> in a source tree.</param>
+/// <param name="Binaries">The folder with the executables: <c>lib</c> in a package, <c>builds/ID/lib</c> in the Debian package,
+/// <c>artifacts/bundle</c> in a source tree.</param>
 /// <param name="Folder">The current folder; null if it has been deleted.</param>
 /// <param name="SearchPath">The value of <c>PATH</c>.</param>
 internal sealed partial record Invocation(string Binaries, string? Folder, string SearchPath)
@@ -52,7 +53,8 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     /// <summary>The file that users start; null in a container and in the output folder of a single project.</summary>
     private string? Entry => Home is { } home ? Path.Combine(home.Root, "mk") : null;
 
-    private (string Root, string Examples)? Home => Find("..", "examples") ?? Find("../..", "deploy/examples");
+    private (string Root, string Examples)? Home =>
+        Find("..", "examples") ?? Find("../..", "deploy/examples") ?? Find("../../..", "examples");
 
     public static Invocation Current() => new(AppContext.BaseDirectory, CurrentFolder(), Environment.GetEnvironmentVariable("PATH") ?? "")
     {

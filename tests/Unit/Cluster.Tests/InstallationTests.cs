@@ -57,6 +57,16 @@ public sealed class InstallationTests : IDisposable
         Assert.Equal(expected, (Package("p") with { Folder = $"{_root}/p", NeedsSudo = true }).Hint(text));
 
     [Fact]
+    public void A_build_of_the_Debian_package_has_the_command_and_the_examples_of_the_package()
+    {
+        Create("home/examples/web.yaml");
+        Create("home/builds/1/lib/mk");
+        File.CreateSymbolicLink($"{_root}/home/mk", "builds/1/lib/mk");
+        var invocation = new Invocation($"{_root}/home/builds/1/lib/", "/", "");
+        Assert.Equal(($"{_root}/home/mk", $"{_root}/home/examples"), (invocation.Command, invocation.Examples));
+    }
+
+    [Fact]
     public void Hints_in_a_container_stay_as_they_are() =>
         Assert.Equal("run `mk up`", new Invocation($"{_root}/opt/mk/bin", "/clone", "").Hint("run `mk up`"));
 
