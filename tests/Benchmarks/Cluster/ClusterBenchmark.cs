@@ -1,6 +1,7 @@
 namespace MiniKube.Benchmarks.Cluster;
 
-/// <summary>The whole cluster on this machine, measured from outside: start, idle cost, a deployment, and each kind of failover.</summary>
+/// <summary>The whole cluster on this machine, measured from outside: start, idle cost, a deployment, and each kind of failover.
+/// Then the machines of <c>mk init</c> and <c>mk join</c>.</summary>
 internal static class ClusterBenchmark
 {
     private const int FailoverRounds = 3;
@@ -19,8 +20,9 @@ internal static class ClusterBenchmark
         }
 
         Console.WriteLine(Finding.Heading);
-        await using (var cluster = new MeasuredCluster(options))
+        if (options.Only is not ["machines"])
         {
+            await using var cluster = new MeasuredCluster(options);
             Note(await StartMeasurement.FirstAsync(cluster));
             if (options.Wants("start")) Note(await StartMeasurement.AgainAsync(cluster));
             if (options.Wants("idle")) await IdleAsync(options.Wants("start") ? "down and up" : "start");
@@ -39,6 +41,7 @@ internal static class ClusterBenchmark
             }
         }
 
+        if (options.Wants("machines")) await MachinesMeasurement.RunAsync(options, Note);
         var unmet = findings.Count(f => !f.IsMet);
         Console.WriteLine($"{findings.Count - unmet} of {findings.Count} targets met");
         return unmet == 0 ? 0 : 1;

@@ -6,7 +6,8 @@ namespace MiniKube.Benchmarks.Cluster;
 /// <param name="Mk">The built <c>mk</c>; the executables of the cluster lie beside it.</param>
 /// <param name="State">The state folder; made, and wiped in the end.</param>
 /// <param name="Rounds">Deployments of the example; the median counts.</param>
-/// <param name="Only">Names of measurements (start, idle, apply, failover, kubelet, pods, scale, services); empty runs all.</param>
+/// <param name="Only">Names of measurements (start, idle, apply, failover, kubelet, pods, scale, services, machines);
+/// empty runs all.</param>
 /// <param name="IdleSeconds">How long the idle cluster is watched, after a minute in which it comes to rest.</param>
 internal sealed record ClusterBenchmarkOptions(string Mk, string State, int Rounds, string[] Only, int IdleSeconds)
 {
@@ -19,13 +20,17 @@ internal sealed record ClusterBenchmarkOptions(string Mk, string State, int Roun
             values.GetValueOrDefault("state", "/var/lib/mk-bench"),
             int.Parse(values.GetValueOrDefault("rounds", "10"), CultureInfo.InvariantCulture),
             values.GetValueOrDefault("only", "").Split(',', StringSplitOptions.RemoveEmptyEntries),
-            int.Parse(values.GetValueOrDefault("idle-seconds", "60"), CultureInfo.InvariantCulture));
+            int.Parse(values.GetValueOrDefault("idle-seconds", "60"), CultureInfo.InvariantCulture))
+        { Package = values.GetValueOrDefault("package") };
     }
 
     /// <summary>The folder of the solution this program was built from.</summary>
     public static string Root { get; } = FindRoot();
 
     public string Example => Path.Combine(Root, "deploy", "examples", "web.yaml");
+
+    /// <summary>The .deb, or the folder of a bundle, that the machines install. Null builds the .deb.</summary>
+    public string? Package { get; init; }
 
     public bool Wants(string measurement) => Only.Length == 0 || Only.Contains(measurement);
 

@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Globalization;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Benchmarks.Cluster;
+
+/// <summary>Two machines of <c>tests/EndToEnd/Machines/lab</c> install the package. One runs <c>mk init</c>, and the other joins it as a
+/// worker. They share no files, because the pages of a shared program would count only half for each.</summary>
+internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
+{
+    private const double MaxInitSeconds = 15;
+    private const double MaxJoinSeconds = 10;
+    private const double MaxClusterMegabytes = 400;
+    private const double MaxWorkerMegabytes = 130;
+
+    private static readonly string Lab = $"{ClusterBenchmarkOptions.Root}/tests/EndToEnd/Machines/lab";
+
+    private string Folder => options.State + "-lab";
+
+    public static async Task RunAsync(ClusterBenchmarkOptions options, Action<Finding> note)
+    {
+        var measurement = new MachinesMeasurement(options);
+        try
+        {
+            await measurement.MeasureAsync(note);
+        }
+        finally
+        {
+            await measurement.LabAsync("stop");
+        }
+    }
+
+    private async Task MeasureAsync(Action<Finding> note)
+    {
+        await LabAsync("start", "--copies", "2");
+        await LabAsync("install", options.Package ?? await BuildPackageAsync());
+        // Or the first writes of the store would wait for the files of the machines.
+        (await Tool.RunAsync("sync", [])).Require();
+
+        var (init, output) = await TimeAsync("mk init, until the node is Ready", "m1", "sudo mk init", MaxInitSeconds);
+        note(init);
+        note(await IdleAsync("idle memory of a cluster on one machine (PSS)", "m1", MaxClusterMegabytes));
+
+        var join = output.Select(line => line.Split('#')[0].Trim()).First(line =>
+            line.StartsWith("sudo mk join ", StringComparison.Ordinal) && !line.Contains("--control-plane", StringComparison.Ordinal));
+        note((await TimeAsync("mk join, until the worker is Ready", "m2", join, MaxJoinSeconds)).Finding);
+        note(await IdleAsync("idle memory of a worker (PSS)", "m2", MaxWorkerMegabytes));
+    }
+
+    private async Task<string> BuildPackageAsync() => (await Tool.RunAsync($"{ClusterBenchmarkOptions.Root}/mk",
+        ["package", "deb", "--quick", "--output", Folder, "--arch", (await Tool.RunAsync("uname", ["-m"])).Require().Trim()]))
+        .Require().Trim();
+
+    /// <summary>The time until the command reports a Ready node. It may go on to wait for the add-ons.</summary>
+    private async Task<(Finding Finding, List<string> Output)> TimeAsync(string what, string machine, string command, double limit)
+    {
+        var begin = Stopwatch.GetTimestamp();
+        var start = new ProcessStartInfo(Lab, ["run", machine, command + " 2>&1"]) { RedirectStandardOutput = true };
+        start.Environment["MK_LAB"] = Folder;
+        using var process = Process.Start(start)!;
+        List<string> output = [];
+        TimeSpan? ready = null;
+        while (await process.StandardOutput.ReadLineAsync() is { } line)
+        {
+            output.Add(line);
+            if (!line.StartsWith('✓')) continue;
+            await Console.Error.WriteLineAsync(line);
+            if (line.Contains("Ready", StringComparison.Ordinal)) ready ??= Stopwatch.GetElapsedTime(begin);
+        }
+
+        await process.WaitForExitAsync();
+        if (process.ExitCode != 0 || ready is null) throw new ClusterException($"{what}: it failed\n{string.Join('\n', output)}");
+        var whole = FormattableString.Invariant($"the whole command {Stopwatch.GetElapsedTime(begin).TotalSeconds:0.0} s");
+        return (new Finding(what, ready.Value.TotalSeconds, limit, "s", whole), output);
+    }
+
+    private async Task<Finding> IdleAsync(string what, string machine, double limit)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(options.IdleSeconds));
+        var init = int.Parse((await File.ReadAllTextAsync($"{Folder}/{machine}/pid")).Split(' ')[0], CultureInfo.InvariantCulture);
+        var programs = ProgramMemory.Below(init);
+        Console.WriteLine($"{"memory of " + machine,-34}{"processes",10}{"PSS MB",10}{"own",8}");
+        foreach (var p in programs)
+            Console.WriteLine(FormattableString.Invariant($"{p.Name,-34}{p.Processes,10}{p.Megabytes,10:0.0}{p.OwnMegabytes,8:0.0}"));
+        return new Finding(what, programs.Sum(p => p.Megabytes), limit, "MB",
+            FormattableString.Invariant($"{programs.Sum(p => p.Processes)} processes, {programs.Sum(p => p.OwnMegabytes):0} anonymous"));
+    }
+
+    private async Task LabAsync(params string[] arguments) =>
+        (await Tool.RunAsync("env", [$"MK_LAB={Folder}", Lab, .. arguments])).Require();
+}
