@@ -30,6 +30,17 @@ public sealed class FailoverTests(LocalClusterFixture cluster)
         await cluster.HealAsync();
     }
 
+    /// <summary><see cref="MachinesTests"/> has what the cluster does about a dead node.</summary>
+    [Fact]
+    public async Task A_killed_node_is_reported_and_serves_again_when_it_is_started()
+    {
+        await cluster.ExampleAsync();
+        (await cluster.MkAsync("kill node-2")).MustSucceed();
+        (await cluster.MkAsync("status")).MustFail().MustSay("node-2");
+        (await cluster.MkAsync("start node-2")).MustSucceed();
+        await cluster.AnswersAsync("version 1");
+    }
+
     /// <summary>The process is killed from outside, as the kernel does when memory runs out.</summary>
     [Theory]
     [InlineData("scheduler-1")]

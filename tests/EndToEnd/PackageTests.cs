@@ -1,12 +1,11 @@
-using System.Runtime.InteropServices;
 using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
 
-/// <summary>Builds the tarball and the .NET tool for this machine, and installs them outside the source tree.</summary>
-public sealed class PackageTests : IDisposable
+/// <summary>Installs the tarball and the .NET tool outside the source tree.</summary>
+[Collection(WithPackages.Name)]
+public sealed class PackageTests(PackageFixture packages) : IDisposable
 {
-    private static readonly string OwnArchitecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "x64";
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-package-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -14,7 +13,6 @@ public sealed class PackageTests : IDisposable
     [Fact]
     public async Task The_tarball_and_the_tool_work_where_they_are_installed()
     {
-        (await RunAsync($"{LocalClusterFixture.Root}/mk package tarball tool --arch {OwnArchitecture} --quick --output .")).MustSucceed();
         var version = (await RunAsync($"{LocalClusterFixture.Root}/mk version --client")).MustSucceed().Output;
         Assert.Matches(@"^MiniKube Version: v[\d.]+ \(commit \w+\)\nClient Version: v1\.36\.0\n$", version);
         await CheckTarballAsync(version);
@@ -30,8 +28,8 @@ public sealed class PackageTests : IDisposable
 
     private async Task CheckTarballAsync(string version)
     {
-        Assert.InRange(new FileInfo(Directory.GetFiles(_folder, "*.tar.gz").Single()).Length, 0, 80_000_000);
-        Assert.Equal("", (await RunAsync("tar -xpf *.tar.gz && find minikube-mk ! -perm -o=r")).MustSucceed().Output);
+        Assert.InRange(new FileInfo(packages.Tarball).Length, 0, 80_000_000);
+        Assert.Equal("", (await RunAsync($"tar -xpf {packages.Tarball} && find minikube-mk ! -perm -o=r")).MustSucceed().Output);
         // The executables would fail if they used this installation of .NET, which is empty.
         var alone = $"env -i DOTNET_ROOT={_folder}";
         (await RunAsync($"{alone} minikube-mk/mk version --client")).MustSucceed().MustSay(version);
@@ -45,7 +43,8 @@ public sealed class PackageTests : IDisposable
     private async Task CheckToolAsync(string version)
     {
         // A package cache of its own, so that no earlier build of this version is installed.
-        (await RunAsync("NUGET_PACKAGES=$PWD/cache dotnet tool install MiniKube.Tool --tool-path tools --source .")).MustSucceed();
+        (await RunAsync($"NUGET_PACKAGES=$PWD/cache dotnet tool install MiniKube.Tool --tool-path tools --source {packages.Folder}"))
+            .MustSucceed();
         (await RunAsync("tools/mk version --client")).MustSucceed().MustSay(version);
         Assert.Equal("", (await RunAsync("find tools -type f -name mk ! -perm -o=x")).MustSucceed().Output);
         (await RunAsync("env -u SUDO_UID tools/mk status --state none")).MustFail().MustSay("`tools/mk up`");

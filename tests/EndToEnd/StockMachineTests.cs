@@ -4,7 +4,8 @@ namespace MiniKube.EndToEnd.Tests;
 
 /// <summary>The package on a Debian as people install it: <c>Stock/machine</c>. It has the ordinary busybox, ufw, a resolver on its
 /// loopback device, and Podman's network where ours would be. <c>MK_STOCK_SUITE=trixie</c> chooses Debian 13.</summary>
-public sealed class StockMachineTests : IAsyncLifetime
+[Collection(WithPackages.Name)]
+public sealed class StockMachineTests(PackageFixture packages) : IAsyncLifetime
 {
     private const string Up = "sudo mk up --nodes 1 --stores 1 --apiservers 1 --schedulers 1 --controller-managers 1";
 
@@ -21,8 +22,7 @@ public sealed class StockMachineTests : IAsyncLifetime
     public async Task InitializeAsync() => (await Shell.RunAsync($"""
         set -e
         {Folder}/machine start "$({Folder}/rootfs $MK_STOCK_SUITE)"
-        package=$({LocalClusterFixture.Root}/mk package deb --quick --arch $(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/'))
-        {Folder}/machine run 'cat >/tmp/mk.deb && sudo apt-get update -qq && sudo apt-get install -y -qq /tmp/mk.deb nftables' <"$package"
+        {Folder}/machine run 'cat >/tmp/mk.deb && sudo apt-get update -qq && sudo apt-get install -y -qq /tmp/mk.deb nftables' <{packages.Deb}
         """, timeout: Shell.BuildTimeout)).MustSucceed();
 
     public async Task DisposeAsync() => (await Shell.RunAsync($"{Folder}/machine stop")).MustSucceed();
