@@ -12,11 +12,12 @@ public static class AddressPools
     private const int MaxAddresses = 1 << 16;
 
     /// <summary>The networks that together have exactly these addresses.</summary>
-    /// <param name="text">A network, one address, or <c>FIRST-LAST</c>.</param>
+    /// <param name="text">One address, <c>FIRST-LAST</c>, or a network. A network loses a first address that ends in .0 and a last one
+    /// that ends in .255, because these are usually not addresses of hosts.</param>
     /// <exception cref="ClusterException">It is none of these, or too large.</exception>
     public static IReadOnlyList<string> Networks(string text)
     {
-        var (first, last) = text.Split('/') is [var start, _] ? OfNetwork(start, text)
+        var (first, last) = text.Split('/') is [var start, _] ? OfHosts(OfNetwork(start, text))
             : text.Split('-') is [var from, var to] ? (Number(from), Number(to))
             : (Number(text), Number(text));
         if (last < first || last - first >= MaxAddresses)
@@ -31,6 +32,9 @@ public static class AddressPools
 
         return networks;
     }
+
+    private static (uint First, uint Last) OfHosts((uint First, uint Last) all) => all.First == all.Last ? all
+        : (all.First % 256 == 0 ? all.First + 1 : all.First, all.Last % 256 == 255 ? all.Last - 1 : all.Last);
 
     private static (uint First, uint Last) OfNetwork(string start, string text) =>
         IPNetwork.TryParse(text, out var network) && network.ToString() == text && network.PrefixLength is > 0 and <= 32

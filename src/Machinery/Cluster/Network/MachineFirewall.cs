@@ -16,7 +16,7 @@ public static class MachineFirewall
     public static Task OpenAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
         RunAsync("open", spec, paths, cancellationToken);
 
-    /// <summary>Restores the machine's rules and forwarding settings. The proxy's own are removed by <c>mk-proxy --cleanup</c>.</summary>
+    /// <summary>Restores the machine's rules and kernel settings. The proxy's rules are removed by <c>mk-proxy --cleanup</c>.</summary>
     public static Task CloseAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
         RunAsync("close", spec, paths, cancellationToken);
 

@@ -24,9 +24,10 @@ base_chains() {
 # A packet that one table accepts can still be dropped by another, so a firewall that is written for nftables needs rules of its own.
 native_chains() { base_chains | grep -E '^(ip|inet) .* (input|forward|output)$' | grep -vE '^ip (filter|nat|mangle|raw|security) [A-Z]+ |^inet firewalld '; }
 
-# Removes the rules that have the comment. With `open`, it then accepts each match that the script's `native_matches HOOK` prints.
+# Removes the rules that have the comment from the chains that it reads. With `open`, it then accepts each match that the script's
+# `native_matches HOOK` prints.
 change_native_chains() { # open|close comment
-  native_chains | while read -r family table chain at; do
+  while read -r family table chain at; do
     {
       nft -a list chain "$family" "$table" "$chain" | sed -n "s/.* comment \"$2\" # handle //p" |
         while read -r handle; do echo "delete rule $family $table $chain handle $handle"; done

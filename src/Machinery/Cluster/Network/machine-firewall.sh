@@ -7,8 +7,10 @@ set -eu
 comment=mk-machine
 chains="INPUT FORWARD OUTPUT"
 replies="-m conntrack --ctstate ESTABLISHED,RELATED"
-# The proxy gives this mark to connections to Services that it forwards for others.
+# The proxy gives this mark to connections to Services that it masquerades. Those to host ports and to local endpoints have none.
 services=0x4000
+# The settings below /proc/sys/net that the proxy changes, apart from forwarding.
+proxy_settings="ipv4/conf/all/route_localnet ipv4/ipfrag_time ipv4/ipfrag_high_thresh netfilter/nf_conntrack_tcp_timeout_close_wait"
 
 # Both are empty while no link has the address.
 link=$(ip -4 -o address show to "$address/32" | awk '{ print $2; exit }')
@@ -29,7 +31,7 @@ forward_rules() {
     return
   fi
   printf -- '-A MK-MACHINE-FORWARD %s -j ACCEPT\n' "$replies" "-i veth+ -s $pods" "-o veth+ -s $pods${subnet:+,$subnet} -d $pods" \
-    "-m mark --mark $services/$services"
+    "-m mark --mark $services/$services" "-o veth+ -d $pods -m conntrack --ctstate DNAT"
   routes_for_others || not_a_router MK-MACHINE-FORWARD "$notes/forwarding"
 }
 
@@ -54,11 +56,20 @@ native_matches() { # hook
   case $1 in
     input) printf '%s\n' "ip saddr $pods ct state established,related" "${tunnel_port:+iifname \"veth*\"} ip saddr $pods tcp dport { $pod_ports }" ;;
     forward)
-      printf '%s\n' "ct state established,related" "ip saddr $pods" "meta mark & $services != 0"
+      printf '%s\n' "ct state established,related" "ip saddr $pods" "meta mark & $services != 0" "ip daddr $pods ct status dnat"
       [ -z "$subnet" ] || echo "ip saddr $subnet ip daddr $pods" ;;
     output) echo "ip daddr $pods" ;;
   esac
   [ -z "$tunnel_port" ] || [ "$1" = forward ] || echo "meta nfproto ipv4 udp dport $tunnel_port"
+}
+
+denies_by_default() { nft list chain "$@" | grep -qE 'policy drop|^\s*(counter .*)?(drop|reject)'; } # family table chain
+
+# The native chains that are not the proxy's, or perhaps those of another CNI plugin. Accepting packets there would skip their limits and policies.
+firewall_chains() {
+  native_chains | grep -vE '^[a-z]+ (mk-[a-z-]+|kube-proxy) ' | while read -r family table chain at; do
+    if [ -n "$tunnel_port" ] || denies_by_default "$family" "$table" "$chain"; then echo "$family $table $chain $at"; fi
+  done
 }
 
 has_firewalld() { firewall-cmd --state >/dev/null 2>&1; }
@@ -88,6 +99,7 @@ take_notes() {
   elif iptables -w -S FORWARD | grep -qx -- '-P FORWARD DROP'; then
     : >"$new/dropping"
   fi
+  for name in $proxy_settings; do [ ! -e "/proc/sys/net/$name" ] || echo "$name $(cat "/proc/sys/net/$name")"; done >"$new/settings"
   mv -T "$new" "$notes"
 }
 
@@ -98,7 +110,7 @@ open() {
   rules >"$notes/rules"
   iptables-restore -w --noflush <"$notes/rules"
   for at in $chains; do is_hooked "$at" || hook "$at"; done
-  change_native_chains open $comment
+  firewall_chains | change_native_chains open $comment
   change_firewalld add
   is_router || echo 1 >/proc/sys/net/ipv4/ip_forward
 }
@@ -110,12 +122,23 @@ check() {
   rules | cmp -s - "$notes/rules" || { echo "the machine's bridges, address or forwarding settings have changed"; return; }
   is_router || { echo "forwarding is switched off"; return; }
   if has_firewalld && ! firewall-cmd --quiet --zone=trusted "--query-source=$pods"; then echo "firewalld does not trust pods"; return; fi
-  native_chains | while read -r family table chain _; do
+  firewall_chains | while read -r family table chain _; do
     nft list chain "$family" "$table" "$chain" | grep -q "comment \"$comment\"" || { echo "the nftables table $table lacks its rules"; break; }
   done
 }
 
 has_engine() { devices | grep -qE "^($(engine_bridges | paste -sd'|'))"; }
+
+# The CNI plugin portmap leaves its chains behind. If Podman needs them later, it creates them again.
+remove_unused_host_port_chains() {
+  [ "$(iptables -w -t nat -S CNI-HOSTPORT-DNAT 2>/dev/null)" = "-N CNI-HOSTPORT-DNAT" ] || return 0
+  iptables-restore -w --noflush <<END || true
+*nat
+$(iptables -w -t nat -S | sed -n 's/^-A \(.* -j CNI-HOSTPORT-\)/-D \1/p')
+$(iptables -w -t nat -S | sed -n 's/^-N \(CNI-HOSTPORT-.*\)/-F \1\n-X \1/p')
+COMMIT
+END
+}
 
 close() {
   [ -d "$notes" ] && [ ! -e "$notes/closed" ] || return 0
@@ -123,7 +146,9 @@ close() {
     echo 0 >/proc/sys/net/ipv4/ip_forward
     while read -r name; do { echo 1 >"/proc/sys/net/ipv4/conf/$name/forwarding"; } 2>/dev/null || true; done <"$notes/forwarding"
   fi
-  change_native_chains close $comment
+  while read -r name value; do { echo "$value" >"/proc/sys/net/$name"; } 2>/dev/null || true; done <"$notes/settings"
+  remove_unused_host_port_chains
+  native_chains | change_native_chains close $comment
   change_firewalld remove
   for at in $chains; do
     while iptables -w -D "$at" -j "MK-MACHINE-$at" 2>/dev/null; do :; done
@@ -139,8 +164,9 @@ identify() {
   elif iptables -w -S INPUT | grep -qE '^-P INPUT DROP|^-A INPUT -j (DROP|REJECT)'; then
     if iptables -w -S INPUT | grep -q -- '-j ufw-'; then echo ufw; else echo iptables; fi
   else
-    native_chains | grep ' input$' | while read -r family table chain _; do nft list chain "$family" "$table" "$chain"; done |
-      grep -qE 'policy drop|^\s*(counter .*)?(drop|reject)' && echo nftables || true
+    firewall_chains | while read -r family table chain at; do
+      if [ "$at" = input ] && denies_by_default "$family" "$table" "$chain"; then echo nftables; fi
+    done | uniq
   fi
 }
 

@@ -79,7 +79,7 @@ native_matches() { # hook
 
 # A table that a running program owns refuses changes. If it blocks the nodes, `mk up` says so when it tests their connection.
 change_native_firewalls() { # open|close
-  change_native_chains "$1" "$device"
+  native_chains | change_native_chains "$1" "$device"
   firewall-cmd --state >/dev/null 2>&1 || return 0
   if [ "$1" = open ]; then change=change; else change=remove; fi
   firewall-cmd --quiet --zone=trusted "--$change-interface=$device" || true

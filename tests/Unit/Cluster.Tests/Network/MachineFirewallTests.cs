@@ -52,6 +52,33 @@ public sealed class MachineFirewallTests
     public async Task The_machine_forwards_for_others_only_if_it_would_without_the_cluster(string history, bool forwards) =>
         Assert.Equal(forwards ? "reached" : "-", await RunAsync($"{history}; {(forwards ? "reach" : "blocked")} lan 198.51.100.1 80"));
 
+    [Theory]
+    [InlineData(Docker)]
+    [InlineData(Native)]
+    public async Task Clients_of_other_networks_reach_host_ports_and_local_endpoints(string machine) =>
+        Assert.Equal("reached", await RunAsync($"""
+            {machine}
+            iptables -t nat -A PREROUTING -p tcp --dport 80 -j DNAT --to-destination 10.244.1.1
+            wall open
+            reach wan 192.0.2.2 80
+            """));
+
+    [Theory]
+    [InlineData("", "0 30 0")]
+    [InlineData("iptables -t nat -A CNI-HOSTPORT-DNAT -j RETURN", "0 30 5")]
+    public async Task Closing_restores_the_settings_of_the_proxy_and_removes_unused_chains_of_host_ports(string use, string state) =>
+        Assert.Equal(state, await RunAsync($"""
+            cd /proc/sys/net/ipv4; echo 0 >conf/all/route_localnet; echo 30 >ipfrag_time
+            wall open
+            echo 1 | tee conf/all/route_localnet >ipfrag_time
+            for chain in DNAT MASQ; do iptables -t nat -N CNI-HOSTPORT-$chain; done
+            iptables -t nat -A OUTPUT -j CNI-HOSTPORT-DNAT
+            iptables -t nat -A POSTROUTING -m comment --comment "CNI portfwd requiring masquerade" -j CNI-HOSTPORT-MASQ
+            {use}
+            wall close
+            cat conf/all/route_localnet ipfrag_time; iptables -t nat -S | grep CNI | wc -l
+            """));
+
     [Fact]
     public async Task Another_CNI_plugin_decides_about_its_pods() => Assert.Equal("reached - -", await RunAsync("""
         wall open
@@ -69,6 +96,19 @@ public sealed class MachineFirewallTests
         blocked pod 198.51.100.1 80
         blocked pod 192.0.2.2 22
         """));
+
+    [Theory]
+    [InlineData("auto", "inet mk-pod-packets")]
+    [InlineData("auto", "ip kube-proxy")]
+    [InlineData("none", "ip plugin")]
+    public async Task The_tables_of_the_proxy_and_of_plugins_are_left_alone(string podNetwork, string table) =>
+        Assert.Equal("-", await RunAsync($$"""
+            wall open
+            nft add table {{table}}
+            nft "add chain {{table}} limits { type filter hook forward priority 0; }; add rule {{table}} limits tcp dport 80 drop"
+            wall check; wall open
+            blocked pod 198.51.100.1 80
+            """, podNetwork));
 
     [Fact]
     public async Task Forwarding_stays_on_for_an_engine_that_was_started_meanwhile() =>

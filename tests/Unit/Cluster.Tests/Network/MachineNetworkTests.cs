@@ -17,6 +17,15 @@ public sealed class MachineNetworkTests
     }
 
     [Theory]
+    [InlineData("192.168.1.248/29", "192.168.1.248/30 192.168.1.252/31 192.168.1.254/32")]
+    [InlineData("192.168.1.0/30", "192.168.1.1/32 192.168.1.2/31")]
+    [InlineData("192.168.1.64/26", "192.168.1.64/26")]
+    [InlineData("10.1.1.255/32", "10.1.1.255/32")]
+    [InlineData("10.1.1.254-10.1.2.0", "10.1.1.254/31 10.1.2.0/32")]
+    public void A_pool_has_the_addresses_that_hosts_can_have(string pool, string networks) =>
+        Assert.Equal(networks, string.Join(' ', AddressPools.Networks(pool)));
+
+    [Theory]
     [InlineData("192.168.1.8/30", "192.168.1.11, which is an address of this machine")]
     [InlineData("192.168.1.112/28", "192.168.1.127, which is the broadcast address of 192.168.1.0/25")]
     [InlineData("192.168.1.0-192.168.1.5", "192.168.1.0, which is the address of the network 192.168.1.0/25")]
