@@ -25,7 +25,8 @@ public sealed class ClusterFaults
     {
         try
         {
-            return File.Exists(RecordFile) ? JsonSerializer.Deserialize(File.ReadAllText(RecordFile), ClusterJson.Default.FaultArray)! : [];
+            return !File.Exists(RecordFile) ? []
+                : [.. JsonSerializer.Deserialize(File.ReadAllText(RecordFile), ClusterJson.Default.FaultArray)!.Where(StillLasts)];
         }
         catch (FileNotFoundException)
         {
@@ -36,11 +37,13 @@ public sealed class ClusterFaults
 
     /// <summary>A process cannot reach the others, or only one of them, nor they it. Unix sockets are not affected.</summary>
     /// <param name="name">A process, or a node with everything on it.</param>
-    /// <param name="from">Null for all others.</param>
+    /// <param name="from">Null for all others. For this machine, another machine.</param>
     /// <exception cref="ClusterException">There is no such process, or the cut is not possible.</exception>
     public async Task CutAsync(string name, string? from, CancellationToken cancellationToken)
     {
-        var cut = new Fault(FaultKind.Cut, name, from);
+        var cut = name == _cluster.Spec.Machine?.Name
+            ? await new MachineCuts(_cluster).PlanAsync(from, cancellationToken).ConfigureAwait(false)
+            : new Fault(FaultKind.Cut, FullName(name), from is null ? null : FullName(from));
         _cuts.Require(cut);
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
         var before = Read();
@@ -59,7 +62,7 @@ public sealed class ClusterFaults
     {
         var (process, disk) = (RequireStore(name), DiskOf(name));
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
-        Add(new Fault(FaultKind.FullDisk, name));
+        Add(new Fault(FaultKind.FullDisk, process.Name));
         if (!disk.IsMounted)
             await WhileStoppedAsync(process, disk, () => disk.MountAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
         disk.Fill();
@@ -72,7 +75,7 @@ public sealed class ClusterFaults
         var process = RequireStore(name);
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
         await DiskThrottle.SlowAsync(process, DiskOf(name).Folder, cancellationToken).ConfigureAwait(false);
-        Add(new Fault(FaultKind.SlowDisk, name));
+        Add(new Fault(FaultKind.SlowDisk, process.Name));
     }
 
     /// <summary>Why this machine cannot slow down the disks of the store; null if it can.</summary>
@@ -100,7 +103,8 @@ public sealed class ClusterFaults
         if (!File.Exists(RecordFile)) return [];
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
         var before = Read();
-        var healed = before.Where(f => name is null || (process is null ? f.Affects(name) : f.AffectedName(process) is not null)).ToList();
+        var healed = before.Where(f => name is null || name == _cluster.Spec.Machine?.Name
+            || (process is null ? f.Affects(name) : f.AffectedName(process) is not null)).ToList();
         List<Fault> rest = [.. before.Except(healed)];
         await _cuts.ReplaceAsync(Cuts(before), Cuts(rest), cancellationToken).ConfigureAwait(false);
         foreach (var fault in healed.Where(f => f.Kind == FaultKind.SlowDisk))
@@ -115,6 +119,14 @@ public sealed class ClusterFaults
         Save(rest);
         return healed;
     }
+
+    /// <summary>A reboot of a machine ends all faults but a full disk, which has to be healed.</summary>
+    private bool StillLasts(Fault fault) => _cluster.Spec.Machine is null || fault.Kind == FaultKind.FullDisk || fault.Boot == BootId();
+
+    private static string BootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+
+    /// <summary>On a machine, a process also has a short name.</summary>
+    private string FullName(string name) => _cluster.NodeNumber(name) > 0 ? name : _cluster.Process(name).Name;
 
     private static List<Fault> Cuts(IEnumerable<Fault> faults) => [.. faults.Where(f => f.Kind == FaultKind.Cut)];
 
@@ -165,7 +177,8 @@ public sealed class ClusterFaults
         if (faults.Count == 0) File.Delete(RecordFile);
         else
         {
-            Fault[] dated = [.. faults.Select(f => f with { Since = f.Since ?? _time.GetUtcNow() })];
+            var boot = _cluster.Spec.Machine is null ? null : BootId();
+            Fault[] dated = [.. faults.Select(f => f with { Since = f.Since ?? _time.GetUtcNow(), Boot = boot })];
             // Other programs may read it at any time.
             File.WriteAllText(RecordFile + ".tmp", JsonSerializer.Serialize(dated, ClusterJson.Default.FaultArray) + "\n");
             File.Move(RecordFile + ".tmp", RecordFile, overwrite: true);

@@ -21,8 +21,9 @@ internal static class CutRules
     public const int MaxCuts = 16;
 
     /// <summary>The input of <c>iptables-restore --noflush</c>.</summary>
-    /// <param name="device">The network device to everything else.</param>
-    public static string Text(IReadOnlyList<ProcessCut> cuts, string device)
+    /// <param name="device">The network device to everything else. Null on a machine, where any device may lead to the others, and only
+    /// the connections of the process itself are marked.</param>
+    public static string Text(IReadOnlyList<ProcessCut> cuts, string? device)
     {
         var text = new StringBuilder($"*filter\n:{Sent} - [0:0]\n:{Received} - [0:0]\n");
         for (var i = 0; i < cuts.Count; i++)
@@ -30,7 +31,7 @@ internal static class CutRules
         return text.Append(CultureInfo.InvariantCulture, $"-I OUTPUT -j {Sent}\n-I INPUT -j {Received}\nCOMMIT\n").ToString();
     }
 
-    private static void Append(StringBuilder text, ProcessCut cut, string device, string one, string other, string both)
+    private static void Append(StringBuilder text, ProcessCut cut, string? device, string one, string other, string both)
     {
         Mark(cut.Group, cut.Group, one);
         if (cut.From is { } from)
@@ -39,9 +40,11 @@ internal static class CutRules
         }
         else
         {
-            Mark(TrafficGroup.First, cut.Group - 1, other);
-            Mark(cut.Group + 1, TrafficGroup.Last, other);
-            text.Append($"-A {Received} -i {device} -j CONNMARK --or-mark {other}\n");
+            if (cut.Group > TrafficGroup.First) Mark(TrafficGroup.First, cut.Group - 1, other);
+            Mark(cut.Group + 1, device is null ? TrafficGroup.LastOfMachine : TrafficGroup.Last, other);
+            text.Append(device is null
+                ? $"-A {Sent} ! -o lo -m connmark --mark {one}/{one} -j CONNMARK --or-mark {other}\n"
+                : $"-A {Received} -i {device} -j CONNMARK --or-mark {other}\n");
         }
 
         foreach (var chain in (ReadOnlySpan<string>)[Sent, Received])

@@ -16,7 +16,7 @@ internal static class DiskThrottle
     public static IReadOnlyList<string> RequirePossible(ClusterProcess process, string folder)
     {
         var disks = new BlockDevices().Of(folder);
-        return Limits.IsSupported(process.Container is not null) ? disks
+        return UnitOf(process) is not null || Limits.IsSupported(process.Container is not null) ? disks
             : throw new ClusterException($"the kernel of this machine cannot limit writes: its cgroups have no {WriteLimits.LimitFile}");
     }
 
@@ -27,6 +27,13 @@ internal static class DiskThrottle
         if (process.Container is { } container)
         {
             await LimitContainerAsync(container.RequirePid(), disks, WritesPerSecond, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        if (UnitOf(process) is { } unit)
+        {
+            await LimitUnitAsync(unit, disks.Select(disk => $"/dev/block/{disk} {WritesPerSecond}"), cancellationToken)
+                .ConfigureAwait(false);
             return;
         }
 
@@ -49,8 +56,17 @@ internal static class DiskThrottle
     {
         if (process.Container?.Pid is { } container)
             await LimitContainerAsync(container, new BlockDevices().Of(folder), null, cancellationToken).ConfigureAwait(false);
+        if (UnitOf(process) is { } unit) await LimitUnitAsync(unit, [""], cancellationToken).ConfigureAwait(false);
         Limits.Remove(process.Name);
     }
+
+    /// <summary>With cgroup v2, systemd owns the limits of a unit, and keeps them when it restarts the process.</summary>
+    private static string? UnitOf(ClusterProcess process) => WriteLimits.IsOld ? null : process.Spec.Unit;
+
+    /// <param name="limits">An empty one removes all.</param>
+    private static async Task LimitUnitAsync(string unit, IEnumerable<string> limits, CancellationToken cancellationToken) =>
+        (await Tool.RunAsync("systemctl", ["set-property", "--runtime", unit, .. limits.Select(limit => "IOWriteIOPSMax=" + limit)],
+            cancellationToken: cancellationToken).ConfigureAwait(false)).Require();
 
     /// <summary>A container sees its own cgroup as the root. That is made writable in a copy of the container's mounts.</summary>
     private static async Task LimitContainerAsync(int container, IEnumerable<string> disks, int? writes,

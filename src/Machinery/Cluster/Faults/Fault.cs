@@ -19,6 +19,14 @@ public sealed record Fault(FaultKind Kind, string Target, string? From = null)
     /// <summary>When it began. It is not part of the fault's identity.</summary>
     public DateTimeOffset? Since { get; init; }
 
+    /// <summary>Whether the target is the machine that the fault is recorded on. <see cref="From"/> is then another machine.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsMachine { get; init; }
+
+    /// <summary>On a machine, the kernel's id of the boot in which it was recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Boot { get; init; }
+
     public bool Equals(Fault? other) => (Kind, Target, From) == (other?.Kind, other?.Target, other?.From);
 
     public override int GetHashCode() => HashCode.Combine(Kind, Target, From);
@@ -27,7 +35,8 @@ public sealed record Fault(FaultKind Kind, string Target, string? From = null)
 
     /// <summary>The name under which the fault affects a process: its own, or that of its node. Null if it does not.</summary>
     public string? AffectedName(ProcessSpec process) =>
-        Affects(process.Name) ? process.Name
+        IsMachine ? Target
+        : Affects(process.Name) ? process.Name
         : process.RunsOn > 0 && Affects(ClusterNetwork.NodeName(process.RunsOn)) ? ClusterNetwork.NodeName(process.RunsOn)
         : null;
 
@@ -38,6 +47,7 @@ public sealed record Fault(FaultKind Kind, string Target, string? From = null)
     {
         FaultKind.FullDisk => "its disk is full",
         FaultKind.SlowDisk => "its disk is slow",
+        _ when IsMachine => $"the machine is cut off from {From ?? "the others"}",
         _ when From is null => "cut off from all other processes",
         _ => $"cut off from {(name == Target ? From : Target)}",
     };

@@ -21,7 +21,8 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     {
         if (cluster.NodeNumber(cut.Target) > 0)
         {
-            if (cut.From is not null) throw new ClusterException($"{cut.Target} can only be cut off from everything, without --from");
+            if (cut.From is not null && !cut.IsMachine)
+                throw new ClusterException($"{cut.Target} can only be cut off from everything, without --from");
             cluster.Containers.FirstOrDefault(c => c.Name == cut.Target)?.RequirePid();
             return;
         }
@@ -39,7 +40,9 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     /// <summary>Replaces the cuts of one moment by those of another.</summary>
     public async Task ReplaceAsync(IReadOnlyList<Fault> before, IReadOnlyList<Fault> after, CancellationToken cancellationToken)
     {
-        foreach (var fault in before.Concat(after).Where(f => cluster.NodeNumber(f.Target) > 0).Distinct())
+        if (before.Concat(after).Any(f => f.IsMachine))
+            await new MachineCuts(cluster).ReplaceAsync([.. after.Where(f => f.IsMachine)], cancellationToken).ConfigureAwait(false);
+        foreach (var fault in before.Concat(after).Where(f => !f.IsMachine && cluster.NodeNumber(f.Target) > 0).Distinct())
             await ConnectAsync(cluster.NodeNumber(fault.Target), !after.Contains(fault), cancellationToken).ConfigureAwait(false);
         var (old, now) = (ByNetwork(before), ByNetwork(after));
         foreach (var network in old.Select(g => g.Key).Union(now.Select(g => g.Key)))
@@ -75,7 +78,8 @@ internal sealed class NetworkCuts(LocalCluster cluster)
 
     private async Task AddAsync(string network, IReadOnlyList<ProcessCut> cuts, CancellationToken cancellationToken)
     {
-        var device = cluster.Spec.HasContainers ? ClusterContainer.Device
+        var device = cluster.Spec.Machine is not null ? null
+            : cluster.Spec.HasContainers ? ClusterContainer.Device
             : network.Length == 0 ? BridgeNetwork.MachineDevice
             : BridgeNetwork.NodeDevice;
         var rules = CutRules.Text(cuts, device);

@@ -38,9 +38,13 @@ internal sealed class SmallDisk(string folder, string image, int? container)
     public bool HasContents => !File.Exists(image) || IsMounted;
 
     /// <summary>The disk for the data folder of a process.</summary>
-    public static SmallDisk Of(ClusterProcess process, ClusterPaths paths) =>
-        new(Path.Combine(paths.Root, process.Name), Path.Combine(paths.Root, process.Name + ".disk"),
-            process.Container is { IsHere: false } other ? other.Pid : null);
+    public static SmallDisk Of(ClusterProcess process, ClusterPaths paths)
+    {
+        const string Flag = "--data-dir=";
+        var data = process.Spec.Arguments.FirstOrDefault(a => a.StartsWith(Flag, StringComparison.Ordinal))?[Flag.Length..]
+            ?? Path.Combine(paths.Root, process.Name);
+        return new(data, data + ".disk", process.Container is { IsHere: false } other ? other.Pid : null);
+    }
 
     /// <summary>Moves the contents of the folder to a new disk, unless they are on one.</summary>
     public async Task MountAsync(CancellationToken cancellationToken)

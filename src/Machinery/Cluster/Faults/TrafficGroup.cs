@@ -9,6 +9,10 @@ internal static class TrafficGroup
 {
     public const int First = 41000;
     public const int Last = 41999;
+
+    /// <summary>The last group on a machine, which has more kinds of process.</summary>
+    public const int LastOfMachine = 42999;
+
     private const int PerKind = 100;
 
     public static string Of(ProcessSpec process) => Number(process).ToString(CultureInfo.InvariantCulture);
@@ -34,6 +38,7 @@ internal static class TrafficGroup
     {
         var digits = process.Name[(process.Name.LastIndexOf('-') + 1)..];
         _ = int.TryParse(digits, CultureInfo.InvariantCulture, out var number);
-        return First + ((int)process.Kind * PerKind) + number;
+        // The name of a machine can end in any number.
+        return First + ((int)process.Kind * PerKind) + (number % PerKind);
     }
 }

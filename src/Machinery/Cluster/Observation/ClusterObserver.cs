@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Loops;
 
@@ -14,30 +15,45 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
 
     /// <summary>Runs until cancelled.</summary>
     /// <param name="show">Called once a second.</param>
-    public async Task RunAsync(Func<ClusterView, CancellationToken, Task> show, CancellationToken cancellationToken)
+    public Task RunAsync(Func<ClusterView, CancellationToken, Task> show, CancellationToken cancellationToken) =>
+        RunAsync(cluster.Spec.Machine is null ? null : new MachineWatch(cluster, time), show, cancellationToken);
+
+    /// <summary>The same without the other machines, for the agent that reports to them.</summary>
+    public Task RunLocallyAsync(Func<ClusterView, CancellationToken, Task> show, CancellationToken cancellationToken) =>
+        RunAsync(null, show, cancellationToken);
+
+    private async Task RunAsync(MachineWatch? machines, Func<ClusterView, CancellationToken, Task> show,
+        CancellationToken cancellationToken)
     {
         using var http = HealthProbe.CreateClient(Timeout);
-        await using var client = cluster.Connect();
-        var observers = cluster.Processes.Select(p => new ProcessObserver(p, http, client, time)).ToList();
+        await using var client = cluster.Spec.Machine is { IsControlPlane: false } ? null : cluster.Connect();
+        var proxy = cluster.Spec.Machine is { } machine ? new Uri($"http://{machine.Address}:10249/metrics") : null;
+        var observers = cluster.Processes.Select(p => new ProcessObserver(p, http, client, time) { ProxyMetrics = proxy }).ToList();
         var loops = new LoopGroup(time);
         foreach (var observer in observers) loops.Add(observer.Spec.Name, observer.RunAsync);
-        await loops.Add("views", stop => ShowAsync(observers, show, stop)).RunAsync(cancellationToken);
+        if (machines is not null) loops.Add("machines", machines.RunAsync);
+        await loops.Add("views", stop => ShowAsync(observers, machines, show, stop)).RunAsync(cancellationToken);
     }
 
-    private async Task ShowAsync(List<ProcessObserver> observers, Func<ClusterView, CancellationToken, Task> show,
+    private async Task ShowAsync(List<ProcessObserver> observers, MachineWatch? watch, Func<ClusterView, CancellationToken, Task> show,
         CancellationToken cancellationToken)
     {
         var connections = new ConnectionReader(cluster);
         var timeline = new Timeline();
         // The first view is what all changes are relative to, so it has to be complete.
-        await Task.WhenAll(observers.Select(o => o.FirstReading)).WaitAsync(cancellationToken);
+        await Task.WhenAll(observers.Select(o => o.FirstReading).Append(watch?.FirstReading ?? Task.CompletedTask))
+            .WaitAsync(cancellationToken);
         while (true)
         {
             var faults = cluster.Faults.Read();
-            var processes = observers.Select(o => o.Read(faults)).ToList();
+            var processes = observers.Select(o => o.Read(faults) with { Machine = cluster.Spec.Machine?.Name ?? "" }).ToList();
+            var open = connections.Read(processes);
+            var machines = watch?.Read(processes, open) ?? [];
+            if (machines.Count > 0)
+                (processes, open) = ([.. machines.SelectMany(m => m.Processes)], MachineProcesses.Connections(machines));
             var now = time.GetUtcNow();
             var (problems, changes) = timeline.Next(now, processes);
-            await show(new ClusterView(now, processes, connections.Read(processes), problems, changes), cancellationToken);
+            await show(new ClusterView(now, processes, open, problems, changes) { Machines = machines }, cancellationToken);
             await Task.Delay(Interval, time, cancellationToken);
         }
     }

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
@@ -8,7 +9,11 @@ namespace MiniKube.Machinery.Cluster.Observation;
 /// <param name="Changes">What has happened since the view before this one.</param>
 public sealed record ClusterView(
     DateTimeOffset Time, IReadOnlyList<ProcessStatus> Processes, IReadOnlyList<Connection> Connections, IReadOnlyList<Problem> Problems,
-    IReadOnlyList<Change> Changes);
+    IReadOnlyList<Change> Changes)
+{
+    /// <summary>Empty unless the cluster consists of machines. <see cref="Processes"/> then has those of all of them.</summary>
+    public IReadOnlyList<MachineStatus> Machines { get; init; } = [];
+}
 
 /// <param name="From">The process that connected.</param>
 /// <param name="Count">How many connections are open.</param>
@@ -23,6 +28,10 @@ public sealed record Problem(string Title, string Fails, string Works, string Re
 {
     /// <summary>Tells problems of different processes apart, while the title may change.</summary>
     public required string Id { get; init; }
+
+    /// <summary>The commands that have to be typed on other machines, as in <c>on m2: mk start store-m2</c>; empty if there are none.
+    /// </summary>
+    public string RepairElsewhere { get; init; } = "";
 
     /// <summary>Whether something does not work. Otherwise there is only less redundancy.</summary>
     public bool IsOutage { get; init; }

@@ -1,9 +1,11 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
 
-/// <summary>Finds out which processes have TCP connections to which others, from the kernel's tables in /proc.</summary>
+/// <summary>Finds out which processes have TCP connections to which others, from the kernel's tables in /proc. On a machine, a
+/// connection leads to an address with its port instead, because the processes of other machines are not known here.</summary>
 internal sealed class ConnectionReader
 {
     private const string Established = "01";
@@ -11,10 +13,14 @@ internal sealed class ConnectionReader
     /// <summary>The processes by the port they listen on. Those of nodes have the same ports, so the address belongs to the key.</summary>
     private readonly Dictionary<(string Address, int Port), string> _listeners = [];
 
-    private readonly HashSet<string> _nodes;
+    private readonly HashSet<string> _nodes = [];
+
+    private readonly bool _isMachine;
 
     public ConnectionReader(LocalCluster cluster)
     {
+        _isMachine = cluster.Spec.Machine is not null;
+        if (_isMachine) return;
         _nodes = [.. cluster.Spec.NodeNumbers.Select(cluster.Spec.Network.NodeIp)];
         for (var n = 1; n <= cluster.Spec.Stores; n++) Listen(cluster.Spec.Addresses.StorePeer(n), $"store-{n}");
         foreach (var process in cluster.Processes) Listen(process.Spec.Address, process.Name);
@@ -32,17 +38,29 @@ internal sealed class ConnectionReader
             .GroupBy(c => c).Select(c => new Connection(c.Key.From, c.Key.To, c.Count())),
     ];
 
+    /// <summary>The process of a machine that listens on a port; null if the console draws no connections to it.</summary>
+    public static ProcessKind? KindAt(int port) => port switch
+    {
+        ControlPlaneAddresses.StoreClientPort or ControlPlaneAddresses.StorePeerPort => ProcessKind.Store,
+        ClusterNetwork.LoadBalancerPort => ProcessKind.ApiServer,
+        MachineSpec.BalancerPort => ProcessKind.LoadBalancer,
+        _ => null,
+    };
+
     /// <summary>Processes of a network namespace share a table, in which a connection is known by the inode of its socket.</summary>
     private IEnumerable<(string From, string To)> OfNamespace(List<ProcessStatus> processes)
     {
         var targets = new Dictionary<string, string>();
         foreach (var table in new[] { "tcp", "tcp6" })
             foreach (var (inode, address, port) in Entries($"/proc/{processes[0].Pid}/net/{table}"))
-                if (_listeners.TryGetValue(Key(address, port), out var target)) targets[inode] = target;
+                if (Target(address, port) is { } target) targets[inode] = target;
         return processes
             .SelectMany(p => Sockets(p.Pid!.Value).Where(targets.ContainsKey).Select(s => (From: p.Process.Name, To: targets[s])))
             .Where(c => c.From != c.To);
     }
+
+    private string? Target(string address, int port) =>
+        !_isMachine ? _listeners.GetValueOrDefault(Key(address, port)) : KindAt(port) is null ? null : $"{address}:{port}";
 
     private (string Address, int Port) Key(string address, int port) => (_nodes.Contains(address) ? address : "", port);
 

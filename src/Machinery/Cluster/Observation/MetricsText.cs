@@ -21,4 +21,12 @@ public sealed class MetricsText(string text)
 
         return sum;
     }
+
+    /// <summary>The series of a metric that has labels, with the text of these.</summary>
+    internal IEnumerable<(string Labels, double Value)> Series(string name) =>
+        from line in text.Split('\n')
+        where line.StartsWith(name + "{", StringComparison.Ordinal)
+        let parts = line[(name.Length + 1)..].Split("} ")
+        where parts.Length == 2
+        select (parts[0], double.TryParse(parts[1], CultureInfo.InvariantCulture, out var value) ? value : 0);
 }

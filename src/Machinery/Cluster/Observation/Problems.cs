@@ -1,10 +1,11 @@
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
 
 /// <summary>Explains the state of the processes: what does not work, what still does, and which command repairs it.</summary>
-public static class Problems
+public static partial class Problems
 {
     private const string Frozen = "All writes are refused. Nothing is scheduled, scaled, rolled out or replaced.";
     private const string PodsContinue = "Pods and their traffic continue, and kubelets restart crashed containers.";
@@ -12,7 +13,29 @@ public static class Problems
     /// <summary>The most severe first.</summary>
     public static IReadOnlyList<Problem> Find(IReadOnlyList<ProcessStatus> processes)
     {
-        var api = OfApi(processes);
+        var found = OfControlPlane(processes);
+        if (processes.All(p => p.Machine.Length == 0))
+        {
+            var nodes = processes.Where(p => p.Process.Node > 0).GroupBy(p => p.Process.Node)
+                .SelectMany(node => node.All(IsDown) ? [WholeNode([.. node])] : node.Where(IsDown).Select(OnNode));
+            return [.. found.Concat(nodes).OrderByDescending(p => p.IsOutage)];
+        }
+
+        var lesser = OfControlPlane(OfLiveMachines(processes)).Where(p => !p.IsOutage && p.Id != "store");
+        return
+        [
+            .. CutMachines(processes).Concat(found.Where(p => p.IsOutage || p.Id == "store")).Concat(OfMachines(processes)).Concat(lesser)
+                .DistinctBy(p => p.Id).Select(p => Place(p, processes)).OrderByDescending(p => p.IsOutage),
+        ];
+    }
+
+    /// <summary>The problems of what every change needs: the store, the API servers and their load balancer.</summary>
+    public static IReadOnlyList<Problem> OfApi(IReadOnlyList<ProcessStatus> processes) =>
+        [.. OfChanges(processes).Select(p => Place(p, processes))];
+
+    private static List<Problem> OfControlPlane(IReadOnlyList<ProcessStatus> processes)
+    {
+        var api = OfChanges(processes);
         List<Problem?> leaders =
         [
             Leader(processes, ProcessKind.ControllerManager, "controller manager",
@@ -23,13 +46,10 @@ public static class Problems
         ];
         // Nobody can renew a Lease without the API. That is a consequence, and not a problem of its own.
         if (api.Any(p => p.IsOutage)) leaders.RemoveAll(p => p is { IsOutage: true, Repair: "" });
-        var nodes = processes.Where(p => p.Process.Node > 0).GroupBy(p => p.Process.Node)
-            .SelectMany(node => node.All(IsDown) ? [WholeNode([.. node])] : node.Where(IsDown).Select(OnNode));
-        return [.. api.Concat(leaders).Concat(nodes).OfType<Problem>().OrderByDescending(p => p.IsOutage)];
+        return [.. api.Concat(leaders).OfType<Problem>()];
     }
 
-    /// <summary>The problems of what every change needs: the store, the API servers and their load balancer.</summary>
-    public static IReadOnlyList<Problem> OfApi(IReadOnlyList<ProcessStatus> processes)
+    private static List<Problem> OfChanges(IReadOnlyList<ProcessStatus> processes)
     {
         var found = new[] { Store(processes), Space(processes), Api(processes), LoadBalancer(processes) }.OfType<Problem>().ToList();
         return found.Exists(p => p.IsOutage) || Connection(processes) is not { } lost
@@ -62,6 +82,7 @@ public static class Problems
     private static Problem? Store(IReadOnlyList<ProcessStatus> processes)
     {
         var members = Of(processes, ProcessKind.Store);
+        if (members.Count == 0) return null; // a worker that has not seen the other machines yet
         var down = members.Where(IsDown).ToList();
         var (alive, majority) = (members.Count - down.Count, (members.Count / 2) + 1);
         if (alive < majority)
@@ -99,7 +120,8 @@ public static class Problems
     {
         // Without an API server, nothing responds through it either.
         var hasServer = Of(processes, ProcessKind.ApiServer).Any(p => !IsDown(p));
-        var down = Of(processes, ProcessKind.LoadBalancer).Where(p => hasServer ? IsDown(p) : p.State != "running").ToList();
+        var down = Of(processes, ProcessKind.LoadBalancer)
+            .Where(p => p.Machine.Length == 0 && (hasServer ? IsDown(p) : IsEnded(p))).ToList();
         return down.Count == 0 ? null : new Problem("The load balancer does not respond",
             "kubectl and all controllers: they reach the API servers through it only.", PodsContinue, Repair(down))
         { Id = "load-balancer", Since = CausedAt(down), IsOutage = true };
@@ -135,7 +157,7 @@ public static class Problems
 
     private static Problem OnNode(ProcessStatus process)
     {
-        var node = ClusterNetwork.NodeName(process.Process.Node);
+        var node = process.Machine.Length > 0 ? process.Machine : ClusterNetwork.NodeName(process.Process.Node);
         var (fails, works) = process.Process.Kind switch
         {
             ProcessKind.Kubelet => ($"No pod of {node} is started, stopped or restarted. After 50 seconds the node is NotReady, "
@@ -149,10 +171,15 @@ public static class Problems
         { Id = process.Process.Name, Since = CausedAt([process]), IsOutage = true };
     }
 
+    /// <summary>Whether a process runs and can be reached, healthy or not.</summary>
+    public static bool Responds(ProcessStatus process) => !IsDown(process);
+
     /// <summary>An API server without its store still answers reads, so it counts as responding.</summary>
     private static bool IsDown(ProcessStatus process) =>
-        process.State != "running" || IsCutOff(process) || process.Reason.Contains("no response", StringComparison.Ordinal)
+        IsEnded(process) || IsCutOff(process) || process.Reason.Contains("no response", StringComparison.Ordinal)
             || process.Reason.Contains("cannot connect", StringComparison.Ordinal);
+
+    private static bool IsEnded(ProcessStatus process) => process.State is not ("running" or MachineProcesses.Unknown);
 
     private static bool IsCutOff(ProcessStatus process) => process.Reason.StartsWith("cut off from all", StringComparison.Ordinal);
 

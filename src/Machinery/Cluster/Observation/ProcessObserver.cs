@@ -7,14 +7,17 @@ using MiniKube.Machinery.Cluster.Status;
 namespace MiniKube.Machinery.Cluster.Observation;
 
 /// <summary>Asks one process again and again for its health and metrics, so that one that hangs does not delay the others.</summary>
-/// <param name="client">The administrator's. Only API servers ask for a certificate.</param>
-internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, KubeClient client, TimeProvider time)
+/// <param name="client">The administrator's. Only API servers ask for a certificate, so a worker needs none.</param>
+internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, KubeClient? client, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ProcessReading _last = ProcessReading.None;
     private ProcessStat? _before;
     private long _beforeAt;
+
+    /// <summary>Where a proxy serves its metrics, if they are wanted. On a machine, the console cannot ask other proxies.</summary>
+    public Uri? ProxyMetrics { get; init; }
 
     public ProcessSpec Spec => process.Spec;
 
@@ -24,7 +27,7 @@ internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, K
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await using var own = process.Spec.Kind == ProcessKind.ApiServer
-            ? KubeClient.FromConfig(client.Config with { Server = new Uri(process.Spec.Address) }, new KubeClientOptions
+            ? KubeClient.FromConfig(client!.Config with { Server = new Uri(process.Spec.Address) }, new KubeClientOptions
             {
                 UserAgent = "mk-watch",
                 Timeout = http.Timeout,
@@ -78,6 +81,8 @@ internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, K
                 return (int)response.Status == 200 ? Encoding.UTF8.GetString(response.Body) : null;
             }
 
+            if (process.Spec.Kind == ProcessKind.Proxy && ProxyMetrics is not null)
+                return await http.GetStringAsync(ProxyMetrics, cancellationToken);
             return process.Spec.Kind is ProcessKind.Store or ProcessKind.Scheduler or ProcessKind.ControllerManager
                 or ProcessKind.CloudControllerManager
                 ? await http.GetStringAsync(new Uri(new Uri(process.Spec.HealthUrl!), "/metrics"), cancellationToken)

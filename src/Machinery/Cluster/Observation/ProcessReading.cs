@@ -8,6 +8,8 @@ namespace MiniKube.Machinery.Cluster.Observation;
 /// <param name="Problem">Why it is not healthy; null if it is.</param>
 internal sealed record ProcessReading(string? Problem, string Role, IReadOnlyDictionary<string, double> Numbers)
 {
+    private const int MaxEndpoints = 100;
+
     public static ProcessReading None { get; } = new(null, "", FrozenDictionary<string, double>.Empty);
 
     /// <summary>Whether it has accepted the connection, if any, but not responded in time.</summary>
@@ -34,9 +36,15 @@ internal sealed record ProcessReading(string? Problem, string Role, IReadOnlyDic
                 ("watches", text.Sum("apiserver_longrunning_requests", l => l.Contains("\"WATCH\"", StringComparison.OrdinalIgnoreCase))),
                 ("refusedWrites", text.Sum("apiserver_request_total", IsRefusedWrite)),
                 ("failedRequests", text.Sum("apiserver_request_total", l => l.Contains("code=\"5", StringComparison.Ordinal))))),
+            ProcessKind.Proxy => new(problem, "", EndpointConnections(text)),
             _ => new(problem, text.Sum("leader_election_master_status") > 0 ? "leader" : "standby", None.Numbers),
         };
     }
+
+    /// <summary>How many connections a proxy has sent to its busiest endpoints, as <c>connections to ADDRESS:PORT</c>.</summary>
+    private static Dictionary<string, double> EndpointConnections(MetricsText text) => text.Series("mk_proxy_endpoint_connections_total")
+        .Where(s => s.Value > 0 && s.Labels.Split('"') is ["endpoint=", _, ""]).OrderByDescending(s => s.Value).DistinctBy(s => s.Labels)
+        .Take(MaxEndpoints).ToDictionary(s => "connections to " + s.Labels.Split('"')[1], s => s.Value);
 
     private static bool IsRefusedWrite(string labels) => labels.Contains("code=\"5", StringComparison.Ordinal)
         && !labels.Contains("\"GET\"", StringComparison.Ordinal) && !labels.Contains("\"LIST\"", StringComparison.Ordinal)

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -41,8 +42,9 @@ internal sealed class Timeline
         var name = now.Process.Name;
         var before = _last.GetValueOrDefault(name) ?? now with { State = now.StateSince is null ? now.State : "running", Faults = [] };
         var faults = now.Faults.Except(before.Faults).ToList();
-        foreach (var fault in faults)
-            yield return new Change(fault.Since ?? time, ChangeKind.Fault, name, $"{name}: {fault.Symptom(name)}");
+        foreach (var fault in faults.Where(f => !f.IsMachine || now.Process.Kind == ProcessKind.Kubelet))
+            yield return new Change(fault.Since ?? time, ChangeKind.Fault, name,
+                $"{(fault.IsMachine ? now.Machine : name)}: {fault.Symptom(name)}");
         if (Movement(before, now) is { } moved) yield return new Change(now.StateSince ?? time, moved.Kind, name, moved.Text);
         else if (faults.Count == 0 && now.State == "running" && before.Pid == now.Pid && before.IsHealthy != now.IsHealthy)
             yield return new Change(time, ChangeKind.Health, name, now.IsHealthy ? $"{name} is healthy again" : $"{name}: {now.Reason}");
@@ -78,6 +80,9 @@ internal sealed class Timeline
         ("running", "running") when before.Pid != now.Pid => (ChangeKind.Start,
             $"{now.Process.Name} was restarted{(now.LastFailure.Length > 0 ? $" after: {now.LastFailure}" : "")}"),
         var (was, state) when was == state => null,
+        // The problem of the machine is one entry for all its processes.
+        (MachineProcesses.Unreachable or MachineProcesses.Unknown, _) => null,
+        (_, MachineProcesses.Unreachable or MachineProcesses.Unknown) => null,
         ("paused", "running") => (ChangeKind.Start, $"{now.Process.Name} was resumed"),
         (_, "running") => (ChangeKind.Start, $"{now.Process.Name} was started"),
         (_, "paused") => (ChangeKind.Fault, $"{now.Process.Name} was paused"),

@@ -9,11 +9,18 @@ public sealed record ProcessStatus
 {
     public required ProcessSpec Process { get; init; }
 
+    /// <summary>The name of its machine; empty unless the cluster consists of machines.</summary>
+    public string Machine { get; init; } = "";
+
+    /// <summary>Whether it is on another machine. Of its <see cref="Process"/>, only the name, kind and address are known then.</summary>
+    public bool IsRemote { get; init; }
+
     /// <summary>Null if it is not running.</summary>
     public int? Pid { get; init; }
 
     /// <summary>
     /// <c>running</c>, <c>paused</c>, <c>stopped</c> (on purpose), <c>failed</c> (ended by itself) or <c>absent</c> (never started).
+    /// On a machine that does not report: <c>unreachable</c>, or <c>unknown</c> if it seems to run.
     /// </summary>
     public required string State { get; init; }
 

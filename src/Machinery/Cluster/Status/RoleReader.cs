@@ -48,24 +48,25 @@ internal sealed class RoleReader(LocalCluster cluster, HttpClient http)
     }
 
     private Task<(string Name, ProcessReading Reading)[]> StoresAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(Enumerable.Range(1, cluster.Spec.Stores).Select(n => StoreAsync(n, cancellationToken)));
+        Task.WhenAll(cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store).Select(p => StoreAsync(p.Spec, cancellationToken)));
 
-    private async Task<(string Name, ProcessReading Reading)> StoreAsync(int n, CancellationToken cancellationToken)
+    private async Task<(string Name, ProcessReading Reading)> StoreAsync(ProcessSpec member, CancellationToken cancellationToken)
     {
         try
         {
-            var url = new Uri(cluster.Spec.Addresses.StoreMetrics(n) + "/metrics");
+            var url = new Uri(new Uri(member.HealthUrl!), "/metrics");
             var metrics = await http.GetStringAsync(url, cancellationToken).ConfigureAwait(false);
-            return ($"store-{n}", ProcessReading.Of(ProcessKind.Store, null, metrics));
+            return (member.Name, ProcessReading.Of(ProcessKind.Store, null, metrics));
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            return ($"store-{n}", ProcessReading.None);
+            return (member.Name, ProcessReading.None);
         }
     }
 
     private async Task<IEnumerable<(string Name, string Role)>> LeasesAsync(CancellationToken cancellationToken)
     {
+        if (cluster.Spec.Machine is { IsControlPlane: false }) return [];
         try
         {
             await using var client = cluster.Connect();

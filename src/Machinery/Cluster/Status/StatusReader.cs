@@ -31,8 +31,12 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
         {
             var now = p.Find();
             var reported = readings.GetValueOrDefault(p.Name, ProcessReading.None);
-            return Describe(p, now, problems[i], _faults, reported.Role, time.GetUtcNow())
-                with { CpuPercent = CpuPercent(before[i], now, span), Numbers = reported.Numbers };
+            return Describe(p, now, problems[i], _faults, reported.Role, time.GetUtcNow()) with
+            {
+                CpuPercent = CpuPercent(before[i], now, span),
+                Numbers = reported.Numbers,
+                Machine = cluster.Spec.Machine?.Name ?? "",
+            };
         })];
     }
 
@@ -90,9 +94,11 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
         };
     }
 
-    /// <summary>Whether this program cannot reach the process either, because it is on a node that is cut off.</summary>
-    private bool IsCutOff(ProcessSpec process) => process.RunsOn > 0 && _faults.Any(f =>
-        f is { Kind: FaultKind.Cut, From: null } && (f.Target == process.Name || f.Target == ClusterNetwork.NodeName(process.RunsOn)));
+    /// <summary>Whether this program cannot reach the process either, because it is on a node that is cut off, or because this
+    /// program may be the agent of its machine.</summary>
+    private bool IsCutOff(ProcessSpec process) => (process.RunsOn > 0 || cluster.Spec.Machine is not null) && _faults.Any(f =>
+        f is { Kind: FaultKind.Cut, From: null, IsMachine: false }
+        && (f.Target == process.Name || f.Target == ClusterNetwork.NodeName(process.RunsOn)));
 
     private static IEnumerable<string> Reasons(ClusterProcess process, ProcessStat now, string? problem, IReadOnlyList<Fault> faults)
     {

@@ -1,0 +1,114 @@
+using System.Text.Json;
+using System.Threading.Channels;
+using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Loops;
+
+namespace MiniKube.Machinery.Cluster.Observation.Machines;
+
+/// <summary>The machines of the cluster that this machine belongs to. They are its Nodes, and are remembered in a file, so that they are
+/// known while the API does not respond.</summary>
+/// <param name="cluster">A machine.</param>
+public sealed class KnownMachines(LocalCluster cluster)
+{
+    /// <summary>The folder is private, but root and the user of sudo both write the file.</summary>
+    private const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    private static readonly TimeSpan ListLimit = TimeSpan.FromSeconds(6);
+
+    private KnownMachine Own => new(cluster.Spec.Machine!.Name, cluster.Spec.Machine.Address, cluster.Spec.Machine.IsControlPlane);
+
+    private string RecordFile => Path.Combine(cluster.Paths.Conf, "machines.json");
+
+    /// <summary>The machines as they were last seen, the control plane first. This machine is always one of them.</summary>
+    public IReadOnlyList<KnownMachine> Read() => Complete(Load());
+
+    /// <summary>Lists the Nodes, and remembers them.</summary>
+    /// <returns>Whether each Node is Ready; null, with the reason, if the API does not respond within seconds.</returns>
+    public async Task<(IReadOnlyDictionary<string, bool>? Ready, string Failure)> RefreshAsync(CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(ListLimit);
+        try
+        {
+            await using var client = KubeClient.FromKubeConfig(Kubeconfig("proxy"));
+            // The cache responds at once, also when the store does not.
+            var nodes = await client.Resource<Node>().ListAsync(null, new ListOptions { ResourceVersion = "0" }, limit.Token)
+                .ConfigureAwait(false);
+            return (Remember(nodes.Items), "");
+        }
+        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException
+            or KubeConfigException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return (null, e is OperationCanceledException ? $"no response within {ListLimit.TotalSeconds:0}s" : e.Message);
+        }
+    }
+
+    /// <summary>Watches the Nodes and remembers them, until cancelled.</summary>
+    /// <param name="changed">Gets whether each Node is Ready.</param>
+    public async Task FollowAsync(Action<IReadOnlyDictionary<string, bool>> changed, ILoggerFactory logs, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        await using var client = KubeClient.FromKubeConfig(Kubeconfig("proxy"));
+        var informers = new InformerFactory(client, logs, time);
+        var nodes = informers.For<Node>();
+        var changes = Channel.CreateBounded<bool>(1);
+        void Changed() => changes.Writer.TryWrite(true);
+        nodes.AddHandler(_ => Changed(), (_, _) => Changed(), _ => Changed());
+        await new LoopGroup(time).Add("nodes", informers.RunAsync).Add("machines", async stop =>
+        {
+            await informers.WaitForSyncAsync(stop).ConfigureAwait(false);
+            await foreach (var _ in changes.Reader.ReadAllAsync(stop).ConfigureAwait(false)) changed(Remember(nodes.Lister.List()));
+        }).RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The other machine that has this name, or a process of this name; null if there is none.</summary>
+    public KnownMachine? OwnerOf(string name) => name == Own.Name || cluster.Processes.Any(p => p.Name == name) ? null
+        : Read().FirstOrDefault(m => m.Name != Own.Name && (m.Name == name || MachineProcesses.IsOf(m.Name, name)));
+
+    /// <summary>The administrator's kubeconfig, or on a worker that of a process: the proxy may list Nodes, and the kubelet ask agents.
+    /// </summary>
+    internal string Kubeconfig(string process) =>
+        Own.IsControlPlane ? cluster.Paths.AdminKubeconfig : cluster.Paths.Kubeconfig($"{process}-{Own.Name}");
+
+    private Dictionary<string, bool> Remember(IReadOnlyCollection<Node> nodes)
+    {
+        var machines = Complete(nodes.Select(KnownMachine.Of).OfType<KnownMachine>());
+        try
+        {
+            if (!machines.SequenceEqual(Load()))
+                RegularFiles.Replace(RecordFile, JsonSerializer.Serialize(machines, AgentJson.Default.KnownMachineArray) + "\n", Readable);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The disk is full. The next change is another chance.
+        }
+
+        return nodes.ToDictionary(n => n.Name, n => n.IsReady);
+    }
+
+    private KnownMachine[] Complete(IEnumerable<KnownMachine> machines) =>
+    [
+        .. machines.Select(m => m.Name == Own.Name ? Own with { PodCidr = m.PodCidr } : m).Append(Own).DistinctBy(m => m.Name)
+            .OrderByDescending(m => m.IsControlPlane).ThenBy(m => m.Name, StringComparer.Ordinal),
+    ];
+
+    private KnownMachine[] Load()
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(File.ReadAllText(RecordFile), AgentJson.Default.KnownMachineArray) ?? [];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Net;
+using MiniKube.Machinery.Cluster.Status;
+
+namespace MiniKube.Machinery.Cluster.Observation.Machines;
+
+/// <summary>All machines at one moment.</summary>
+/// <param name="ApiFailure">Why the Nodes could not be listed, so that the machines are the remembered ones; empty if they were.</param>
+public sealed record MachineSurvey(IReadOnlyList<MachineStatus> Machines, string ApiFailure)
+{
+    /// <summary>Those of all machines, also of those that do not respond.</summary>
+    public IReadOnlyList<ProcessStatus> Processes => [.. Machines.SelectMany(m => m.Processes)];
+}
+
+/// <summary>Reads the status of all machines at once: that of this machine directly, and that of the others from their agents.</summary>
+/// <param name="cluster">A machine.</param>
+public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
+{
+    /// <summary>Longer than an agent waits for a process that hangs.</summary>
+    internal static readonly TimeSpan ReportLimit = TimeSpan.FromSeconds(20);
+
+    private readonly KnownMachines _known = new(cluster);
+
+    /// <param name="sample">How long to measure the CPU usage; zero to leave it out.</param>
+    public async Task<MachineSurvey> ReadAsync(TimeSpan sample, CancellationToken cancellationToken)
+    {
+        // The remembered machines are asked at once, because the API may keep everybody waiting.
+        var readings = _known.Read().ToDictionary(m => m, m => ReadAsync(m, sample, cancellationToken));
+        var (ready, failure) = await _known.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        var current = _known.Read().Select(m => readings.GetValueOrDefault(m) ?? ReadAsync(m, sample, cancellationToken));
+        var machines = await Task.WhenAll(current).ConfigureAwait(false);
+        return new MachineSurvey([.. machines.Select(m => m with { IsReady = ready?.GetValueOrDefault(m.Name) })], failure);
+    }
+
+    /// <exception cref="IOException">The agent does not respond.</exception>
+    internal Task<AgentClient> ConnectAsync(KnownMachine machine, CancellationToken cancellationToken) =>
+        AgentClient.ConnectAsync(machine.Name, new IPEndPoint(IPAddress.Parse(machine.Address), MachineSpec.AgentPort),
+            _known.Kubeconfig("kubelet"), time, cancellationToken);
+
+    internal static MachineStatus Reported(KnownMachine machine, AgentClient agent, AgentReply reply) => new(machine)
+    {
+        Version = agent.Version,
+        ClockOffset = agent.ClockOffset,
+        Processes = MachineProcesses.Reported(machine, reply.Processes ?? throw new IOException("the report is empty")),
+        Connections = [.. (reply.Connections ?? []).Where(c => c is not null && MachineProcesses.IsOf(machine.Name, c.From))],
+    };
+
+    internal static async Task<MachineStatus> SilentAsync(KnownMachine machine, IOException error, CancellationToken cancellationToken) =>
+        new(machine)
+        {
+            Failure = error.Message,
+            Processes = await MachineProcesses.GuessAsync(machine, cancellationToken).ConfigureAwait(false),
+        };
+
+    private async Task<MachineStatus> ReadAsync(KnownMachine machine, TimeSpan sample, CancellationToken cancellationToken)
+    {
+        if (machine.Name == cluster.Spec.Machine!.Name)
+        {
+            var processes = await cluster.ReadStatusAsync(sample, cancellationToken).ConfigureAwait(false);
+            return new MachineStatus(machine) { IsLocal = true, Processes = processes, Version = cluster.Spec.Machine.Version };
+        }
+
+        try
+        {
+            using var agent = await ConnectAsync(machine, cancellationToken).ConfigureAwait(false);
+            var request = new AgentRequest(AgentRequest.Status, sample.TotalSeconds);
+            return Reported(machine, agent, await agent.AskAsync(request, ReportLimit, cancellationToken).ConfigureAwait(false));
+        }
+        catch (IOException e)
+        {
+            return await SilentAsync(machine, e, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}
