@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Agent.Membership;
+using MiniKube.Node.Agent.Reporting;
 
 namespace MiniKube.Node.Agent;
 
@@ -25,6 +26,7 @@ internal static class AgentProcess
         var loops = new LoopGroup(time)
             .Add("informers", informers.RunAsync)
             .Add("control plane", new ClusterFollower(paths, informers, time, log).RunAsync)
+            .Add("reports", stop => Reports.RunAsync(cluster, logs, time, stop))
             .Add("upkeep", new MachineUpkeep(paths, client, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("membership", new MembershipController(client, informers, time, log).RunAsync);
         await loops.RunAsync(cancellationToken);

@@ -1,0 +1,127 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Node.Agent.Reporting;
+
+/// <summary>Tells the cluster's administrators and nodes about this machine, for <c>mk status</c>, <c>mk doctor</c> and the console. While
+/// nobody asks, it is only a listening socket: certificates and the spec are read for each connection.</summary>
+internal sealed class ReportServer : IDisposable
+{
+    /// <summary>Beyond this, the oldest connection is closed, so idle ones cannot keep others out.</summary>
+    private const int MaxConnections = 64;
+
+    private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(20);
+    private static readonly string[] Readers = ["system:masters", "kubeadm:cluster-admins", "system:nodes"];
+
+    private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly ClusterPaths _paths;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly SharedProbe _probe = new();
+
+    /// <exception cref="IOException">The port is taken.</exception>
+    public ReportServer(ClusterPaths paths, IPEndPoint address, TimeProvider time, ILogger log)
+    {
+        (_paths, _time, _log) = (paths, time, log);
+        try
+        {
+            _listener.Bind(address);
+            _listener.Listen();
+        }
+        catch (SocketException e)
+        {
+            Dispose();
+            throw new IOException($"cannot listen on {address}: {e.Message}", e);
+        }
+    }
+
+    public IPEndPoint Address => (IPEndPoint)_listener.LocalEndPoint!;
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        List<(Socket Socket, Task Served)> open = [];
+        try
+        {
+            while (true)
+            {
+                var socket = await _listener.AcceptAsync(cancellationToken);
+                open.RemoveAll(c => c.Served.IsCompleted);
+                if (open.Count >= MaxConnections) open[^MaxConnections].Socket.Dispose();
+                open.Add((socket, Task.Run(() => ServeAsync(socket, cancellationToken), CancellationToken.None)));
+            }
+        }
+        finally
+        {
+            foreach (var connection in open) connection.Socket.Dispose();
+            await Task.WhenAll(open.Select(c => c.Served));
+        }
+    }
+
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _probe.Dispose();
+    }
+
+    /// <summary>Never throws.</summary>
+    private async Task ServeAsync(Socket socket, CancellationToken cancellationToken)
+    {
+        try
+        {
+            socket.NoDelay = true;
+            await using var tls = new SslStream(new NetworkStream(socket));
+            var cluster = LocalCluster.Open(_paths, _time);
+            var channel = new AgentChannel(tls);
+            if (await AuthenticateAsync(tls, cluster.Spec.NodeName(1), cancellationToken))
+                await new ReportSession(channel, cluster, _probe, _time).RunAsync(cancellationToken);
+            else
+                await ReportSession.RefuseAsync(channel, "only administrators and nodes may ask an agent", cancellationToken);
+        }
+        catch (Exception e) when (e.GetBaseException() is IOException or SocketException or OperationCanceledException
+            or ObjectDisposedException || e is IOException or AuthenticationException)
+        {
+            _log.ReportsEnded(e.Message);
+        }
+        catch (Exception e)
+        {
+            _log.ReportFailed(e);
+        }
+        finally
+        {
+            socket.Dispose();
+        }
+    }
+
+    /// <returns>Whether the client may ask.</returns>
+    /// <exception cref="AuthenticationException">It has no certificate of the cluster's authority.</exception>
+    private async Task<bool> AuthenticateAsync(SslStream tls, string node, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(HandshakeLimit);
+        var own = PemFiles.LoadCertificate(_paths.PkiFile($"kubelet-{node}.crt"), _paths.PkiFile($"kubelet-{node}.key"));
+        var trust = PemFiles.LoadBundle(_paths.PkiFile("ca.crt"));
+        await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = SslStreamCertificateContext.Create(own, trust, offline: true),
+            ClientCertificateRequired = true,
+            AllowTlsResume = false,
+            AllowRenegotiation = false,
+            RemoteCertificateValidationCallback = (_, peer, _, _) =>
+                peer is X509Certificate2 certificate && TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Client),
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+            },
+        }, limit.Token);
+        return CertificateSubject.Of((X509Certificate2)tls.RemoteCertificate!)?.Groups.Any(Readers.Contains) == true;
+    }
+}
