@@ -219,3 +219,27 @@ groups:
         expr: mk_doctor_findings{check="MachineLimitTooLow"} > 0
         labels: { severity: warning }
         annotations: { summary: A limit of the machine is too low for a cluster., fix: mk doctor }
+      - alert: MachineDown
+        expr: mk_doctor_findings{check="MachineDown"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A machine of the cluster or its agent does not respond., fix: mk doctor }
+      - alert: MachineNotReady
+        expr: mk_doctor_findings{check="MachineNotReady"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The node of a machine is not Ready., fix: mk doctor }
+      - alert: PodNetworkBroken
+        expr: mk_doctor_findings{check="PodNetworkBroken"} > 0
+        labels: { severity: critical }
+        annotations: { summary: Packets between the pods of two machines are lost., fix: mk doctor }
+      - alert: MachineClockSkew
+        expr: mk_doctor_findings{check="MachineClockSkew"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The clocks of the machines differ., fix: mk doctor }
+      - alert: MachineVersionSkew
+        expr: mk_doctor_findings{check="MachineVersionSkew"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The machines run different versions., fix: mk doctor }
+      - alert: etcdEvenMembers
+        expr: mk_doctor_findings{check="etcdEvenMembers"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The store has an even number of members., fix: mk doctor }

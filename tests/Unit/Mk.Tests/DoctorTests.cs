@@ -132,7 +132,7 @@ public sealed partial class DoctorTests
 
     [Fact]
     public void Single_processes_are_a_risk() => Assert.Equal(
-        ["mk down --wipe && mk up --stores 3", "mk up --apiservers 2", "mk up --schedulers 2"],
+        ["mk up --apiservers 2", "mk up --schedulers 2", "mk up --stores 3"],
         Find(Healthy with { Processes = Processes(new ClusterSpec { Stores = 1, ApiServers = 1, Schedulers = 1 }) })
             .Select(f => f.Fix).Order(StringComparer.Ordinal));
 

@@ -15,6 +15,8 @@ public static class ConsoleCommand
         command.SetAction(async (result, _) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            if (cluster.Spec.Machine is { IsControlPlane: false })
+                throw new CommandException("a worker has no console; each machine of the control plane has one");
             if (cluster.Spec.ConsolePort == 0)
                 throw new CommandException("the cluster has no console; add it with `mk up --console-port 8080`");
             var url = ConsoleProcess.Url(cluster.Spec, cluster.Paths)
@@ -23,6 +25,8 @@ public static class ConsoleCommand
                 await Console.Error.WriteLineAsync(Installation.Hint(
                     "warning: the console is not running; see `mk logs console`, or start it with `mk start console`"));
             await Console.Out.WriteLineAsync(url);
+            if (cluster.Spec is { Machine.Address: var address, ConsolePort: var port })
+                await Console.Error.WriteLineAsync($"From another computer, first run: ssh -L {port}:127.0.0.1:{port} {address}");
             return 0;
         });
         return command;

@@ -91,6 +91,12 @@ public static class DrillCommand
     private static async Task<IReadOnlyList<DrillReport>> RunAsync(IReadOnlyList<Drill> drills, LocalCluster cluster, string? folder,
         bool isJson, TimeProvider time, CancellationToken cancellationToken)
     {
+        if (cluster.Spec.Machine is not null)
+        {
+            throw new CommandException("drills and chaos need a cluster of `mk up`, because they break and repair all its processes; "
+                + "on a machine of `mk init` or `mk join`, use `mk kill`, `mk pause`, `mk cut` and the other faults");
+        }
+
         var (text, json) = isJson ? (TextWriter.Null, Console.Out) : (Console.Out, TextWriter.Null);
         using var alone = FileLock.TryTake(Path.Combine(cluster.Paths.Run, "drilling"))
             ?? throw new CommandException("another drill is running, in a terminal or in the console");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -18,12 +19,19 @@ public static class FaultCommands
 
     private static Command Cut(TimeProvider time)
     {
-        var from = new Option<string?>("--from") { Description = "cut off from this process only", HelpName = "OTHER" };
+        var from = new Option<string?>("--from")
+        {
+            Description = "cut off from this process only, or this machine from another one",
+            HelpName = "OTHER",
+        };
         var command = new Command("cut", "Cut processes off from all others: packets are dropped in both directions");
         command.Options.Add(from);
         return Act(command, time, async (cluster, name, result, cancellationToken) =>
         {
             var other = result.GetValue(from);
+            if (cluster.Spec.Machine is { } own && other is not null && new KnownMachines(cluster).OwnerOf(other) is { } far
+                && (name != own.Name || other != far.Name))
+                throw new CommandException($"only a whole machine can be cut off from another one: mk cut {own.Name} --from {far.Name}");
             await cluster.Faults.CutAsync(name, other, cancellationToken);
             return $"cut off from {other ?? "all others"}";
         });
@@ -41,6 +49,7 @@ public static class FaultCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            OwnMachine.Require(cluster, "heal", result.GetValue(names) ?? []);
             string?[] given = result.GetValue(names) is { Length: > 0 } some ? some : (string?[])[null];
             foreach (var name in given)
             {
@@ -76,6 +85,7 @@ public static class FaultCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            OwnMachine.Require(cluster, command.Name, result.GetValue(names)!);
             foreach (var name in result.GetValue(names)!)
                 await Console.Out.WriteLineAsync($"{name}: {await act(cluster, name, result, cancellationToken)}");
             return 0;

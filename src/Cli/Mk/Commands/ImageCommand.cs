@@ -2,6 +2,7 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Images;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -65,6 +66,9 @@ public sealed class ImageCommand(TimeProvider time)
         if (File.Exists(paths.SpecFile) && !Environment.IsPrivilegedProcess)
             throw new CommandException("root privileges are required to reach the containerd of the nodes; run this command with sudo");
         var cluster = LocalCluster.Open(paths, time);
+        OwnMachine.Require(cluster, "image load IMAGE --nodes", names);
+        if (cluster.Spec.Machine is not null && names.Length == 0 && new KnownMachines(cluster).Read().Count > 1)
+            await Console.Error.WriteLineAsync("Warning: only this machine gets the image; repeat the command on the others that need it");
         IReadOnlyList<int> nodes = names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Spec.NodeNumbers;
         return archive => LoadAsync(cluster, nodes, archive, cancellationToken);
     }
@@ -81,7 +85,7 @@ public sealed class ImageCommand(TimeProvider time)
         CancellationToken cancellationToken)
     {
         var outcomes = await Task.WhenAll(nodes.Select(async node =>
-            (Node: ClusterNetwork.NodeName(node), Error: await TryLoadAsync(cluster, node, archive, cancellationToken))));
+            (Node: cluster.Spec.NodeName(node), Error: await TryLoadAsync(cluster, node, archive, cancellationToken))));
         var loaded = string.Join(", ", outcomes.Where(o => o.Error is null).Select(o => o.Node));
         foreach (var name in loaded.Length > 0 ? archive.FullNames : []) await Console.Out.WriteLineAsync($"{name} loaded into {loaded}");
         foreach (var (node, error) in outcomes.Where(o => o.Error is not null))

@@ -2,10 +2,11 @@ using System.CommandLine;
 using System.Text;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Commands;
 
-/// <summary><c>mk status</c>. The exit code is 0 if every process is healthy, else 1.</summary>
+/// <summary><c>mk status</c>. The exit code is 0 if every process and machine is healthy, else 1.</summary>
 public static class StatusCommand
 {
     private static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(500);
@@ -15,20 +16,37 @@ public static class StatusCommand
     {
         var watch = new Option<bool>("--watch", "-w") { Description = "refresh the table every two seconds" };
         var state = StateOption.Create();
-        var command = new Command("status", "Show the state, resource usage, role and health of every process") { watch, state };
+        var command = new Command("status", "Show the state, resource usage, role and health of every process and machine")
+        {
+            watch, state,
+        };
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             while (result.GetValue(watch))
             {
-                var table = StatusTable.Full(await cluster.ReadStatusAsync(Interval, cancellationToken));
+                var (table, _) = await ReadAsync(cluster, Interval, time, cancellationToken);
                 await StandardOutput.WriteAsync(Encoding.UTF8.GetBytes(TerminalText.Screen(table, time.GetUtcNow())), cancellationToken);
             }
 
-            var processes = await cluster.ReadStatusAsync(Sample, cancellationToken);
-            await Console.Out.WriteAsync(StatusTable.Full(processes));
-            return processes.All(p => p.IsHealthy) ? 0 : 1;
+            var (text, isHealthy) = await ReadAsync(cluster, Sample, time, cancellationToken);
+            await Console.Out.WriteAsync(text);
+            return isHealthy ? 0 : 1;
         });
         return command;
+    }
+
+    private static async Task<(string Text, bool IsHealthy)> ReadAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        if (cluster.Spec.Machine is not null)
+        {
+            var survey = await new SurveyReader(cluster, time).ReadAsync(sample, cancellationToken);
+            return (MachineTable.Full(survey.Machines, survey.ApiFailure),
+                survey.ApiFailure.Length == 0 && survey.Machines.All(m => m.IsHealthy));
+        }
+
+        var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
+        return (StatusTable.Full(processes), processes.All(p => p.IsHealthy));
     }
 }

@@ -26,14 +26,16 @@ public static class WatchCommand
             if (format is not (null or "json")) throw new CommandException($"unknown output format \"{format}\"; the only one is json");
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             var verbs = result.RootCommandResult.Command.Subcommands.Select(c => c.Name).ToHashSet(StringComparer.Ordinal);
-            await using var client = cluster.Connect();
-            var objects = new WatchedObjects(client, time);
-            var screen = new WatchScreen(objects, cluster.Spec.HasContainers ? ViewDocument.InContainer : "./");
+            // A worker may not read pods.
+            await using var client = cluster.Spec.Machine is { IsControlPlane: false } ? null : cluster.Connect();
+            var objects = client is null ? null : new WatchedObjects(client, time);
+            var screen = new WatchScreen(objects,
+                cluster.Spec.HasContainers ? ViewDocument.InContainer : cluster.Spec.Machine is null ? "./" : "");
             Func<ClusterView, string> show = format is null
                 ? screen.Next
                 : v => ViewDocument.Of(v, verbs, cluster.Spec.HasContainers) + "\n";
             var loops = new LoopGroup(time).Add("views", stop => PrintAsync(new ClusterObserver(cluster, time), show, stop));
-            if (format is null) loops.Add("objects", objects.RunAsync);
+            if (format is null && objects is not null) loops.Add("objects", objects.RunAsync);
             await RunAsync(loops, format is null && !Console.IsInputRedirected && !Console.IsOutputRedirected, cancellationToken);
             return 0;
         });

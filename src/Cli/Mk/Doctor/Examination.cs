@@ -11,14 +11,28 @@ public static class Examination
     public static IReadOnlyList<Check> Checks { get; } =
     [
         new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges),
-        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds, f => HasApi(f) || f.ApiFailure.Length > 0),
+        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds,
+            f => HasApi(f) || f.IsWorker || f.ApiFailure.Length > 0),
+        new("all machines respond", "MachineDown", MachineSetChecks.AllRespond) { Applies = HasMachines },
+        new("all nodes are Ready", "MachineNotReady", MachineSetChecks.NodesAreReady, f => f.Machines.All(m => m.IsReady is not null))
+        {
+            Applies = HasMachines,
+        },
+        new("the pod network carries small and large packets between all machines", "PodNetworkBroken", PodNetworkChecks.CarriesPackets,
+            f => f.PodNetwork is not null)
+        {
+            Applies = f => f.Machines.Count > 1,
+        },
+        new("the machines' clocks agree", "MachineClockSkew", MachineSetChecks.ClocksAgree) { Applies = HasMachines },
+        new("all machines run the same version", "MachineVersionSkew", MachineSetChecks.VersionsAgree) { Applies = HasMachines },
         new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy),
         new("required webhooks are reachable", "WebhookUnreachable", ControlPlaneChecks.WebhooksAreReachable, HasApi),
         new("no pod is crashing or unable to start", "PodNotRunning", WorkloadChecks.PodsRun, HasApi),
         new("no pod is stuck in deletion", "PodStuckTerminating", DeletionChecks.PodsAreDeleted, HasApi),
         new("no namespace is stuck in deletion", "NamespaceStuckTerminating", DeletionChecks.NamespacesAreDeleted, HasApi),
         new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated),
-        new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby),
+        new("the store has an odd number of members", "etcdEvenMembers", MachineSetChecks.MembersAreOdd) { Applies = HasMachines },
+        new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby) { Applies = IsLocal },
         new("the control plane has no CPU limits", "ControlPlaneCPULimited", ControlPlaneChecks.HasNoCpuLimits),
         new("a recent backup has passed a test restore", "etcdBackupNotProven", DataChecks.HasProvenBackup, f => !f.AreBackupsHidden),
         new("the store's disks have space", "etcdDiskLowSpace", DataChecks.DisksHaveSpace),
@@ -28,8 +42,14 @@ public static class Examination
         new("default service accounts are not administrators", "DefaultAccountIsAdmin", SecurityChecks.DefaultAccountsAreHarmless, HasApi),
         new("ConfigMaps contain no passwords", "PasswordInConfigMap", SecurityChecks.ConfigMapsHaveNoPasswords, HasApi),
         new("Secrets are encrypted", "SecretsNotEncrypted", SecurityChecks.SecretsAreEncrypted, HasApi),
-        new("control-plane nodes are tainted", "ControlPlaneNodeNotTainted", WorkloadChecks.ControlPlaneNodesAreTainted, HasApi),
-        new("no workload runs on a control-plane node", "WorkloadOnControlPlaneNode", WorkloadChecks.ControlPlaneNodesAreFree, HasApi),
+        new("control-plane nodes are tainted", "ControlPlaneNodeNotTainted", WorkloadChecks.ControlPlaneNodesAreTainted, HasApi)
+        {
+            Applies = IsLocal,
+        },
+        new("no workload runs on a control-plane node", "WorkloadOnControlPlaneNode", WorkloadChecks.ControlPlaneNodesAreFree, HasApi)
+        {
+            Applies = IsLocal,
+        },
         new("pods request CPU and memory", "PodWithoutRequests", WorkloadChecks.PodsRequestResources, HasApi),
         new("workloads are not all in one namespace", "EverythingInOneNamespace", WorkloadChecks.UseNamespaces, HasApi),
         new("Deployments have autoscalers", "DeploymentWithFixedReplicas", WorkloadChecks.DeploymentsAreAutoscaled, HasApi),
@@ -39,7 +59,15 @@ public static class Examination
     ];
 
     public static IReadOnlyList<CheckResult> Of(Facts facts) =>
-        [.. Checks.Select(c => c.IsPossible?.Invoke(facts) == false ? new CheckResult(c, false, []) : new(c, true, [.. c.Find(facts)]))];
+    [
+        .. Checks.Where(c => c.Applies?.Invoke(facts) != false)
+            .Select(c => c.IsPossible?.Invoke(facts) == false ? new CheckResult(c, false, []) : new(c, true, [.. c.Find(facts)])),
+    ];
+
+    private static bool HasMachines(Facts facts) => facts.Machines.Count > 0;
+
+    /// <summary>On machines, the control plane runs workloads by design, and each of its machines has a standby of everything.</summary>
+    private static bool IsLocal(Facts facts) => !HasMachines(facts);
 
     private static bool HasApi(Facts facts) => facts.Api is not null;
 }

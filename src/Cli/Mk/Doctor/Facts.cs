@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -14,13 +15,22 @@ public sealed record Facts
 
     public IReadOnlyList<ProcessStatus> Processes { get; init; } = [];
 
+    /// <summary>Empty unless the cluster consists of machines. <see cref="Processes"/> then has those of all of them.</summary>
+    public IReadOnlyList<MachineStatus> Machines { get; init; } = [];
+
+    /// <summary>Whether this machine is a worker, which may read only the Nodes of the API.</summary>
+    public bool IsWorker => Machines.Any(m => m is { IsLocal: true, Machine.IsControlPlane: false });
+
+    /// <summary>Null if the cluster has no pod network of its own between machines, or if fewer than two of them respond.</summary>
+    public PodNetworkResult? PodNetwork { get; init; }
+
     /// <summary>When each certificate expires, by its file.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Certificates { get; init; } = new Dictionary<string, DateTimeOffset>();
 
     /// <summary>When the newest backup that a drill has restored was taken; null if there is none.</summary>
     public DateTimeOffset? ProvenBackup { get; init; }
 
-    /// <summary>Whether this user may not read the folder of the backups.</summary>
+    /// <summary>Whether this user may not read the folder of the backups, or another machine takes them.</summary>
     public bool AreBackupsHidden { get; init; }
 
     /// <summary>The processes of the control plane that have a limit, by name.</summary>

@@ -13,7 +13,9 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -30,25 +32,40 @@ internal static class FactsReader
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
-        var reading = ReadApiAsync(cluster, deadline.Token);
+        var reading = cluster.Spec.Machine is { IsControlPlane: false } ? null : ReadApiAsync(cluster, deadline.Token);
         var machine = LocalMachine.InspectAsync(cluster, cancellationToken);
-        var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
+        var survey = cluster.Spec.Machine is null ? null
+            : await new SurveyReader(cluster, time).ReadAsync(TimeSpan.Zero, cancellationToken);
+        var processes = survey?.Processes ?? await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
+        var podNetwork = TestPodNetworkAsync(cluster, survey, time, cancellationToken);
         var isFrozen = Problems.OfApi(processes).Any(p => p.IsOutage);
         if (isFrozen) deadline.CancelAfter(LimitIfFrozen);
-        var (api, failure) = await reading;
+        var (api, failure) = reading is null ? (null, survey!.ApiFailure) : await reading;
+        // Each machine has its own folder of backups, and only the leader writes to its one.
+        var seesBackups = Environment.IsPrivilegedProcess
+            && (survey is null || processes.Any(p => p is { Process.Kind: ProcessKind.Store, IsLeader: true, IsRemote: false }));
         return new Facts
         {
             Now = time.GetUtcNow(),
             Processes = processes,
+            Machines = survey?.Machines ?? [],
+            PodNetwork = await podNetwork,
             Api = api,
             ApiFailure = failure ?? (isFrozen ? "" : $"no response within {Limit.TotalSeconds:0}s"),
             CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
-            ProvenBackup = Environment.IsPrivilegedProcess ? ReadProvenBackup(cluster.Paths.Backups) : null,
-            AreBackupsHidden = !Environment.IsPrivilegedProcess,
+            ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
+            AreBackupsHidden = !seesBackups,
             Machine = MachineReader.Read() with { Problems = await machine },
         };
     }
+
+    private static async Task<PodNetworkResult?> TestPodNetworkAsync(LocalCluster cluster, MachineSurvey? survey, TimeProvider time,
+        CancellationToken cancellationToken) =>
+        survey?.Machines.Where(m => m.Failure.Length == 0).Select(m => m.Machine).ToList() is { Count: > 1 } machines
+            && cluster.Spec.Machine!.HasPodNetwork
+            ? await new PodNetworkTest(cluster, time).RunAsync(machines, cancellationToken)
+            : null;
 
     /// <returns>Neither facts nor a failure if the deadline has passed.</returns>
     private static async Task<(ApiFacts? Facts, string? Failure)> ReadApiAsync(LocalCluster cluster, CancellationToken deadline)

@@ -22,6 +22,10 @@ public sealed record Finding(Severity Severity, string Title, string Why, string
 /// <param name="Alert">The rule in <c>deploy/alerts/rules.yaml</c> that asks the same.</param>
 /// <param name="Find">A pure function.</param>
 /// <param name="IsPossible">Whether the facts that it needs are known; null if they always are.</param>
-public sealed record Check(string Name, string Alert, Func<Facts, IEnumerable<Finding>> Find, Func<Facts, bool>? IsPossible = null);
+public sealed record Check(string Name, string Alert, Func<Facts, IEnumerable<Finding>> Find, Func<Facts, bool>? IsPossible = null)
+{
+    /// <summary>Whether the question makes sense for this kind of cluster; null if it always does. Otherwise it is not shown.</summary>
+    public Func<Facts, bool>? Applies { get; init; }
+}
 
 public sealed record CheckResult(Check Check, bool WasPossible, IReadOnlyList<Finding> Findings);

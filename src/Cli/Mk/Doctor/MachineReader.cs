@@ -18,7 +18,7 @@ internal static class MachineReader
 
     /// <summary>The limits of the control plane's processes, by name.</summary>
     public static Dictionary<string, CpuLimit> CpuLimits(IEnumerable<ProcessStatus> processes) => processes
-        .Where(p => p is { Pid: not null, Process: { Node: 0, Kind: not ProcessKind.Console } })
+        .Where(p => p is { Pid: not null, IsRemote: false, Process: { Node: 0, Kind: not ProcessKind.Console } })
         .Select(p => (p.Process.Name, Limit: CpuLimit.Of(p.Pid!.Value, TryRead)))
         .Where(p => p.Limit is not null)
         .ToDictionary(p => p.Name, p => p.Limit!);

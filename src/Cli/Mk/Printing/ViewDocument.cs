@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Printing;
@@ -23,6 +24,7 @@ internal static class ViewDocument
         ["time"] = view.Time,
         ["shell"] = hasContainers ? InContainer : "",
         ["verbs"] = Array(Verbs.Where(commands.Contains), v => v),
+        ["machines"] = Array(view.Machines, Machine),
         ["processes"] = Array(view.Processes, Process),
         ["connections"] = Array(view.Connections, c => new JsonObject { ["from"] = c.From, ["to"] = c.To, ["count"] = c.Count }),
         ["problems"] = Array(view.Problems, p => new JsonObject
@@ -32,6 +34,7 @@ internal static class ViewDocument
             ["fails"] = p.Fails,
             ["works"] = p.Works,
             ["repair"] = p.Repair,
+            ["repairElsewhere"] = p.RepairElsewhere,
             ["outage"] = p.IsOutage,
             ["since"] = p.Since,
         }),
@@ -44,11 +47,25 @@ internal static class ViewDocument
         }),
     }.ToJsonString();
 
+    private static JsonObject Machine(MachineStatus status) => new()
+    {
+        ["name"] = status.Name,
+        ["address"] = status.Machine.Address,
+        ["controlPlane"] = status.Machine.IsControlPlane,
+        ["local"] = status.IsLocal,
+        ["ready"] = status.IsReady,
+        ["version"] = status.Version,
+        ["down"] = status.IsDown,
+        ["failure"] = status.Failure,
+        ["reason"] = status.Reason,
+    };
+
     private static JsonObject Process(ProcessStatus status) => new()
     {
         ["name"] = status.Process.Name,
         ["kind"] = Name(status.Process.Kind.ToString()),
-        ["node"] = status.Process.Node == 0 ? "" : ClusterNetwork.NodeName(status.Process.Node),
+        ["node"] = status.Machine.Length > 0 || status.Process.Node == 0 ? status.Machine : ClusterNetwork.NodeName(status.Process.Node),
+        ["remote"] = status.IsRemote,
         ["address"] = status.Process.Address,
         ["state"] = status.State,
         ["pid"] = status.Pid,

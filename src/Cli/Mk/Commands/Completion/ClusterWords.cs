@@ -38,7 +38,7 @@ internal static class ClusterWords
         var paths = ClusterPaths.From(line.Values.GetValueOrDefault("--state"));
         using var readable = line.IsAtArgument ? RegularFiles.OpenRead(paths.SpecFile) : null;
         if (readable is null || ClusterSpec.Load(paths) is not { } spec) return [];
-        var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.NodeNumbers.Select(ClusterNetwork.NodeName));
+        var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.NodeNumbers.Select(spec.NodeName));
         return line.CommandName switch
         {
             "kill" or "stop" or "start" or "pause" or "resume" or "cut" or "heal" => processes.Select(p => p.Name).Concat(nodes),

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Grpc.Core;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Grpc.Client;
 using Runtime.V1;
@@ -37,11 +38,17 @@ public sealed class CrictlCommand(TimeProvider time)
         return command;
     }
 
+    /// <summary>A machine is its node, so it needs no <c>mk ssh</c>. Null for other clusters.</summary>
+    private static string? MachineEndpoint() =>
+        ClusterPaths.From(null) is var paths && ClusterSpec.Load(paths)?.Machine is null ? null
+        : Environment.IsPrivilegedProcess ? "unix://" + paths.ContainerdSocket(1)
+        : throw new CommandException("root privileges are required to reach containerd; run this command with sudo");
+
     private static Command Bind(Command command, Func<RuntimeClient, ParseResult, CallOptions, Task> run)
     {
         command.SetAction(async (arguments, cancellationToken) =>
         {
-            var endpoint = Environment.GetEnvironmentVariable("CONTAINER_RUNTIME_ENDPOINT")
+            var endpoint = Environment.GetEnvironmentVariable("CONTAINER_RUNTIME_ENDPOINT") ?? MachineEndpoint()
                 ?? throw new CommandException("this command is for the shell of `mk ssh NODE`");
             using var channel = GrpcChannels.Open(endpoint);
             try

@@ -14,7 +14,9 @@ public static class ShutdownCommand
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var node = arguments.GetValue(name)!;
-            await LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time).ShutDownAsync(node, cancellationToken);
+            var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            OwnMachine.Require(cluster, "shutdown", node);
+            await cluster.ShutDownAsync(node, cancellationToken);
             await Console.Out.WriteLineAsync($"{node} is shut down; start it with `{Installation.RootCommand} start {node}`");
         });
         return command;

@@ -31,6 +31,7 @@ public static class SshCommand
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            OwnMachine.Require(cluster, "ssh", arguments.GetValue(name)!);
             string[] shell = arguments.GetValue(words) is { Length: > 0 } given ? ["bash", "-c", string.Join(' ', given)] : ["bash"];
             using var process = Programs.Start(Prepare(cluster, cluster.RequireNode(arguments.GetValue(name)!), shell));
             await process.WaitForExitAsync(cancellationToken);
@@ -41,15 +42,19 @@ public static class SshCommand
 
     private static ProcessStartInfo Prepare(LocalCluster cluster, int node, string[] shell)
     {
-        var (paths, name, ns) = (cluster.Paths, ClusterNetwork.NodeName(node), ClusterNetwork.NodeNamespace(node));
+        var (paths, name, ns) = (cluster.Paths, cluster.Spec.NodeName(node), ClusterNetwork.NodeNamespace(node));
         if (cluster.Spec.HasContainers) throw new CommandException($"this node is a container; use `docker compose exec {name} bash`");
-        if (!File.Exists("/run/netns/" + ns)) throw new CommandException("the cluster is not running; start it with `mk up`");
+        var machine = cluster.Spec.Machine;
+        if (machine is null && !File.Exists("/run/netns/" + ns))
+            throw new CommandException("the cluster is not running; start it with `mk up`");
         var folder = Path.Combine(paths.Node(node), "shell");
-        LinkFiles(paths, node, folder);
-        foreach (var tool in (string[])["crictl", "systemctl", "journalctl"]) WriteTool(Path.Combine(folder, "bin", tool), paths);
-        return new ProcessStartInfo("nsenter",
-            [.. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(node), "unshare", "--mount", "--propagation=slave",
-                "sh", "-c", Enter, folder, Environment.CurrentDirectory, .. shell])
+        LinkFiles(cluster, node, folder);
+        string[] tools = machine is { HasSystemd: true } ? ["crictl"] : ["crictl", "systemctl", "journalctl"];
+        string[] entering =
+            machine is null ? ["nsenter", .. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(node), "unshare"] : ["unshare"];
+        foreach (var tool in tools) WriteTool(Path.Combine(folder, "bin", tool), paths);
+        return new ProcessStartInfo(entering[0],
+            [.. entering[1..], "--mount", "--propagation=slave", "sh", "-c", Enter, folder, Environment.CurrentDirectory, .. shell])
         {
             Environment =
             {
@@ -64,12 +69,13 @@ public static class SshCommand
         };
     }
 
-    private static void LinkFiles(ClusterPaths paths, int node, string folder)
+    private static void LinkFiles(LocalCluster cluster, int node, string folder)
     {
+        var paths = cluster.Paths;
         var kubernetes = Path.GetDirectoryName(paths.Manifests(node))!;
         Link(Path.Combine(folder, "etc", "kubernetes"), kubernetes);
-        Link(Path.Combine(kubernetes, "kubelet.conf"), paths.Kubeconfig("kubelet-" + ClusterNetwork.NodeName(node)));
-        if (!ClusterNetwork.IsControlPlaneNode(node)) return;
+        Link(Path.Combine(kubernetes, "kubelet.conf"), paths.Kubeconfig("kubelet-" + cluster.Spec.NodeName(node)));
+        if (!(cluster.Spec.Machine?.IsControlPlane ?? ClusterNetwork.IsControlPlaneNode(node))) return;
         Link(Path.Combine(kubernetes, "pki"), paths.Pki);
         Link(Path.Combine(kubernetes, "admin.conf"), paths.AdminKubeconfig);
     }

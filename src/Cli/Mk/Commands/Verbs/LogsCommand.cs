@@ -1,11 +1,12 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -69,15 +70,22 @@ public sealed class LogsCommand(TimeProvider time)
             throw new CommandException($"{option.Name} does not apply to the log of a process");
     }
 
-    private string? ProcessLog(ParseResult arguments) =>
-        arguments.GetValue(_words) is [var name] ? Processes(arguments).FirstOrDefault(p => p.Name == name)?.Spec.LogFile : null;
+    private string? ProcessLog(ParseResult arguments)
+    {
+        if (arguments.GetValue(_words) is not [var name] || OpenCluster(arguments) is not { } cluster) return null;
+        if (cluster.Processes.FirstOrDefault(p => p.Name == name) is { } process) return process.Spec.LogFile;
+        // A pod can be called "proxy", too. With a namespace, or as pod/proxy, the name is that of the pod.
+        if (cluster.Spec.Machine is not { } machine || arguments.GetResult("--namespace") is OptionResult { Implicit: false }) return null;
+        if (new KnownMachines(cluster).OwnerOf(name)?.Name != name) OwnMachine.Require(cluster, "logs", name);
+        return cluster.Processes.FirstOrDefault(p => p.Name == $"{name}-{machine.Name}")?.Spec.LogFile;
+    }
 
-    private IEnumerable<ClusterProcess> Processes(ParseResult arguments)
+    private LocalCluster? OpenCluster(ParseResult arguments)
     {
         var paths = ClusterPaths.From(arguments.GetValue(_state));
         // For users who cannot read the state of the local cluster, the argument always names a pod.
         using var spec = RegularFiles.OpenRead(paths.SpecFile);
-        return spec is not null ? LocalCluster.Open(paths, _time).Processes : [];
+        return spec is not null ? LocalCluster.Open(paths, _time) : null;
     }
 
     private async Task<int> PodAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -143,7 +151,8 @@ public sealed class LogsCommand(TimeProvider time)
         }
         catch (StatusException e) when (e.IsNotFound)
         {
-            var hint = Processes(arguments).FirstOrDefault(p => p.Name.StartsWith(name, StringComparison.Ordinal)) is { } process
+            var processes = OpenCluster(arguments)?.Processes ?? [];
+            var hint = processes.FirstOrDefault(p => p.Name.StartsWith(name, StringComparison.Ordinal)) is { } process
                 ? $"\nFor the log of a process, name exactly one that `mk status` lists, such as {process.Name}."
                 : "";
             throw new CommandException($"error from server (NotFound): {e.Status.Message} in namespace \"{session.Namespace}\"{hint}");

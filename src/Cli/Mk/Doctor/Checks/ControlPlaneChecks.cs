@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
@@ -10,19 +11,23 @@ internal static partial class ControlPlaneChecks
 {
     public static IEnumerable<Finding> AcceptsChanges(Facts facts) => Problems.OfApi(facts.Processes).Where(p => p.IsOutage).Select(p =>
         new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails} Still works: {p.Works}",
-            p.Repair.Length > 0 ? p.Repair : p.Id == "space" ? DataChecks.FreeSpace + " && mk store alarms disarm" : "mk status"));
+            p.Repair.Length + p.RepairElsewhere.Length > 0 ? $"{p.Repair}; {p.RepairElsewhere}".Trim(';', ' ')
+            : p.Id == "space" ? DataChecks.FreeSpace + " && mk store alarms disarm" : "mk status"));
 
     public static IEnumerable<Finding> ApiResponds(Facts facts)
     {
-        if (facts.Api is not null) yield break;
+        if (facts.Api is not null || (facts.IsWorker && facts.ApiFailure.Length == 0)) yield break;
         yield return new Finding(Severity.Error, $"the API does not respond: {facts.ApiFailure}",
             "Pods and their traffic continue. Nothing can be read or changed.", "mk up");
     }
 
     public static IEnumerable<Finding> ProcessesAreHealthy(Facts facts) => facts.Processes
-        .Where(p => !p.IsHealthy)
+        .Where(p => !p.IsHealthy && !facts.Machines.Any(m => m.Name == p.Machine && m.Failure.Length > 0))
         .Select(p => new Finding(Severity.Error, $"{p.Process.Name} is not healthy", p.Reason,
-            CommandIn(p.Reason) ?? $"mk logs {p.Process.Name}"));
+            Where(p) + (CommandIn(p.Reason) ?? $"mk logs {p.Process.Name}")));
+
+    /// <summary>What precedes a command for a process, if it has to be typed on another machine.</summary>
+    public static string Where(ProcessStatus process) => process.IsRemote ? $"on {process.Machine}: " : "";
 
     public static IEnumerable<Finding> WebhooksAreReachable(Facts facts) => facts.Api!.UnreachableWebhooks.Select(u =>
         new Finding(Severity.Error, $"{u.Webhook.Title} is unreachable: {u.Reason}", "The requests that need this webhook fail.",
@@ -30,11 +35,12 @@ internal static partial class ControlPlaneChecks
 
     public static IEnumerable<Finding> StoreIsReplicated(Facts facts)
     {
-        if (facts.Processes.Count(p => p.Process.Kind == ProcessKind.Store) > 1) yield break;
+        if (facts.Processes.Count(p => p.Process.Kind == ProcessKind.Store) != 1) yield break;
         yield return new Finding(Severity.Warning, "the store has a single member",
-            "If its disk is lost, the cluster is lost. While it is down, nothing can be changed. The number of members is chosen when a "
-                + "cluster is created, so this fix deletes all its data.",
-            "mk down --wipe && mk up --stores 3");
+            "If its disk is lost, the cluster is lost. While it is down, nothing can be changed.",
+            facts.Machines.Count > 0 ? $"{MachineSetChecks.JoinControlPlane} two more machines"
+            : facts.Processes.Any(p => p.Process.Container is not null) ? "start over, without the data, with three stores in compose"
+            : "mk up --stores 3");
     }
 
     public static IEnumerable<Finding> HasStandby(Facts facts) => facts.Processes
@@ -60,6 +66,6 @@ internal static partial class ControlPlaneChecks
     private static string? CommandIn(string text) => RepairCommand().Match(text) is { Success: true } found ? found.Groups[1].Value : null;
 
     /// <summary>A reason can quote the response of a node, which must not choose the command that the administrator runs.</summary>
-    [GeneratedRegex("`((?:mk (?:start|resume|heal|logs)|docker compose start)(?: [a-z0-9][a-z0-9-]*)*)`")]
+    [GeneratedRegex("`((?:mk (?:start|resume|heal|logs)|docker compose start)(?: [a-z0-9][a-z0-9.-]*)*)`")]
     private static partial Regex RepairCommand();
 }

@@ -33,7 +33,7 @@ internal static class DataChecks
     public static IEnumerable<Finding> DisksHaveSpace(Facts facts) =>
         from member in facts.Processes
         where 1 - Share(member, "diskFree", "diskSize") >= NearlyFull
-        group member by member.Numbers["diskSize"] into disk
+        group member by (member.Machine, member.Numbers["diskSize"]) into disk
         let used = 1 - Share(disk.First(), "diskFree", "diskSize")
         select new Finding(Severity.Warning,
             Text($"the disk of {string.Join(", ", disk.Select(m => m.Process.Name))} is {used * 100:0}% full"),
@@ -53,7 +53,7 @@ internal static class DataChecks
         where write >= SlowWrite
         select new Finding(Severity.Warning, Text($"the disk of {member.Process.Name} needs {write.TotalMilliseconds:0} ms for a write"),
             "Every change of the cluster waits for the disks of a majority. Above 100 ms, leaders change and controllers fall behind.",
-            $"mk heal {member.Process.Name}, or move the state folder to a faster disk");
+            $"{ControlPlaneChecks.Where(member)}mk heal {member.Process.Name}, or move the state folder to a faster disk");
 
     public static IEnumerable<Finding> CertificatesAreValid(Facts facts)
     {

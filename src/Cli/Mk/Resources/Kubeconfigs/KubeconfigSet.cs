@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Resources.Kubeconfigs;
 
@@ -9,8 +10,6 @@ namespace MiniKube.Cli.Mk.Resources.Kubeconfigs;
 /// wins, and entries are never combined.</summary>
 public sealed class KubeconfigSet
 {
-    public const string NoneFound = "no kubeconfig found; set KUBECONFIG, or start a cluster with `mk up`";
-
     private readonly List<KubeConfigDocument> _files;
 
     /// <param name="paths">In order of precedence. Those that do not exist are skipped.</param>
@@ -21,6 +20,9 @@ public sealed class KubeconfigSet
         IsMissing = _files.Count == 0;
         if (IsMissing) _files.Add(new KubeConfigDocument(paths[^1]));
     }
+
+    /// <summary>The error for a command that has no file.</summary>
+    public static string NoneFound => DescribeMissing(ClusterPaths.From(null));
 
     /// <summary>None of the files exists.</summary>
     public bool IsMissing { get; }
@@ -41,6 +43,15 @@ public sealed class KubeconfigSet
         var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
         var (own, local) = (Path.Combine(home, ".kube", "config"), ClusterPaths.From(null).AdminKubeconfig);
         return [!File.Exists(own) && File.Exists(local) ? local : own];
+    }
+
+    internal static string DescribeMissing(ClusterPaths paths)
+    {
+        using var readable = RegularFiles.OpenRead(paths.SpecFile);
+        return readable is not null && ClusterSpec.Load(paths)?.Machine is { IsControlPlane: false } worker
+            ? $"no kubeconfig found: {worker.Name} is a worker; run this on the control plane, or set KUBECONFIG to a file that "
+                + "`mk kubeconfig` has printed there"
+            : "no kubeconfig found; set KUBECONFIG, or start a cluster with `mk up`";
     }
 
     /// <summary>The file whose entry counts, or null.</summary>

@@ -1,0 +1,51 @@
+using MiniKube.Machinery.Cluster.Observation.Machines;
+
+namespace MiniKube.Cli.Mk.Doctor.Checks;
+
+/// <summary>Whether the pods of each machine reach those of all others, and if not, what is likely to be in the way.</summary>
+internal static class PodNetworkChecks
+{
+    private const int VxlanPort = 8472;
+
+    /// <summary>The two directions between machines are one finding if they fail in the same way.</summary>
+    public static IEnumerable<Finding> CarriesPackets(Facts facts) =>
+    [
+        .. from failure in facts.PodNetwork!.Failures
+           select new Finding(Severity.Warning, $"the pod network of {failure.Key} could not be tested: {failure.Value}",
+               "Whether its pods reach those of the other machines is not known.", $"on {failure.Key}: mk logs agent"),
+        .. from path in facts.PodNetwork.Paths
+           where !path.CarriesSmall || !path.CarriesLarge
+           group path by (Pair(path), path.CarriesSmall, path.Route) into same
+           select Explain(same.First(), bothWays: same.Count() > 1),
+    ];
+
+    private static string Pair(PodPath path) => string.Join(' ', new[] { path.From.Name, path.To.Name }.Order(StringComparer.Ordinal));
+
+    private static Finding Explain(PodPath path, bool bothWays)
+    {
+        var (from, to) = (path.From.Name, path.To.Name);
+        var way = bothWays ? $"between the pods of {from} and {to}" : $"from the pods of {from} to those of {to}";
+        var link = bothWays ? $"between {path.From.Address} and {path.To.Address}" : $"from {path.From.Address} to {path.To.Address}";
+        var forwarding = $"let the firewalls of {from} and {to} forward the packets of pods";
+        if (path.CarriesSmall)
+        {
+            return new Finding(Severity.Error, $"large packets ({path.Mtu} bytes) do not get {way}",
+                $"Small ones do, so the MTU {link} is probably lower than that of the machines' network devices. "
+                    + "Connections open, and hang as soon as they carry much data.",
+                "give the network devices of both machines the MTU of the path, and on one after the other: mk down && mk up");
+        }
+
+        return path.Route switch
+        {
+            PodRoute.None => new Finding(Severity.Error, $"no packets get {way}",
+                $"{from} has no route to the pods of {to}, which its proxy should have added.", $"on {from}: mk logs proxy"),
+            PodRoute.Vxlan => new Finding(Severity.Error, $"no packets get {way}",
+                $"They travel in a VXLAN tunnel, so UDP port {VxlanPort} is probably blocked {link}.",
+                $"open UDP port {VxlanPort} {link}, and {forwarding}"),
+            _ => new Finding(Severity.Error, $"no packets get {way}",
+                "The machines share a link, so these packets travel with the addresses of the pods. A firewall probably drops them, or the "
+                    + "network does, as those of most clouds do.",
+                $"{forwarding}; in a cloud, turn off the check of source addresses, or create the cluster with --pod-network=vxlan"),
+        };
+    }
+}
