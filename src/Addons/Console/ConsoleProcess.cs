@@ -22,7 +22,7 @@ internal static class ConsoleProcess
         await using var client = KubeClient.FromKubeConfig(options.Kubeconfig,
             new KubeClientOptions { UserAgent = "mk-console", LoggerFactory = logs }.WithQuickPings());
         var objects = new ObjectFeed(client, pages, logs, TimeProvider.System);
-        var traffic = new TrafficFeed(objects, pages, TimeProvider.System);
+        var traffic = new TrafficFeed(objects, cluster, pages, TimeProvider.System);
         var clients = new ClientFeed(client, objects, pages, TimeProvider.System);
         var drills = new DrillCommands(options, pages, TimeProvider.System, log);
         using var commands = new ProcessCommands(options, cluster, log);

@@ -1,4 +1,7 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Addons.Console;
 using MiniKube.Addons.Console.Commands;
+using MiniKube.Addons.Console.Watching;
 
 namespace MiniKube.Console.Tests;
 
@@ -19,6 +22,19 @@ public sealed class ProcessCommandsTests
     {
         var accepted = ProcessCommands.Arguments(new CommandRequest(verb, [name], from), Verbs, Processes);
         Assert.Equal(arguments, accepted is null ? null : string.Join(' ', accepted));
+    }
+
+    [Fact]
+    public void Other_machines_are_not_offered_but_their_traffic_is_counted()
+    {
+        var feed = new ClusterFeed(new ConsoleOptions(), new OpenPages(), TimeProvider.System, NullLogger.Instance);
+        feed.Show("""
+            {"verbs": [], "changes": [], "machines": [{}, {}], "processes": [
+              {"name": "store-m1", "kind": "store", "node": "m1", "remote": false},
+              {"name": "proxy-m2", "kind": "proxy", "node": "m2", "remote": true, "numbers": {"connections to 10.244.0.2:80": 7}}]}
+            """);
+        Assert.Equal(["m1", "store-m1"], feed.Processes.Order(StringComparer.Ordinal));
+        Assert.Equal(7, feed.Connections![("m2", "10.244.0.2:80")]);
     }
 
     [Fact]

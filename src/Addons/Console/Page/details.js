@@ -25,6 +25,11 @@ const NODE_COMMANDS = {
   start: { text: 'Start its node', when: p => !p.pid },
 };
 
+/** A machine is not offered to be killed: that would end this console, too. */
+const MACHINE_COMMANDS = {
+  cut: { text: 'Cut this machine off', when: p => !p.reason.includes('the machine is cut off') },
+};
+
 export class Details {
   constructor(root, history, run, close) {
     this.root = root;
@@ -35,10 +40,11 @@ export class Details {
     this.facts = h('dl', { class: 'facts' });
     this.charts = h('div', { class: 'charts' });
     this.commands = h('div', { class: 'commands', role: 'group', 'aria-label': 'Commands' });
+    this.elsewhere = h('p', { class: 'note' });
     this.result = h('output');
     this.log = h('pre', { tabindex: '0', 'aria-label': 'Log' });
     root.append(h('header', {}, this.title, h('button', { type: 'button', class: 'quiet', 'aria-label': 'Close', onclick: close }, '✕')),
-      this.reason, this.facts, this.charts, this.commands, this.result, this.log);
+      this.reason, this.facts, this.charts, this.commands, this.elsewhere, this.result, this.log);
   }
 
   select(name) {
@@ -46,7 +52,8 @@ export class Details {
     this.root.hidden = !name;
     this.log.textContent = this.result.textContent = '';
     clearTimeout(this.timer);
-    if (name) this.readLog(name, -1);
+    const isRemote = this.history.shown.view?.processes.some(p => p.name === name && p.remote);
+    if (name && !isRemote) this.readLog(name, -1);
   }
 
   show(view) {
@@ -58,9 +65,11 @@ export class Details {
     setText(this.reason, process.reason);
     sync(this.facts, facts(process, this.history), f => f[0], ([name]) => h('div', {}, h('dt', {}, name), h('dd')), (e, f) => setText(e.lastChild, f[1]));
     sync(this.charts, charts(process, this.history), c => c.title, c => h('figure', {}, h('figcaption', {}, c.title), chart()), (e, c) => draw(e.lastChild, c.values));
-    const others = view.processes.filter(p => p.name !== this.name).map(p => p.name);
+    const others = view.processes.filter(p => p.name !== this.name && !p.remote).map(p => p.name);
     const possible = (commands, name) => view.verbs.filter(verb => commands[verb]?.when(process)).map(verb => ({ verb, name, ...commands[verb] }));
-    sync(this.commands, [...possible(COMMANDS, this.name), ...process.node ? possible(NODE_COMMANDS, process.node) : []],
+    const ofNode = process.node ? possible(view.machines.length ? MACHINE_COMMANDS : NODE_COMMANDS, process.node) : [];
+    setText(this.elsewhere, process.remote ? `To see its log, or to break or repair it, use mk or the console on ${process.node}.` : '');
+    sync(this.commands, process.remote ? [] : [...possible(COMMANDS, this.name), ...ofNode],
       c => `${c.verb} ${c.name}`, c => this.createCommand(c, others, view.shell));
   }
 

@@ -3,6 +3,7 @@ import { h, set, setText, sync } from './dom.js';
 import { condition, count, latency, plural, rate, role } from './format.js';
 import { Clients } from './clients.js';
 import { Lines } from './lines.js';
+import { Machines } from './machines.js';
 
 const MAX_PODS = 7;
 
@@ -21,24 +22,32 @@ export class Diagram {
     this.balancer = group('balancer', 'Load balancer', 'HTTPS');
     this.servers = group('servers', 'API servers', 'all equal, without state');
     this.stores = group('stores', 'Store', 'Raft: a majority decides');
+    this.machines = new Machines(group('machines', 'Machines', 'each runs pods; those of the control plane also have an API server and a member of the store'), this);
+    this.root = root;
     this.pending = h('p', { class: 'pending' });
     this.loops.after(this.pending);
     this.lines = new Lines(root);
   }
 
   show(view, objects, history) {
-    const kind = (...kinds) => view.processes.filter(p => kinds.includes(p.kind));
-    const boxes = (parent, processes, facts) =>
-      sync(parent, processes, p => p.name, p => this.createBox(p), (box, p) => this.updateBox(box, p, facts(p)));
-    boxes(this.loops, kind('scheduler', 'controllerManager', 'cloudControllerManager'), () => []);
-    boxes(this.balancer, kind('loadBalancer'), () => ['the one address for kubectl and everything above']);
-    boxes(this.servers, kind('apiServer'), p => p.numbers.requests === undefined ? [] :
-      [`${rate(history.rateOf(p.name))} requests/s`, `${count(p.numbers.watches ?? 0)} watches`]);
-    boxes(this.stores, kind('store'), p => p.numbers.logIndex === undefined ? [] :
-      [`term ${p.numbers.term}`, `log ${count(p.numbers.logIndex)}`, `disk ${latency(p.numbers.diskSeconds ?? 0)}`]);
+    set(this.root, 'data-machines', view.machines.length > 0);
     this.clients.show(objects, history);
-    this.showNodes(view, objects, history);
+    if (view.machines.length) this.machines.show(view, objects, history);
+    else this.showLayers(view, objects, history);
     this.lines.show(view, flows(objects, history));
+  }
+
+  showLayers(view, objects, history) {
+    const kind = (...kinds) => view.processes.filter(p => kinds.includes(p.kind));
+    this.showBoxes(this.loops, kind('scheduler', 'controllerManager', 'cloudControllerManager'), history);
+    this.showBoxes(this.balancer, kind('loadBalancer'), history);
+    this.showBoxes(this.servers, kind('apiServer'), history);
+    this.showBoxes(this.stores, kind('store'), history);
+    this.showNodes(view, objects, history);
+  }
+
+  showBoxes(parent, processes, history) {
+    sync(parent, processes, p => p.name, p => this.createBox(p), (box, p) => this.updateBox(box, p, factsOf(p, history)));
   }
 
   select(name) {
@@ -62,36 +71,40 @@ export class Diagram {
     set(box, 'data-state', state);
     set(box, 'data-role', state === 'ok' ? role(process) : null);
     set(box, 'title', process.reason || null);
-    setText(box.parts.name, process.name);
+    setText(box.parts.name, process.node ? shortName(process) : process.name);
     setText(box.parts.badge, state === 'ok' ? role(process) : state === 'warning' ? weakness(process) : process.state);
     set(box, 'aria-label', process.node ? `${process.name}, ${state === 'warning' ? 'unhealthy' : process.state}` : null);
-    const shown = state === 'down' || state === 'paused' ? [] : facts.filter(Boolean);
+    const shown = state !== 'ok' && state !== 'warning' ? [] : facts.filter(Boolean);
     sync(box.parts.facts, shown.map((text, i) => ({ text, i })), f => f.i, () => h('span'), (e, f) => setText(e, f.text));
   }
 
   showNodes(view, objects, history) {
     const names = [...new Set(view.processes.filter(p => p.node).map(p => p.node))];
-    const isSystem = pod => Number(pod.namespace === 'kube-system');
-    const podsOf = name => (objects?.pods ?? []).filter(p => p.node === name).sort((a, b) => isSystem(a) - isSystem(b));
-    const endpoints = (objects?.services ?? []).flatMap(service => service.endpoints);
-    const trafficOf = pod => history.trafficOf(endpoints.filter(e => e.pod === `${pod.namespace}/${pod.name}`));
     sync(this.nodes, names, name => name, name => this.createNode(name), (card, name) => {
-      const node = objects?.nodes.find(o => o.name === name);
-      const state = !node ? '' : node.ready !== 'True' ? 'NotReady' : node.unschedulable ? 'cordoned' : 'Ready';
-      set(card, 'data-ready', state);
-      setText(card.parts.state, state);
-      sync(card.parts.agents, view.processes.filter(p => p.node === name), p => p.name, p => this.createBox(p), (box, p) => {
-        this.updateBox(box, p, []);
-        setText(box.parts.name, p.kind);
-      });
-      const pods = podsOf(name);
-      sync(card.parts.pods, pods.slice(0, pods.length > MAX_PODS ? MAX_PODS - 1 : MAX_PODS), p => `${p.namespace}/${p.name}`,
-        () => h('li', {}, h('i', { class: 'dot' }), h('span'), h('small')), (item, pod) => this.updatePod(item, pod, trafficOf(pod)));
-      setText(card.parts.more, pods.length > MAX_PODS ? `and ${plural(pods.length - MAX_PODS + 1, 'more pod')}` : pods.length ? '' : 'no pods');
+      this.showBoxes(card.parts.agents, view.processes.filter(p => p.node === name), history);
+      this.updateNode(card, name, objects, history);
     });
     set(this.nodes, 'data-many', names.length > 4);
-    const waiting = podsOf('').length;
-    setText(this.pending, waiting ? `${plural(waiting, 'pod')} not scheduled yet` : '');
+    this.showPending(this.pending, objects);
+  }
+
+  /** What the API says of a node and its pods. */
+  updateNode(card, name, objects, history) {
+    const endpoints = (objects?.services ?? []).flatMap(service => service.endpoints);
+    const trafficOf = pod => history.trafficOf(endpoints.filter(e => e.pod === `${pod.namespace}/${pod.name}`));
+    const node = objects?.nodes.find(o => o.name === name);
+    const state = !node ? '' : node.ready !== 'True' ? 'NotReady' : node.unschedulable ? 'cordoned' : 'Ready';
+    set(card, 'data-ready', state);
+    setText(card.parts.state, state);
+    const pods = podsOf(objects, name);
+    sync(card.parts.pods, pods.slice(0, pods.length > MAX_PODS ? MAX_PODS - 1 : MAX_PODS), p => `${p.namespace}/${p.name}`,
+      () => h('li', {}, h('i', { class: 'dot' }), h('span'), h('small')), (item, pod) => this.updatePod(item, pod, trafficOf(pod)));
+    setText(card.parts.more, pods.length > MAX_PODS ? `and ${plural(pods.length - MAX_PODS + 1, 'more pod')}` : pods.length ? '' : 'no pods');
+  }
+
+  showPending(note, objects) {
+    const waiting = podsOf(objects, '').length;
+    setText(note, waiting ? `${plural(waiting, 'pod')} not scheduled yet` : '');
   }
 
   createNode(name) {
@@ -111,6 +124,19 @@ export class Diagram {
     set(item, 'data-state', pod.ready || pod.state === 'Succeeded' ? 'ok' : /Running|Pending|Creating|Terminating/.test(pod.state) ? 'warning' : 'down');
   }
 }
+
+/** Inside the card of its node, a process needs no more than its kind. */
+const shortName = ({ name, node }) => name.endsWith(`-${node}`) ? name.slice(0, -node.length - 1) : name;
+
+const isSystem = pod => Number(pod.namespace === 'kube-system');
+
+const podsOf = (objects, node) => (objects?.pods ?? []).filter(p => p.node === node).sort((a, b) => isSystem(a) - isSystem(b));
+
+const factsOf = ({ name, kind, node, numbers }, history) =>
+  kind === 'loadBalancer' && !node ? ['the one address for kubectl and everything above']
+  : numbers.requests !== undefined ? [`${rate(history.rateOf(name))} requests/s`, `${count(numbers.watches ?? 0)} watches`]
+  : numbers.logIndex !== undefined ? [`term ${numbers.term}`, `log ${count(numbers.logIndex)}`, `disk ${latency(numbers.diskSeconds ?? 0)}`]
+  : [];
 
 /** From each Service to each node that gets some of its connections. */
 const flows = (objects, history) => (objects?.services ?? []).flatMap(({ key, endpoints }) => [...new Set(endpoints.map(e => e.node))]

@@ -24,6 +24,6 @@ export const clock = time => new Date(time).toLocaleTimeString('en-GB');
 /** The role without the term: "leader (term 3)" is "leader". */
 export const role = process => process.role.replace(/ \(.*/, '');
 
-/** "ok", "warning" (runs, but is not healthy), "paused" or "down". */
-export const condition = process => process.state === 'paused' ? 'paused' : process.state !== 'running' ? 'down'
+/** "ok", "warning" (runs, but is not healthy), "paused", "unknown" (its machine does not report) or "down". */
+export const condition = process => process.state === 'paused' || process.state === 'unknown' ? process.state : process.state !== 'running' ? 'down'
   : process.reason ? 'warning' : 'ok';

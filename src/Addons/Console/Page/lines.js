@@ -30,7 +30,7 @@ export class Lines {
     const paths = new Map();
     for (const { from, to, count } of this.view.connections) {
       const [a, b] = [kinds.get(from), kinds.get(to)];
-      const d = a && b && path(a, b, places, cards);
+      const d = a && b && (this.view.machines.length ? betweenMachines(a, b, places) : path(a, b, places, cards));
       if (d) paths.set(d, { d, kind: a.kind === 'store' ? 'peer' : b.kind === 'store' ? 'store' : 'api', count: (paths.get(d)?.count ?? 0) + count });
     }
     const services = new Map([...this.root.querySelectorAll('[data-service]')].map(box => [box.dataset.service, place(box)]));
@@ -54,6 +54,14 @@ function path(from, to, places, cards) {
   if (from.kind === 'loadBalancer' && to.kind === 'apiServer') return down(b.x, a.bottom, b.top);
   if (from.kind === 'apiServer' && to.kind === 'store') return curve(a, b);
   return null;
+}
+
+/** The processes of a machine all use its balancer, so only the lines from there on are drawn. */
+function betweenMachines(from, to, places) {
+  const [a, b] = [places.get(from.name), places.get(to.name)];
+  if (!a || !b) return null;
+  if (from.kind === 'store' && to.kind === 'store') return peers(a, b);
+  return (from.kind === 'loadBalancer' && to.kind === 'apiServer') || (from.kind === 'apiServer' && to.kind === 'store') ? curve(a, b) : null;
 }
 
 const down = (x, top, bottom) => `M${x.toFixed(1)} ${top.toFixed(1)}V${bottom.toFixed(1)}`;

@@ -41,6 +41,7 @@ function show() {
   const { view, objects } = history.shown;
   if (!view) return;
   tour.shell = view.shell;
+  byId('drills').hidden = view.machines.length > 0;
   status.show(view, history.isPast);
   diagram.show(view, objects, history);
   details.show(view);

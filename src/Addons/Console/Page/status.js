@@ -34,21 +34,22 @@ export class Status {
   }
 
   create() {
-    const parts = { title: h('strong'), since: h('span', { class: 'since' }), fails: h('dd'), works: h('dd'), code: h('code'), result: h('output', { 'data-failed': true }) };
+    const parts = { title: h('strong'), since: h('span', { class: 'since' }), fails: h('dd'), works: h('dd'), code: h('code'), elsewhere: h('code'), result: h('output', { 'data-failed': true }) };
     parts.button = h('button', { type: 'button', class: 'command', onclick: () => this.repair(parts) }, h('b', {}, 'Repair it'), parts.code);
     const item = h('li', {}, h('div', {}, parts.title, parts.since),
-      h('dl', {}, h('div', {}, h('dt', {}, 'Does not work'), parts.fails), h('div', {}, h('dt', {}, 'Still works'), parts.works)), parts.button, parts.result);
+      h('dl', {}, h('div', {}, h('dt', {}, 'Does not work'), parts.fails), h('div', {}, h('dt', {}, 'Still works'), parts.works)), h('div', { class: 'repairs' }, parts.button, parts.elsewhere), parts.result);
     item.parts = parts;
     return item;
   }
 
   update(item, problem, { time: now, shell }, isPast) {
-    const { title, since, fails, works, code, button } = item.parts;
+    const { title, since, fails, works, code, elsewhere, button } = item.parts;
     setText(title, problem.title);
     setText(since, `since ${clock(problem.since)}, for ${span((Date.parse(now) - Date.parse(problem.since)) / 1000)}`);
     setText(fails, problem.fails);
     setText(works, problem.works);
     setText(code, problem.repair.split(' && ').map(command => shell + command).join(' && '));
+    setText(elsewhere, problem.repairElsewhere);
     set(item, 'data-outage', problem.outage);
     button.hidden = isPast || !problem.repair;
   }

@@ -8,7 +8,7 @@ namespace MiniKube.Addons.Console.Traffic;
 
 /// <summary>Shows how many connections per second each endpoint of a Service gets, from whichever client. The proxies report what the
 /// kernels of their nodes have counted.</summary>
-internal sealed class TrafficFeed(ObjectFeed objects, OpenPages pages, TimeProvider time)
+internal sealed class TrafficFeed(ObjectFeed objects, ClusterFeed cluster, OpenPages pages, TimeProvider time)
 {
     private const string Series = "mk_proxy_endpoint_connections_total{endpoint=\"";
     private const int MetricsPort = 10249;
@@ -34,8 +34,8 @@ internal sealed class TrafficFeed(ObjectFeed objects, OpenPages pages, TimeProvi
         {
             var (view, at) = (objects.Latest, time.GetTimestamp());
             var shown = view.Services.SelectMany(s => s.Endpoints).SelectMany(e => e.Addresses).ToHashSet();
-            var counts = await Task.WhenAll(view.Nodes.Where(n => n.Address.Length > 0).Select(async n =>
-                Counts(n.Name, await ReadAsync(http, n.Address, cancellationToken))));
+            var counts = cluster.Connections is { } reported ? [reported] : await Task.WhenAll(view.Nodes.Where(n => n.Address.Length > 0)
+                .Select(async n => Counts(n.Name, await ReadAsync(http, n.Address, cancellationToken))));
             var now = counts.SelectMany(c => c).Where(c => shown.Contains(c.Key.Endpoint)).ToDictionary();
             var rates = Rates(before, now, time.GetElapsedTime(beforeAt, at));
             pages.Show("traffic", JsonSerializer.Serialize(rates, ConsoleJson.Default.DictionaryStringDouble));

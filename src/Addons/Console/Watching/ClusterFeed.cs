@@ -10,13 +10,19 @@ namespace MiniKube.Addons.Console.Watching;
 /// <summary>Passes on what <c>mk watch</c> sees: the processes, what does not work, and what has happened.</summary>
 internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeProvider time, ILogger log)
 {
+    private const string ConnectionsTo = "connections to ";
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
 
     /// <summary>The commands that <c>mk</c> has for processes.</summary>
     public IReadOnlySet<string> Verbs { get; private set; } = FrozenSet<string>.Empty;
 
-    /// <summary>The names of the processes, and of the nodes, which stand for everything on them.</summary>
+    /// <summary>The names of the processes, and of the nodes, which stand for everything on them. Those of other machines are left out.
+    /// </summary>
     public IReadOnlySet<string> Processes { get; private set; } = FrozenSet<string>.Empty;
+
+    /// <summary>How many connections each node has sent to each endpoint. Null unless the cluster consists of machines, whose proxies tell
+    /// only their own agents.</summary>
+    public Dictionary<(string Node, string Endpoint), double>? Connections { get; private set; }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -61,10 +67,19 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
         using var view = JsonDocument.Parse(line);
         var root = view.RootElement;
         Verbs = root.GetProperty("verbs").EnumerateArray().Select(v => v.GetString()!).ToFrozenSet();
-        var processes = root.GetProperty("processes").EnumerateArray().ToList();
+        var all = root.GetProperty("processes").EnumerateArray().ToList();
+        Connections = root.TryGetProperty("machines", out var machines) && machines.GetArrayLength() > 0 ? ConnectionsOf(all) : null;
+        var processes = all.FindAll(p => !p.TryGetProperty("remote", out var remote) || !remote.GetBoolean());
         var nodes = processes.Select(p => p.TryGetProperty("node", out var node) ? node.GetString()! : "").Where(name => name.Length > 0);
         Processes = processes.Select(p => p.GetProperty("name").GetString()!).Concat(nodes).ToFrozenSet();
         pages.Show(OpenPages.ViewName, line);
         pages.Append([.. root.GetProperty("changes").EnumerateArray().Select(c => c.GetRawText())]);
     }
+
+    private static Dictionary<(string Node, string Endpoint), double> ConnectionsOf(List<JsonElement> processes) => (
+        from proxy in processes
+        where proxy.GetProperty("kind").ValueEquals("proxy")
+        from number in proxy.GetProperty("numbers").EnumerateObject()
+        where number.Name.StartsWith(ConnectionsTo, StringComparison.Ordinal)
+        select ((proxy.GetProperty("node").GetString()!, number.Name[ConnectionsTo.Length..]), number.Value.GetDouble())).ToDictionary();
 }
