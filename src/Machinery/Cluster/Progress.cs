@@ -26,7 +26,7 @@ public sealed class Progress(TextWriter output, TimeProvider time)
             if (outcome(result) is { } text) Line("✓", name, $"{text} ({Seconds(time.GetElapsedTime(begin))})");
             return result;
         }
-        catch (Exception) when (Fail(name))
+        catch (Exception e) when (Fail(name, e))
         {
             throw new UnreachableException();
         }
@@ -39,9 +39,9 @@ public sealed class Progress(TextWriter output, TimeProvider time)
     /// <summary>
     /// Called as an exception filter, so that the line appears before anything that the exception triggers. Never handles it.
     /// </summary>
-    private bool Fail(string name)
+    private bool Fail(string name, Exception error)
     {
-        Line("✗", name, "failed");
+        Line("✗", name, error is OperationCanceledException { InnerException: not TimeoutException } ? "interrupted" : "failed");
         return false;
     }
 }

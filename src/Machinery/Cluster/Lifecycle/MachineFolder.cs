@@ -10,7 +10,7 @@ public static class MachineFolder
 
     /// <summary>The spec comes last, so that an interrupted removal can be repeated.</summary>
     private static readonly string[] Entries =
-        ["store-1", "nodes", "images", "runtimes", "backups", "logs", "run", "conf", "pki", "dotnet", "cluster.json", Marker];
+        ["store-1", "nodes", "images", "runtimes", "backups", "logs", "run", "conf", "pki", "dotnet", "firewall", "cluster.json", Marker];
 
     /// <summary>Creates the folders, and saves the spec.</summary>
     public static void Create(LocalCluster cluster)

@@ -59,7 +59,8 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     /// <summary>Stops everything, and deletes this machine's keys and data, except persistent volumes. The cluster is not told.</summary>
     public async Task ClearAsync(Progress progress, CancellationToken cancellationToken)
     {
-        await DownCommand.StopAsync(cluster, Nodes.NodeSandboxes.DefaultTimeout, progress, cancellationToken);
+        await progress.StepAsync("processes", () => DownCommand.StopAsync(cluster, Nodes.NodeSandboxes.DefaultTimeout,
+            new Progress(TextWriter.Null, time), cancellationToken), "stopped, with their pods, rules and routes");
         if (Machine.HasSystemd) await new SystemdUnits(Paths).RemoveAsync(cancellationToken);
         if (await SudoUser.FindAsync(cancellationToken) is { } user)
             await new UserKubeconfig(user, Paths, progress).RemoveAsync(cancellationToken);
