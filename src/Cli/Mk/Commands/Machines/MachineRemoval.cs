@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 
@@ -49,8 +50,8 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
             : Departures.RequestAsync(client, _own.Name, time, cancellationToken), $"{_own.Name} is removed");
     }
 
-    /// <summary>Removes another machine, which is drained only if it is Ready.</summary>
-    /// <returns>Whether it was.</returns>
+    /// <summary>Removes another machine, which is drained only if it runs.</summary>
+    /// <returns>Whether it does.</returns>
     public async Task<bool> RemoveAsync(string name, CancellationToken cancellationToken)
     {
         await using var admin = await ConnectAsync(name, cancellationToken);
@@ -63,11 +64,28 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
         if (node is null && address is null)
             throw new CommandException($"the cluster has no machine with the name \"{name}\"; see `mk status`");
         if (address is not null) await RequireQuorumAsync(name, address, cancellationToken);
-        if (node is { IsReady: true }) await DrainAsync(admin, node, cancellationToken);
+        var isAlive = node is not null && await IsAliveAsync(node, cancellationToken);
+        if (isAlive) await DrainAsync(admin, node!, cancellationToken);
         if (address is not null) await RemoveFromControlPlaneAsync(admin, name, address, cancellationToken);
         if (node is not null)
             await progress.StepAsync("node", () => Departures.RemoveAsync(admin, name, cancellationToken), $"{name} is removed");
-        return node is { IsReady: true };
+        return isAlive;
+    }
+
+    /// <summary>A dead node stays Ready for most of a minute, and again after a recovery of the store. Its drain would never end.</summary>
+    private static async Task<bool> IsAliveAsync(Node node, CancellationToken cancellationToken)
+    {
+        if (!node.IsReady) return false;
+        try
+        {
+            foreach (var address in node.InternalIPs.Take(1))
+                await ClusterDiscovery.ReachAsync(address, MachinePorts.Kubelet, cancellationToken);
+            return true;
+        }
+        catch (ClusterException)
+        {
+            return false;
+        }
     }
 
     private async Task RequireQuorumAsync(string name, string address, CancellationToken cancellationToken)

@@ -13,7 +13,7 @@ internal static class MachineStore
         Next steps:
           1. Start this machine again: `mk up`
           2. For each other machine of the control plane, run here: `mk leave NAME`
-          3. Wipe each of them before it is connected again, with `mk down --wipe`. Otherwise they could revive the old store.
+          3. If one of them returns, run `mk down --wipe` on it. With their old data, they could start the old store again.
           4. Join them, or new machines, with the command that `mk token create --control-plane` prints.
         """);
 
