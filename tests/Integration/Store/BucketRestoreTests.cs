@@ -38,10 +38,16 @@ public sealed class BucketRestoreTests : IDisposable
         using var backup = await _options.FetchAsync(flags, Url, fresh, default);
         Assert.True(backup.IsProven);
         Assert.Equal("sealed"u8.ToArray(), backup.Attachment);
+        Assert.Equal(s3.Endpoint, backup.AccessTo(Url)?.Endpoint);
+        Assert.Null(backup.AccessTo("s3://bucket/other"));
         await using var restored = new OurMember(fresh.Store(1));
         await backup.RestoreAsync("one", restored.Peer, restored.DataFolder, default);
         await restored.StartAsync();
         Assert.Equal("1", Assert.Single((await restored.GetAsync("a")).Kvs).Value.ToStringUtf8());
+
+        s3.Objects[$"lab/{backup.Name}"][5000] ^= 1;
+        refusal = await Assert.ThrowsAsync<CommandException>(() => _options.FetchAsync(flags, Url, fresh, default));
+        Assert.StartsWith($"the backup {backup.Name} is damaged", refusal.Message, StringComparison.Ordinal);
     }
 
     private async Task BackUpAsync(ClusterPaths paths)

@@ -53,7 +53,7 @@ internal sealed class MachineRestore
             MachineFolder.Create(member.Cluster);
             ClusterKeys.Unseal(keys, key.Trim(), member.Paths);
             member = WithSettings(member, await File.ReadAllTextAsync(member.Paths.PkiFile(ClusterKeys.SettingsFile), cancellationToken));
-            bucket?.Save(member.Paths);
+            (bucket ?? backup.AccessTo(member.Machine.Backups.Url))?.Save(member.Paths);
             await progress.StepAsync("restore", () => backup.RestoreAsync(member.Machine.StoreName, Member.PeerUrl(member.Machine.Address),
                 member.Paths.Store(1), cancellationToken), $"{backup.Name}, taken at {backup.TakenAt:u}");
             await TakeOverAsync(member, progress, time, cancellationToken);

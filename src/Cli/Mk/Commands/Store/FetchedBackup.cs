@@ -8,9 +8,12 @@ public sealed class FetchedBackup : IDisposable
     internal const string AttachmentSuffix = ".attachment";
 
     private readonly DirectoryInfo _downloads;
+    private readonly BucketAccess? _access;
+    private readonly string? _bucketUrl;
 
-    private FetchedBackup(DirectoryInfo downloads, Record record)
+    private FetchedBackup(DirectoryInfo downloads, BucketAccess? access, Record record)
     {
+        (_access, _bucketUrl) = (access, record.UploadedTo);
         (_downloads, FilePath, TakenAt) = (downloads, record.File, record.TakenAt);
         IsProven = record is { ProvenAt: not null, Failure: null };
         Attachment = File.Exists(FilePath + AttachmentSuffix) ? File.ReadAllBytes(FilePath + AttachmentSuffix) : null;
@@ -26,6 +29,10 @@ public sealed class FetchedBackup : IDisposable
 
     /// <summary>The store's <c>--backup-attachment</c> at the time of the backup; null if it had none.</summary>
     public byte[]? Attachment { get; }
+
+    /// <summary>The settings that it was downloaded with, if it is from that URL; otherwise null. Those that come with the backup may
+    /// have been revoked since.</summary>
+    public BucketAccess? AccessTo(string? url) => url == _bucketUrl ? _access : null;
 
     /// <summary>Creates the data of the only member of a new store.</summary>
     /// <exception cref="CommandException">The folder has a member's data already, or cannot be written.</exception>
@@ -43,7 +50,8 @@ public sealed class FetchedBackup : IDisposable
         {
             string[] arguments = ["fetch", source, $"--backup-dir={downloads.FullName}"];
             var result = await (access?.RunAsync(arguments, cancellationToken) ?? StoreProgram.CallAsync(arguments, cancellationToken));
-            return new FetchedBackup(downloads, JsonSerializer.Deserialize<Record>(StoreProgram.Require(result))!);
+            result = result with { Error = result.Error.Replace($"{downloads.FullName}/", "the backup ", StringComparison.Ordinal) };
+            return new FetchedBackup(downloads, access, JsonSerializer.Deserialize<Record>(StoreProgram.Require(result))!);
         }
         catch
         {
@@ -52,5 +60,5 @@ public sealed class FetchedBackup : IDisposable
         }
     }
 
-    private sealed record Record(string File, DateTimeOffset TakenAt, DateTimeOffset? ProvenAt, string? Failure);
+    private sealed record Record(string File, DateTimeOffset TakenAt, DateTimeOffset? ProvenAt, string? Failure, string? UploadedTo);
 }
