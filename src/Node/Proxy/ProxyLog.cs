@@ -46,7 +46,7 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot set up the pod network; will keep trying: {Problem}")]
     public static partial void PodNetworkFailed(this ILogger log, string problem);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "This node answers for the load balancer addresses [{Addresses}]")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "This node answers for the load balancer addresses {Addresses}")]
     public static partial void AddressesHeld(this ILogger log, IEnumerable<string> addresses);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not announce load balancer addresses: {Problem}")]

@@ -9,8 +9,11 @@ chains="INPUT FORWARD OUTPUT"
 replies="-m conntrack --ctstate ESTABLISHED,RELATED"
 # The proxy gives this mark to connections to Services that it masquerades. Those to host ports and to local endpoints have none.
 services=0x4000
-# The settings below /proc/sys/net that the proxy changes, apart from forwarding.
-proxy_settings="ipv4/conf/all/route_localnet ipv4/ipfrag_time ipv4/ipfrag_high_thresh netfilter/nf_conntrack_tcp_timeout_close_wait"
+# Connections to these ports can end on the machine itself: at the proxy's health checks, or at a pod with hostNetwork.
+node_ports=30000:32767
+# The settings below /proc/sys/net that the proxy changes, apart from forwarding. The kernel changes the last one along with that.
+proxy_settings="ipv4/conf/all/route_localnet ipv4/ipfrag_time ipv4/ipfrag_high_thresh netfilter/nf_conntrack_tcp_timeout_close_wait
+  ipv4/conf/all/accept_redirects"
 
 # Both are empty while no link has the address.
 link=$(ip -4 -o address show to "$address/32" | awk '{ print $2; exit }')
@@ -44,6 +47,7 @@ rules() {
 :MK-MACHINE-OUTPUT - [0:0]
 -A MK-MACHINE-INPUT -s $pods $replies -j ACCEPT
 -A MK-MACHINE-INPUT ${tunnel_port:+-i veth+} -s $pods -p tcp -m multiport --dports $pod_ports -j ACCEPT
+-A MK-MACHINE-INPUT -m conntrack --ctstate DNAT --ctorigdstport $node_ports -j ACCEPT
 -A MK-MACHINE-OUTPUT -d $pods -j ACCEPT
 ${tunnel_port:+-A MK-MACHINE-OUTPUT -p udp --dport $tunnel_port -j ACCEPT}
 $(forward_rules)
@@ -54,7 +58,9 @@ END
 
 native_matches() { # hook
   case $1 in
-    input) printf '%s\n' "ip saddr $pods ct state established,related" "${tunnel_port:+iifname \"veth*\"} ip saddr $pods tcp dport { $pod_ports }" ;;
+    input)
+      printf '%s\n' "ip saddr $pods ct state established,related" "${tunnel_port:+iifname \"veth*\"} ip saddr $pods tcp dport { $pod_ports }"
+      echo "ct status dnat meta l4proto { tcp, udp } ct original proto-dst ${node_ports%:*}-${node_ports#*:}" ;;
     forward)
       printf '%s\n' "ct state established,related" "ip saddr $pods" "meta mark & $services != 0" "ip daddr $pods ct status dnat"
       [ -z "$subnet" ] || echo "ip saddr $subnet ip daddr $pods" ;;

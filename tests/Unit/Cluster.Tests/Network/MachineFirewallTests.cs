@@ -54,21 +54,24 @@ public sealed class MachineFirewallTests
 
     [Theory]
     [InlineData(Docker)]
-    [InlineData(Native)]
-    public async Task Clients_of_other_networks_reach_host_ports_and_local_endpoints(string machine) =>
-        Assert.Equal("reached", await RunAsync($"""
+    [InlineData(Rejecting)]
+    [InlineData(Native + "\nnft add rule inet filter output ct state established,related accept")]
+    public async Task Clients_of_other_networks_reach_host_ports_and_node_ports(string machine) =>
+        Assert.Equal("reached reached", await RunAsync($"""
             {machine}
             iptables -t nat -A PREROUTING -p tcp --dport 80 -j DNAT --to-destination 10.244.1.1
+            iptables -t nat -A PREROUTING -p tcp --dport 30000 -j REDIRECT --to-ports 40000
             wall open
             reach wan 192.0.2.2 80
+            reach wan 192.0.2.2 30000
             """));
 
     [Theory]
-    [InlineData("", "0 30 0")]
-    [InlineData("iptables -t nat -A CNI-HOSTPORT-DNAT -j RETURN", "0 30 5")]
+    [InlineData("", "0 0 30 0")]
+    [InlineData("iptables -t nat -A CNI-HOSTPORT-DNAT -j RETURN", "0 0 30 5")]
     public async Task Closing_restores_the_settings_of_the_proxy_and_removes_unused_chains_of_host_ports(string use, string state) =>
         Assert.Equal(state, await RunAsync($"""
-            cd /proc/sys/net/ipv4; echo 0 >conf/all/route_localnet; echo 30 >ipfrag_time
+            cd /proc/sys/net/ipv4; echo 0 | tee conf/all/route_localnet >conf/all/accept_redirects; echo 30 >ipfrag_time
             wall open
             echo 1 | tee conf/all/route_localnet >ipfrag_time
             for chain in DNAT MASQ; do iptables -t nat -N CNI-HOSTPORT-$chain; done
@@ -76,7 +79,7 @@ public sealed class MachineFirewallTests
             iptables -t nat -A POSTROUTING -m comment --comment "CNI portfwd requiring masquerade" -j CNI-HOSTPORT-MASQ
             {use}
             wall close
-            cat conf/all/route_localnet ipfrag_time; iptables -t nat -S | grep CNI | wc -l
+            cat conf/all/route_localnet conf/all/accept_redirects ipfrag_time; iptables -t nat -S | grep CNI | wc -l
             """));
 
     [Fact]
