@@ -140,8 +140,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             throw new ClusterException($"to remove {string.Join(", ", surplus)} from the cluster, run `mk down` first");
     }
 
-    private AddonInstaller Installer(KubeClient client, ProgramImage image) =>
-        new(client, image, _paths.Volumes, time) { ClusterDns = _spec.ClusterDns, TimeLimit = cluster.Timeout };
+    private AddonInstaller Installer(KubeClient client, ProgramImage image) => new(client, image, _paths.Volumes, time)
+    { ClusterDns = _spec.ClusterDns, HasLoadBalancers = _spec.CloudControllerManagers > 0, TimeLimit = cluster.Timeout };
 
     private static Func<int, string?> Created(string what) => n => n == 0 ? "nothing to do" : $"{Count(n, what)} created";
 
