@@ -76,12 +76,12 @@ internal sealed class GatewayProcess : IAsyncDisposable
         _forwarder.Dispose();
     }
 
-    /// <summary>A status is written only when this process serves what it reports.</summary>
+    /// <summary>A status is written only when this process serves what it reports, and clients can reach the add-on.</summary>
     private async Task ApplyAsync(GatewayPlan plan, bool hasAllSecrets, CancellationToken cancellationToken)
     {
         if (!_isReady && !hasAllSecrets) return;
         await Servers.ApplyAsync(plan.Ports, cancellationToken);
         _isReady = true;
-        if (hasAllSecrets) _statuses.Publish(plan);
+        if (hasAllSecrets && !_watcher.AwaitsReadyPod) _statuses.Publish(plan);
     }
 }

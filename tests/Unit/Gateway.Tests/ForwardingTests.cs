@@ -85,6 +85,19 @@ public sealed class ForwardingTests(Backends backends) : GatewayWorld(backends)
         Assert.Equal("502", await AskAsync("http://shop.test/dead"));
     }
 
+    /// <summary>A listener whose queue is full drops new connections silently, as a machine without power does.</summary>
+    [Fact]
+    public async Task A_request_goes_to_another_endpoint_if_one_is_silent()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start(backlog: 0);
+        var address = (IPEndPoint)silent.LocalEndpoint;
+        using var queued = new TcpClient();
+        await queued.ConnectAsync(address);
+        await StartAsync(Service("a", [address.Port, Backends.Ports["a"]]), Ingress("web", Rule("", "Prefix / a")));
+        for (var i = 0; i < 20; i++) Assert.Equal("a / order", await AskAsync("POST http://shop.test/", "order"));
+    }
+
     [Theory]
     [InlineData("GET", true)]
     [InlineData("POST", false)]

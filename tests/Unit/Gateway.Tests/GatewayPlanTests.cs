@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers.Gateways;
@@ -149,6 +150,7 @@ public sealed class GatewayPlanTests
         return [.. documents.Select(document => (IKubeObject)ApiJson.FromDocument(document, (string?)document["kind"] switch
         {
             "Service" => typeof(Service),
+            "EndpointSlice" => typeof(EndpointSlice),
             "Namespace" => typeof(Namespace),
             "Ingress" => typeof(Ingress),
             "IngressClass" => typeof(IngressClass),

@@ -95,6 +95,29 @@ public sealed class IngressTests(Backends backends) : GatewayWorld(backends)
     }
 
     [Fact]
+    public async Task The_address_is_published_only_once_a_pod_is_ready()
+    {
+        await StartAsync(Addon.Replace("ready: true", "ready: false", StringComparison.Ordinal), Ingress("web", Rule("", "Prefix / a")));
+        await Api.UntilAsync(() => Api.All("leases").Count == 1, "the Lease");
+        await Api.ApplyAsync(Ingress("later", Rule("later.test", "Prefix / c")));
+        await EventuallyAsync("c /", () => AskAsync("http://later.test/"));
+        Assert.Equal("", AddressesOf("web"));
+
+        await Api.ApplyAsync(Addon);
+        await Api.UntilAsync(() => AddressesOf("web") == "192.0.2.7", "the address");
+    }
+
+    [Fact]
+    public async Task A_Secret_that_cannot_be_read_is_reported_and_does_not_block_the_routes()
+    {
+        Api.Unlistable = "secrets";
+        await StartAsync(Object("Ingress", "web", $"defaultBackend: {Backend("a")}\ntls: [{{secretName: one}}]"));
+        Assert.Equal("a /", await AskAsync("http://shop.test/"));
+        await Api.UntilAsync(() => Api.All("events").Count > 0, "an event");
+        Assert.Equal("Secret default/one cannot be read yet", (string?)Api.All("events")[0]["message"]);
+    }
+
+    [Fact]
     public async Task What_cannot_be_honored_is_named_in_events()
     {
         await StartAsync("{kind: Secret, metadata: {name: broken}, data: {tls.crt: eA==}}", $$"""

@@ -17,7 +17,7 @@ internal sealed class CertificateWatcher(KubeClient client, Action changed, Time
     private readonly Dictionary<(string Namespace, string Name), SecretWatch> _watches = [];
 
     /// <summary>Watches exactly these Secrets from now on.</summary>
-    /// <returns>Their certificates, and whether the first attempt to read each of them has ended.</returns>
+    /// <returns>Their certificates, and whether each of them has been read, or has failed repeatedly.</returns>
     public async Task<(Dictionary<(string Namespace, string Name), SecretCertificate> Certificates, bool IsComplete)> FollowAsync(
         IReadOnlyList<(string Namespace, string Name)> secrets)
     {
@@ -42,7 +42,11 @@ internal sealed class CertificateWatcher(KubeClient client, Action changed, Time
 
     private sealed class SecretWatch(string name, Action changed) : IReflectorSink<Secret>, IAsyncDisposable
     {
+        /// <summary>They take a few seconds. The first ones fail if the controller manager has not granted the Secret yet.</summary>
+        private const int MaxSilentFailures = 5;
+
         private readonly CancellationTokenSource _stop = new();
+        private int _failures;
         private Task _running = Task.CompletedTask;
         private volatile SecretCertificate? _current;
 
@@ -58,7 +62,7 @@ internal sealed class CertificateWatcher(KubeClient client, Action changed, Time
         /// <summary>A certificate stays while the API server cannot be reached.</summary>
         public void Failed(Exception error)
         {
-            if (_current is null) Set(new SecretCertificate(null, $"{name} cannot be read yet"));
+            if (_current is null && ++_failures > MaxSilentFailures) Set(new SecretCertificate(null, $"{name} cannot be read yet"));
         }
 
         public async ValueTask DisposeAsync()

@@ -54,6 +54,11 @@ internal sealed class ClusterWatcher : IAsyncDisposable
 
     public EndpointTable Endpoints { get; } = new();
 
+    /// <summary>Whether the add-on's Service has no ready pod, so that its address refuses connections.</summary>
+    public bool AwaitsReadyPod => _services.Get(OwnService) is not null && !OwnEndpoints.Any();
+
+    private IEnumerable<Endpoint> OwnEndpoints => _slices.ByIndex(ByService, OwnService).SelectMany(s => s.Endpoints ?? []);
+
     /// <param name="apply">Gets one plan at a time, and whether all its Secrets have been asked for. It is retried if it throws.</param>
     public Task RunAsync(Func<GatewayPlan, bool, CancellationToken, Task> apply, CancellationToken cancellationToken) => new LoopGroup()
         .Add("informers", _informers.RunAsync)
@@ -105,8 +110,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     {
         var addresses = _services.Get(OwnService) is { Spec.Type: "LoadBalancer" } service
             ? (service.Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip ?? i.Hostname).OfType<string>()
-            : _slices.ByIndex(ByService, OwnService).SelectMany(s => s.Endpoints ?? [])
-                .SelectMany(e => AddressesOf(_nodes.Get(e.NodeName ?? "")));
+            : OwnEndpoints.SelectMany(e => AddressesOf(_nodes.Get(e.NodeName ?? "")));
         return [.. addresses.Distinct().Order(StringComparer.Ordinal)];
     }
 

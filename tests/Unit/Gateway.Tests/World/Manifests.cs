@@ -14,6 +14,10 @@ internal static class Manifests
         metadata: {name: mk-gateway, namespace: kube-system}
         spec: {type: LoadBalancer}
         status: {loadBalancer: {ingress: [{ip: 192.0.2.7}]}}
+        ---
+        kind: EndpointSlice
+        metadata: {name: mk-gateway, namespace: kube-system, labels: {kubernetes.io/service-name: mk-gateway}}
+        endpoints: [{addresses: [192.0.2.101], conditions: {ready: true}}]
         """;
 
     public const string GatewayClass = "{kind: GatewayClass, metadata: {name: mk}, spec: {controllerName: mk.dev/gateway}}";
