@@ -32,7 +32,7 @@ internal static class PodNetworkChecks
             return new Finding(Severity.Error, $"large packets ({path.Mtu} bytes) do not get {way}",
                 $"Small ones do, so the MTU {link} is probably lower than that of the machines' network devices. "
                     + "Connections open, and hang as soon as they carry much data.",
-                "give the network devices of both machines the MTU of the path, and on one after the other: mk down && mk up");
+                "give the network devices of both machines the MTU of the path, run `mk upgrade` on them, and restart their pods");
         }
 
         return path.Route switch
