@@ -108,7 +108,7 @@ public sealed class MachineFirewallTests
         Assert.Equal("-", await RunAsync($$"""
             wall open
             nft add table {{table}}
-            nft "add chain {{table}} limits { type filter hook forward priority 0; }; add rule {{table}} limits tcp dport 80 drop"
+            nft "add chain {{table}} screening { type filter hook forward priority 0; }; add rule {{table}} screening tcp dport 80 drop"
             wall check; wall open
             blocked pod 198.51.100.1 80
             """, podNetwork));
