@@ -50,9 +50,10 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
         GuardedRuntimes.Write(n, _paths);
         RegistryMirror.Write(ContainerdProcess.RegistryFolder(n, _paths), (_spec.RegistryMirrors ?? []).Select(RegistryMirror.Parse));
-        RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"), _spec.Machine is { } own
-            ? ContainerdProcess.CniTemplate(n, _paths, MachineNetwork.PodMtu(own.Address))
-            : ContainerdProcess.CniTemplate(n, _paths));
+        int? mtu = _spec.Machine is { } own ? MachineNetwork.PodMtu(own.Address) : null;
+        RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"),
+            mtu is null ? ContainerdProcess.CniTemplate(n, _paths) : ContainerdProcess.CniTemplate(n, _paths, mtu.Value));
+        if (mtu is not null) MachineNetwork.UpdatePodMtu(ContainerdProcess.CniConfigFile(n, _paths), mtu.Value);
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, machine),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);

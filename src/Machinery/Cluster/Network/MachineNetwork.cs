@@ -1,12 +1,14 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Network;
 
 /// <summary>What the links of a machine of <c>mk init</c> mean for its pods and load balancers.</summary>
-public static class MachineNetwork
+public static partial class MachineNetwork
 {
     /// <summary>The headers of IPv4, UDP, VXLAN and Ethernet.</summary>
     private const int TunnelOverhead = 50;
@@ -21,6 +23,14 @@ public static class MachineNetwork
         var link = Links().FirstOrDefault(l => l.UnicastAddresses.Any(a => a.Address.Equals(own)))
             ?? throw new ClusterException($"no network interface of this machine has the address {address}");
         return link.GetIPv4Properties().Mtu - TunnelOverhead;
+    }
+
+    /// <summary>Changes the MTU in the CNI configuration, which containerd generates only once. Running pods keep theirs.</summary>
+    internal static void UpdatePodMtu(string cniFile, int mtu)
+    {
+        if (RegularFiles.ReadEnd(cniFile) is not { } before) return;
+        var text = MtuMember().Replace(before, $"\"mtu\": {mtu}");
+        if (text != before) RegularFiles.Replace(cniFile, text);
     }
 
     /// <param name="pool">The networks from which load balancers get their addresses.</param>
@@ -54,4 +64,7 @@ public static class MachineNetwork
     /// <param name="withLoopback">The loopback device has the load balancer addresses that this machine answers for.</param>
     private static IEnumerable<IPInterfaceProperties> Links(bool withLoopback = true) => NetworkInterface.GetAllNetworkInterfaces()
         .Where(link => withLoopback || link.NetworkInterfaceType != NetworkInterfaceType.Loopback).Select(link => link.GetIPProperties());
+
+    [GeneratedRegex("\"mtu\": [0-9]+")]
+    private static partial Regex MtuMember();
 }

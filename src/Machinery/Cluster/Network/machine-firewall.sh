@@ -96,7 +96,7 @@ hook() { # chain
 
 # After a reboot, the proxy may switch forwarding on before this script runs. So the notes are kept, even by `close`.
 take_notes() {
-  if cmp -s "$notes/closed" /proc/sys/kernel/random/boot_id; then rm -r "$notes"; fi
+  if grep -qsxFf /proc/sys/kernel/random/boot_id "$notes/closed"; then rm -r "$notes"; fi
   rm -f "$notes/closed"
   [ ! -d "$notes" ] || return 0
   new=$(mktemp -d "$notes.XXXXXX")

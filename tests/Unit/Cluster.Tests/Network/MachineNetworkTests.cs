@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Cluster.Tests.Network;
@@ -14,6 +15,20 @@ public sealed class MachineNetworkTests
         Assert.Equal(loopback.GetIPProperties().GetIPv4Properties().Mtu - 50, MachineNetwork.PodMtu("127.0.0.1"));
         Assert.Contains("203.0.113.77", Assert.Throws<ClusterException>(() => MachineNetwork.PodMtu("203.0.113.77")).Message,
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_new_MTU_reaches_the_configuration_that_containerd_has_generated()
+    {
+        var (file, paths) = (Path.GetTempFileName(), new ClusterPaths("/state"));
+        File.WriteAllText(file, ContainerdProcess.CniTemplate(1, paths, 1450));
+        MachineNetwork.UpdatePodMtu(file, 1350);
+        var text = File.ReadAllText(file);
+        File.Delete(file);
+        MachineNetwork.UpdatePodMtu(file, 1350);
+
+        Assert.Equal(ContainerdProcess.CniTemplate(1, paths, 1350), text);
+        Assert.False(File.Exists(file));
     }
 
     [Theory]
