@@ -42,7 +42,8 @@ internal sealed class ClusterFollower
         if (!list.Slots.SequenceEqual(saved.Slots))
         {
             list.Save(_paths);
-            _log.ControlPlaneChanged(string.Join(", ", list.Machines.Select(m => $"{m.Name} ({m.Address})")));
+            var machines = string.Join(", ", list.Machines.Select(m => $"{m.Name} ({m.Address})"));
+            _log.ControlPlaneChanged(machines);
         }
 
         // The file comes first, so that a balancer that starts meanwhile has the same servers.

@@ -103,7 +103,7 @@ internal sealed class PodProbe : IAsyncDisposable
 
     /// <summary>Network policies, which are in the table <c>mangle</c>, drop the packets of an address that no pod has. The firewall in the
     /// table <c>filter</c> still applies.</summary>
-    private async Task ExemptAsync(string change)
+    private static async Task ExemptAsync(string change)
     {
         foreach (var direction in (string[])["-i", "-o"])
             await Tool.RunAsync("iptables", ["-w", "-t", "mangle", change, "FORWARD", direction, Link, "-j", "ACCEPT"]);
