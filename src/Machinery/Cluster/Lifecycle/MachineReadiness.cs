@@ -30,7 +30,8 @@ internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, 
             }, cancellationToken, $"it needs a majority of the control plane: {others}").ConfigureAwait(false);
     }
 
-    /// <summary>Until the Node is Ready. Without a pod network it cannot be, so it only has to exist.</summary>
+    /// <summary>Until the Node is Ready. Without a pod network it cannot be, so it only needs its pod CIDR. That also shows that the
+    /// controller manager runs, without which no machine can join.</summary>
     public async Task WaitForNodeAsync(CancellationToken cancellationToken)
     {
         await using var client = cluster.ConnectAsNode();
@@ -39,6 +40,7 @@ internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, 
             await client.Resource<Node>().FindAsync(null, machine.Name, limit).ConfigureAwait(false) switch
             {
                 null => "it has not registered; see `mk logs kubelet`",
+                { Spec.PodCIDR: null or "" } when !machine.HasPodNetwork => "it has no pod CIDR yet; see `mk logs controller-manager`",
                 var node when !machine.HasPodNetwork || ClusterReadiness.IsReady(node, kubelet.ReadRecord()) => null,
                 var node => node.Status?.Conditions?.FirstOrDefault(c => c is { Type: "Ready", Status: not "True" })?.Message
                     ?? "it has no network for its pods yet; each node needs a /24 of the cluster's --pod-cidr",
