@@ -10,9 +10,12 @@ public sealed partial class MachinesTests
         ps -eo args= | grep -E 'mk|haproxy|containerd' | grep -vE 'grep|-init$'; true
         """;
 
-    /// <summary>All that it changes in the cluster, except for the store's members.</summary>
-    private const string ClusterState =
-        "kubectl get nodes,csr -o name && kubectl -n kube-system get configmap mk-cluster -o jsonpath={.data}";
+    /// <summary>All that it changes in the cluster, except for the store's members. The worker may still be asking for a certificate.
+    /// </summary>
+    private const string ClusterState = """
+        kubectl get nodes -o name && kubectl -n kube-system get configmap mk-cluster -o jsonpath={.data} &&
+            kubectl get csr -o jsonpath='{.items[?(@.spec.username!="system:node:m4")].metadata.name}'
+        """;
 
     private const string ClusterInfo = "api/v1/namespaces/kube-public/configmaps/cluster-info";
 

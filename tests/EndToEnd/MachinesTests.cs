@@ -74,7 +74,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     {
         await FetchKubeconfigAsync("m3");
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m2 Ready,m3 Ready,m4 Ready\n");
-        await _lab.UntilAsync("m2", "mk status", "store-m1", "store-m2", "store-m3", "kubelet-m4");
+        await _lab.UntilAsync("m2", "mk status", "4 of 4 machines are healthy", "store-m1", "store-m3", "kubelet-m4");
         Assert.Equal("", (await _lab.RunAsync("m4", "sudo find /var/lib/mk -maxdepth 3 -name '*ca.key' -o -name admin.conf")).Output);
     }
 
@@ -82,9 +82,12 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     private async Task TheShopRunsAcrossThemAsync()
     {
         const string Examples = "/usr/share/doc/minikube-mk/examples";
+        // The three members of the database avoid each other, so one of them is on the machine that will fail.
+        await _lab.UntilOutsideAsync("kubectl cordon m2");
         await _lab.UntilAsync("m1", $"kubectl apply -f {Examples}/shop -f {Examples}/shop/ingress");
         await _lab.UntilOutsideAsync("[ $(kubectl -n shop get pods | grep -c ' 1/1 .*Running') -ge 21 ] || ! kubectl -n shop get pods");
-        await _lab.UntilOutsideAsync("kubectl -n shop get pods -o jsonpath='{..nodeName}'", [.. Lab.Machines]);
+        await _lab.UntilOutsideAsync("kubectl -n shop get pods -o jsonpath='{..nodeName}'", "m1", "m3", "m4");
+        await _lab.UntilOutsideAsync("kubectl uncordon m2");
         var ingress = await _lab.UntilOutsideAsync("kubectl -n shop get ingress shop -o jsonpath='{..ingress[0].ip}'", "192.168.1.24");
         _shop = $"http://{ingress.Output}/";
         await _lab.UntilOutsideAsync($"curl -sS -m 20 {_shop}", "cake=5");
@@ -116,7 +119,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
             """);
         await _lab.UntilOutsideAsync("kubectl wait --for=condition=Complete job/after --timeout=60s");
         await _lab.UntilOutsideAsync($"curl -sS -m 20 '{_shop}?buy=cake'; curl -sS -m 20 '{_shop}?orders'", "\norder-cake", "\norder-tea");
-        (await _lab.RunAsync("m3", "mk status")).MustFail().MustSay("m1");
+        await _lab.UntilAsync("m3", "! mk status", "does not respond", "3 of 4 machines are healthy");
     }
 
     private async Task TheFirstReturnsAsync()
@@ -126,15 +129,14 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m2 Ready,m3 Ready,m4 Ready\n");
         var port = await _lab.UntilOutsideAsync("kubectl -n shop get service frontend -o jsonpath='{..nodePort}'");
         await _lab.UntilOutsideAsync($"curl -sS -m 20 '{First}:{port.Output}/?orders'", "order-cake", "order-tea");
-        await _lab.UntilAsync("m1", "mk doctor");
+        await _lab.UntilAsync("m1", "mk doctor", "carries small and large packets between all machines");
     }
 
     private async Task OneMachineLeavesAsync()
     {
         (await _lab.RunAsync("m3", $"sudo mk leave {Patiently}")).MustSucceed();
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m2 Ready,m4 Ready\n");
-        var status = await _lab.UntilAsync("m1", "mk status", "store-m1", "store-m2");
-        Assert.DoesNotContain("m3", status.Output, StringComparison.Ordinal);
+        await _lab.UntilAsync("m1", "mk status", "3 of 3 machines are healthy");
         await _lab.UntilOutsideAsync($"curl -sS -m 20 '{_shop}?orders'", "order-cake");
     }
 

@@ -19,14 +19,12 @@ public sealed class Lab
 
     private static string Script => $"{LocalClusterFixture.Root}/tests/EndToEnd/Machines/lab";
 
-    public static IReadOnlyList<string> Machines { get; } = ["m1", "m2", "m3", "m4"];
-
     public static string AddressOf(string machine) => $"192.168.{(machine is "m1" or "m2" ? 1 : 2)}.1{machine[1..]}";
 
     public async Task StartAsync(string package) => (await Shell.RunAsync($$"""
         set -e
         {{Script}} start && {{Script}} install {{package}} && mkdir {{Home}}
-        for machine in {{string.Join(' ', Machines)}}; do
+        for machine in m1 m2 m3 m4; do
           { env | grep -E '^(DOTNET_(TC_|Tiered|Enable)|GOGC=)' || true; printf '%s=/dev/null\n' SSL_CERT_FILE SSL_CERT_DIR; } |
             {{Script}} run $machine "{{Economize}}"
         done
@@ -61,7 +59,7 @@ public sealed class Lab
             result = await run();
             return (result.ExitCode == 0 && texts.All(t => result.Output.Contains(t, StringComparison.Ordinal)),
                 result.Output + result.Error);
-        });
+        }, Shell.BuildTimeout);
         return result!;
     }
 

@@ -22,7 +22,7 @@ public sealed partial class LabLoad(Lab lab, IReadOnlyList<string> servers)
             var statuses = Statuses()[requests..];
             return Task.FromResult((added.All(n => n >= Enough) && statuses.TakeLast(Enough).Count(s => s == "200") == Enough,
                 $"writes: {string.Join(' ', added)}\nrequests: {string.Join(' ', statuses)}"));
-        });
+        }, Shell.BuildTimeout);
     }
 
     /// <returns>The names of all ConfigMaps whose creation was acknowledged.</returns>
