@@ -4,9 +4,10 @@ namespace MiniKube.EndToEnd.Tests;
 
 public sealed partial class MachinesTests
 {
-    /// <summary>All that a join changes on a machine.</summary>
+    /// <summary>All that a join changes on a machine, except for persistent volumes and the empty tables of iptables.</summary>
     private const string MachineState = """
-        sudo nft -s list ruleset 2>/dev/null; ip -brief -4 address; ip route; ip netns; sudo ls -A /var/lib/mk 2>/dev/null
+        sudo nft -s list ruleset 2>/dev/null | grep -vE '^\s*(table ip6? (filter|nat|raw|mangle) .|chain [A-Z]+ .|type .* accept;|.?)$'
+        ip -brief -4 address; ip route; ip netns; sudo ls -A --ignore=volumes /var/lib/mk 2>/dev/null
         ps -eo args= | grep -E 'mk|haproxy|containerd' | grep -vE 'grep|-init$'; true
         """;
 
