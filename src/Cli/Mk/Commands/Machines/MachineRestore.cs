@@ -1,5 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -52,7 +54,8 @@ internal sealed class MachineRestore
             MachineFolder.BeginJoin(member.Paths);
             MachineFolder.Create(member.Cluster);
             ClusterKeys.Unseal(keys, key.Trim(), member.Paths);
-            member = WithSettings(member, await File.ReadAllTextAsync(member.Paths.PkiFile(ClusterKeys.SettingsFile), cancellationToken));
+            var settings = await File.ReadAllTextAsync(member.Paths.PkiFile(ClusterKeys.SettingsFile), cancellationToken);
+            member = WithSettings(member, settings, backup.BucketUrl);
             (bucket ?? backup.AccessTo(member.Machine.Backups.Url))?.Save(member.Paths);
             await progress.StepAsync("restore", () => backup.RestoreAsync(member.Machine.StoreName, Member.PeerUrl(member.Machine.Address),
                 member.Paths.Store(1), cancellationToken), $"{backup.Name}, taken at {backup.TakenAt:u}");
@@ -69,7 +72,8 @@ internal sealed class MachineRestore
     }
 
     /// <summary>The backup decides on the networks. Options can change the rest.</summary>
-    private static Member WithSettings(Member member, string json)
+    /// <param name="bucketUrl">Where the backup is from. It may have been taken before the cluster had a bucket.</param>
+    private static Member WithSettings(Member member, string json, string? bucketUrl)
     {
         var (settings, own) = (ClusterSettings.Parse(json), member.Machine);
         JoinChecks.RequireSameFolder(settings, member.Paths);
@@ -80,7 +84,7 @@ internal sealed class MachineRestore
             RegistryMirrors = member.Cluster.Spec.RegistryMirrors ?? settings.RegistryMirrors,
             Backups = new BackupSpec
             {
-                Url = own.Backups.Url ?? settings.Backups.Url,
+                Url = own.Backups.Url ?? settings.Backups.Url ?? bucketUrl,
                 Interval = own.Backups.Interval ?? settings.Backups.Interval,
             },
         }).ApplyTo(member.Cluster.Spec));
@@ -106,5 +110,9 @@ internal sealed class MachineRestore
             await Departures.RemoveAsync(admin, former.Name, cancellationToken);
             progress.Line("✓", "machines", $"{former.Name} is removed from the cluster");
         }
+
+        var nodes = await admin.Resource<Node>().ListAsync(null, null, cancellationToken);
+        if (nodes.Items.Select(node => node.Name).Where(name => name != member.Machine.Name).ToList() is { Count: > 0 } workers)
+            progress.Line("!", "workers", $"run the join command below on {string.Join(", ", workers)}, to give them the new address");
     }
 }

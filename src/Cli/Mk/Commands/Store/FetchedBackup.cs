@@ -9,11 +9,10 @@ public sealed class FetchedBackup : IDisposable
 
     private readonly DirectoryInfo _downloads;
     private readonly BucketAccess? _access;
-    private readonly string? _bucketUrl;
 
     private FetchedBackup(DirectoryInfo downloads, BucketAccess? access, Record record)
     {
-        (_access, _bucketUrl) = (access, record.UploadedTo);
+        (_access, BucketUrl) = (access, access is null ? null : record.UploadedTo);
         (_downloads, FilePath, TakenAt) = (downloads, record.File, record.TakenAt);
         IsProven = record is { ProvenAt: not null, Failure: null };
         Attachment = File.Exists(FilePath + AttachmentSuffix) ? File.ReadAllBytes(FilePath + AttachmentSuffix) : null;
@@ -27,12 +26,15 @@ public sealed class FetchedBackup : IDisposable
 
     public bool IsProven { get; }
 
+    /// <summary>The prefix that it was downloaded from; null if it was on this machine.</summary>
+    public string? BucketUrl { get; }
+
     /// <summary>The store's <c>--backup-attachment</c> at the time of the backup; null if it had none.</summary>
     public byte[]? Attachment { get; }
 
     /// <summary>The settings that it was downloaded with, if it is from that URL; otherwise null. Those that come with the backup may
     /// have been revoked since.</summary>
-    public BucketAccess? AccessTo(string? url) => url == _bucketUrl ? _access : null;
+    public BucketAccess? AccessTo(string? url) => url == BucketUrl ? _access : null;
 
     /// <summary>Creates the data of the only member of a new store.</summary>
     /// <exception cref="CommandException">The folder has a member's data already, or cannot be written.</exception>

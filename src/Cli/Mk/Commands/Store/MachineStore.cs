@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Grpc.Core;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -14,7 +15,7 @@ internal static class MachineStore
           1. Start this machine again: `mk up`
           2. For each other machine of the control plane, run here: `mk leave NAME`
           3. If one of them returns, run `mk down --wipe` on it. With their old data, they could start the old store again.
-          4. Join them, or new machines, with the command that `mk token create --control-plane` prints.
+          4. Join them, or new machines, with a token from `mk token create --control-plane`.
         """);
 
     /// <exception cref="CommandException">The machine is a worker.</exception>
@@ -24,12 +25,12 @@ internal static class MachineStore
             throw new CommandException($"{worker.Name} is a worker and has no store; run this command on a machine of the control plane");
     }
 
-    /// <summary>The members, this machine's first. If it does not respond, they are learned from those that it has joined.</summary>
+    /// <summary>The members, this machine's first. If it does not respond, they are learned from the other machines.</summary>
     public static async Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterSpec spec, ClusterPaths paths, string? user,
         CancellationToken cancellationToken)
     {
         var own = new StoreEndpoint(spec.Machine!.StoreName, spec.Addresses.Store(1));
-        var target = StoreTarget.Of(paths, [own, .. JoinedPeers(spec).Select(AtPeer).Where(m => m.Url != own.Url)], user);
+        var target = StoreTarget.Of(paths, [own, .. KnownPeers(spec, paths).Select(AtPeer).Where(m => m.Url != own.Url)], user);
         foreach (var member in target.Members)
         {
             if (await TryListAsync(target, member, cancellationToken) is not { } list) continue;
@@ -44,10 +45,8 @@ internal static class MachineStore
     /// <exception cref="CommandException">Another member responds.</exception>
     public static async Task RequireOthersStoppedAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
-        var inspection = await StoreProgram.CallAsync(["inspect", $"--data-dir={cluster.Paths.Store(1)}", "--write-out=json"],
-            cancellationToken);
-        var known = inspection.ExitCode == 0 ? JsonSerializer.Deserialize<Report[]>(inspection.Output)![0].OtherPeerUrls : null;
-        var others = (known ?? JoinedPeers(cluster.Spec)).Select(AtPeer).Where(m => m.Url != cluster.Spec.Addresses.Store(1)).ToList();
+        var peers = (await InspectAsync(cluster.Paths, cancellationToken))?.OtherPeerUrls ?? KnownPeers(cluster.Spec, cluster.Paths);
+        var others = peers.Select(AtPeer).Where(m => m.Url != cluster.Spec.Addresses.Store(1)).ToList();
         var target = StoreTarget.Of(cluster.Paths, others);
         var answers = await Task.WhenAll(others.Select(member => target.StatusAsync(member, cancellationToken)));
         var running = others.Where((_, i) => answers[i] is not null).Select(m => m.Name).ToList();
@@ -55,6 +54,16 @@ internal static class MachineStore
             throw new CommandException($"the store is still running on {string.Join(", ", running)}, and this machine would start a "
                 + "second one. If the others have a quorum, remove this machine with `mk leave` and join it again. "
                 + "To go on from this machine alone, first run `mk down` on the others");
+    }
+
+    /// <summary>The revision of the stopped member's data; 0 if that cannot be read.</summary>
+    public static async Task<long> RevisionAsync(ClusterPaths paths, CancellationToken cancellationToken) =>
+        (await InspectAsync(paths, cancellationToken))?.Revision ?? 0;
+
+    private static async Task<Report?> InspectAsync(ClusterPaths paths, CancellationToken cancellationToken)
+    {
+        var result = await StoreProgram.CallAsync(["inspect", $"--data-dir={paths.Store(1)}", "--write-out=json"], cancellationToken);
+        return result.ExitCode == 0 ? JsonSerializer.Deserialize<Report[]>(result.Output)![0] : null;
     }
 
     /// <summary>A store that refuses the user refuses the command too, which then reports it.</summary>
@@ -72,11 +81,13 @@ internal static class MachineStore
         }
     }
 
-    private static IEnumerable<string> JoinedPeers(ClusterSpec spec) =>
-        (spec.Machine!.InitialCluster ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2)[^1]);
+    /// <summary>The peer URLs of the control plane as this machine last knew it, and as it was when this machine joined.</summary>
+    private static IEnumerable<string> KnownPeers(ClusterSpec spec, ClusterPaths paths) => ControlPlaneList.Load(paths).Machines
+        .Select(machine => $"https://{machine.Address}:{ControlPlaneAddresses.StorePeerPort}")
+        .Union((spec.Machine!.InitialCluster ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(p => p.Split('=', 2)[^1]));
 
     private static StoreEndpoint AtPeer(string peerUrl) =>
         new(new Uri(peerUrl).Host, $"https://{new Uri(peerUrl).Host}:{ControlPlaneAddresses.StoreClientPort}");
 
-    private sealed record Report(string[] OtherPeerUrls);
+    private sealed record Report(string[] OtherPeerUrls, long Revision);
 }

@@ -52,10 +52,12 @@ public static class StoreSnapshot
             throw new CommandException(
                 $"{running.Name} is running; stop all stores first: mk stop {string.Join(' ', stores.Select(s => s.Name))}");
         if (cluster.Spec.Machine is not null) await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
-        SetAside(cluster);
-        // A backup from before the last restore would otherwise repeat the revisions that followed it.
+        // A backup from before the last restore or recovery would otherwise repeat the revisions that followed it.
         var record = Path.Combine(cluster.Paths.Root, "restored-revision");
         var last = File.Exists(record) ? await File.ReadAllTextAsync(record, cancellationToken) : "0";
+        var present = cluster.Spec.Machine is null ? 0 : await MachineStore.RevisionAsync(cluster.Paths, cancellationToken);
+        if (present > 0 && !(long.TryParse(last, out var noted) && noted > present)) last = Numbers.Text(present);
+        SetAside(cluster);
         var plan = ClusterLayout.Plan(cluster.Spec with { StoresGrowingFrom = null }, cluster.Paths);
         foreach (var store in plan.Where(p => p.Kind == ProcessKind.Store))
         {
