@@ -1,9 +1,9 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
 using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Pki;
 using NodeObject = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Node.Agent.Membership;
@@ -45,20 +45,16 @@ internal sealed class SigningRules(ClusterRecord cluster, IReadOnlyCollection<No
         var name = user[CertificateSigners.NodeUserPrefix.Length..];
         if (request.CommonName != user || !request.DnsNames.SequenceEqual([name]) || request.IpAddresses is not [var address])
             return "a node gets a certificate only for its own name and one address";
-        var settings = cluster.Settings;
-        if (PkiPlan.ApiNames.Concat(settings.TlsSans).Concat(cluster.ControlPlane.Select(m => m.Name)).Any(taken => Matches(taken, name)))
-            return $"{name} is a name of the API servers; choose another with --name";
+        // Clients ignore the case of a name, and expand wildcards.
+        if (NameRules.Dns1123Subdomain(name) is not null) return $"\"{name}\" cannot be the name of a node";
+        if (cluster.IsServerName(name)) return $"{name} is a name of the API servers; choose another with --name";
         var text = address.ToString();
         if (address.AddressFamily != System.Net.Sockets.AddressFamily.InterNetwork || IPAddress.IsLoopback(address)
-            || settings.TlsSans.Contains(text) || IPNetwork.Parse(settings.ServiceCidr).Contains(address))
+            || cluster.IsServerName(text) || IPNetwork.Parse(cluster.Settings.ServiceCidr).Contains(address))
             return $"{text} cannot be the address of a node";
         var owner = cluster.ControlPlane.FirstOrDefault(m => m.Address == text)?.Name
             ?? nodes.FirstOrDefault(n => n.Name != name && n.InternalIPs.Contains(text))?.Name;
         return owner is null ? null
             : $"{text} is the address of the node {owner}; if that machine is gone, remove it with `mk leave {owner}`";
     }
-
-    private static bool Matches(string pattern, string name) =>
-        pattern == name
-            || (pattern.StartsWith("*.", StringComparison.Ordinal) && name.Split('.', 2) is [_, var rest] && rest == pattern[2..]);
 }

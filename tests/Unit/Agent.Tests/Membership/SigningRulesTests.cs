@@ -35,6 +35,8 @@ public sealed class SigningRulesTests
     [InlineData("m3", "198.51.100.1", "cannot be the address")]
     [InlineData("kubernetes", "192.0.2.3", "a name of the API servers")]
     [InlineData("api.example", "192.0.2.3", "a name of the API servers")]
+    [InlineData("Kubernetes", "192.0.2.3", "cannot be the name")]
+    [InlineData("*.default.svc", "192.0.2.3", "cannot be the name")]
     public void A_node_cannot_pose_as_another_server(string name, string address, string? refusal)
     {
         var answer = Rules.Refuse(Request(name, address, CertificateSigners.KubeletServing, $"system:node:{name}").Spec!);
