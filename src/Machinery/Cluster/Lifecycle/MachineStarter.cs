@@ -26,6 +26,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         var isFirstStart = !Directory.Exists(_paths.Node(1));
         await PrepareAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureAsync(cancellationToken).ConfigureAwait(false);
+        await cluster.Faults.HealAsync(null, cancellationToken).ConfigureAwait(false);
         // The other machines may be off, so a member starts all at once. The clients of a new API would only slow it down.
         await StartAsync("processes", p => !isFirstStart || IsServer(p.Kind), cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(ImportImagesAsync(cancellationToken), WaitForApiAsync(cancellationToken)).ConfigureAwait(false);

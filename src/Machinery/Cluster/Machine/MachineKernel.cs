@@ -24,8 +24,6 @@ public static class MachineKernel
 
     internal static async Task PrepareAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
-        // The file of faults outlives them.
-        await cluster.Faults.HealAsync(null, cancellationToken).ConfigureAwait(false);
         (await Tool.RunAsync("sh", ["-c", Mounts, "mounts", cluster.Paths.Root, UnifiedControllers], cancellationToken: cancellationToken)
             .ConfigureAwait(false)).Require();
         await MachineFirewall.OpenAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
