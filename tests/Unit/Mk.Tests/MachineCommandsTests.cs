@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands.Machines;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
@@ -29,6 +30,23 @@ public sealed class MachineCommandsTests : IDisposable
             Record.Exception(() => JoinChecks.RequireFit(record, new() { Name = name, Address = address, Version = version }, new(folder)));
         if (reason is null) Assert.Null(failure);
         else Assert.Contains(reason, Assert.IsType<CommandException>(failure).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("api.example", true)]
+    [InlineData("192.0.2.1", true)]
+    [InlineData("w.example", false)]
+    [InlineData("*.example", false)]
+    [InlineData("192.0.2.9", false)]
+    public void The_API_servers_cannot_take_a_name_or_an_address_of_a_worker(string tlsSan, bool isFree)
+    {
+        var record = new ClusterRecord(ClusterSettings.Of(new ClusterSpec().On(First), _paths), [new(First.Name, First.Address)]);
+        Node[] nodes = [NodeAt(First.Name, First.Address), NodeAt("w.example", "192.0.2.9")];
+
+        Assert.Equal(isFree, Record.Exception(() => JoinChecks.RequireFreeNames(record, [tlsSan], nodes)) is not CommandException);
+
+        static Node NodeAt(string name, string address) =>
+            new() { Metadata = new() { Name = name }, Status = new() { Addresses = [new() { Type = "InternalIP", Address = address }] } };
     }
 
     [Theory]

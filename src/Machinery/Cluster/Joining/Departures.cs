@@ -16,19 +16,25 @@ public static class Departures
     /// <summary>On a lock: it was not set by an administrator, and may be lifted.</summary>
     private const string Label = "mk.dev/left";
 
+    private static readonly TimeSpan RemovalTimeout = TimeSpan.FromMinutes(1);
+
     /// <summary>Asks for the removal of this machine's Node, and waits for it. Does nothing if there is none.</summary>
     /// <param name="node">A client with the node's identity.</param>
+    /// <exception cref="ClusterException">No agent has removed it in time.</exception>
     public static async Task RequestAsync(KubeClient node, string name, TimeProvider time, CancellationToken cancellationToken)
     {
         var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = "true" } } };
         try
         {
             await node.Resource<Node>().PatchAsync(null, name, PatchKind.Merge, patch, null, cancellationToken).ConfigureAwait(false);
-            while (true)
+            var begin = time.GetTimestamp();
+            while (time.GetElapsedTime(begin) < RemovalTimeout)
             {
                 await node.Resource<Node>().GetAsync(null, name, cancellationToken).ConfigureAwait(false);
                 await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancellationToken).ConfigureAwait(false);
             }
+
+            throw new ClusterException($"no agent of the control plane has removed the node {name}; check with `mk status` that one runs");
         }
         catch (StatusException e) when (e.IsNotFound || IsLockedOut(e))
         {

@@ -95,7 +95,7 @@ internal sealed class PodProbe : IAsyncDisposable
         _network.Receiver.Bind(new IPEndPoint(IPAddress.Any, MachineSpec.AgentPort));
     }
 
-    private async Task RemoveAsync()
+    private static async Task RemoveAsync()
     {
         await Tool.RunAsync("ip", ["link", "delete", Link]);
         await ExemptAsync("-D");

@@ -63,9 +63,8 @@ internal sealed class InitCommand(TimeProvider time)
             Timeout = _machine.Timeout(result),
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);
-        var bucket = await _backups.CheckAsync(result, paths, mustBeEmpty: saved is null && !isRestore, cancellationToken);
-        member = saved is null ? await CreateAsync(result, member, bucket, progress, cancellationToken)
-            : await ChangeAsync(result, member.With(saved.Cluster.Spec), bucket, progress, cancellationToken);
+        member = saved is null ? await CreateAsync(result, member, progress, cancellationToken)
+            : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken);
         await Console.Out.WriteLineAsync(await JoinHints.OfInitAsync(member, progress, time, cancellationToken));
     }
 
@@ -98,9 +97,10 @@ internal sealed class InitCommand(TimeProvider time)
             : throw new CommandException($"the networks of pods ({saved.PodCidr}) and Services ({saved.ServiceCidr}) cannot be changed");
     }
 
-    private async Task<Member> CreateAsync(ParseResult result, Member member, BucketAccess? bucket, Progress progress,
-        CancellationToken cancellationToken)
+    private async Task<Member> CreateAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
+        var isSource = $"{result.GetValue<string?>("--restore")}/".StartsWith($"{member.Machine.Backups.Url}/", StringComparison.Ordinal);
+        var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isSource, cancellationToken);
         await new MachineStarter(member.Cluster, progress, time).PrepareAsync(cancellationToken);
         if (_restore.IsGiven(result, null))
         {
@@ -118,18 +118,25 @@ internal sealed class InitCommand(TimeProvider time)
 
     /// <summary>Starts the machine as it is, and then applies the options to the cluster's settings, which may be newer than its own.
     /// </summary>
-    private async Task<Member> ChangeAsync(ParseResult result, Member member, BucketAccess? bucket, Progress progress,
-        CancellationToken cancellationToken)
+    private async Task<Member> ChangeAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
         await member.Cluster.StartAsync(progress, cancellationToken);
         await using var admin = member.Cluster.Connect();
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
         var changed = member.With(Change(result, record.Settings.ApplyTo(member.Cluster.Spec)));
         MachineNetwork.CheckPool(changed.Machine.LoadBalancerPool);
-        var settings = ClusterSettings.Of(changed.Cluster.Spec, member.Paths) with { Version = record.Settings.Version };
+        await JoinChecks.RequireFreeNamesAsync(admin, record, changed.Machine.TlsSans, cancellationToken);
+        var isOwnBucket = changed.Machine.Backups.Url is var url
+            && (url == record.Settings.Backups.Url || url == member.Machine.Backups.Url);
+        var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isOwnBucket, cancellationToken);
+        var upgrade = new MachineUpgrade(member, changed, progress, time);
+        await upgrade.CheckAsync(isNewPackage: false, cancellationToken);
         bucket?.Save(member.Paths);
+        changed.RequireBucketCredentials();
+        var restarted = await upgrade.RunAsync(isNewPackage: false, cancellationToken);
+        // This comes last: the agent reacts to it, and must find the new spec.
+        var settings = ClusterSettings.Of(changed.Cluster.Spec, member.Paths) with { Version = record.Settings.Version };
         await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
-        var restarted = await new MachineUpgrade(member, changed, progress, time).RunAsync(isNewPackage: false, cancellationToken);
         if (restarted > 0 || bucket is not null)
             progress.Line("!", "settings", Installation.Hint(bucket is null ? "the other machines take them over with `mk upgrade`"
                 : "give the other machines of the control plane the same options, because the bucket's credentials stay on this one"));

@@ -1,4 +1,7 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 
@@ -45,6 +48,23 @@ internal static class JoinChecks
         if (machine.IsControlPlane && record.ControlPlane.Count >= ControlPlaneList.MaxMachines)
             throw new CommandException(
                 $"the control plane already has {ControlPlaneList.MaxMachines} machines, and more would only slow it");
+    }
+
+    /// <summary>A worker gets no certificate for a name or an address that the API servers have.</summary>
+    /// <exception cref="CommandException">One of these would take that of a worker.</exception>
+    public static async Task RequireFreeNamesAsync(KubeClient admin, ClusterRecord record, IReadOnlyList<string> tlsSans,
+        CancellationToken cancellationToken)
+    {
+        if (!tlsSans.Except(record.Settings.TlsSans).Any()) return;
+        RequireFreeNames(record, tlsSans, (await admin.Resource<Node>().ListAsync(null, null, cancellationToken)).Items);
+    }
+
+    internal static void RequireFreeNames(ClusterRecord record, IReadOnlyList<string> tlsSans, IEnumerable<Node> nodes)
+    {
+        var changed = record with { Settings = record.Settings with { TlsSans = tlsSans } };
+        foreach (var worker in nodes.ExceptBy(record.ControlPlane.Select(m => m.Name), node => node.Name))
+            if (worker.InternalIPs.Prepend(worker.Name).FirstOrDefault(changed.IsServerName) is { } taken)
+                throw new CommandException($"--tls-san must not include {taken}, which belongs to the worker {worker.Name}");
     }
 
     public static void RequireSameFolder(ClusterSettings settings, ClusterPaths paths)

@@ -38,17 +38,12 @@ internal sealed class JoinCommand(TimeProvider time)
         var timeout = _machine.Timeout(result);
         using var _ = Member.Lock();
         var (progress, paths) = (new Progress(Console.Error, time), ClusterPaths.From(result.GetValue(_machine.State)));
+        if (MachineFolder.IsJoining(paths)) await MachineJoin.UndoAsync(paths, progress, time, cancellationToken);
         var saved = Member.Find(paths, time);
         if (saved is null) MachineFolder.RequireUnused(paths);
         var own = await ClusterDiscovery.ReachAsync(server.Host, server.Port, cancellationToken);
         var cluster = await progress.StepAsync("cluster", () => new ClusterDiscovery(server, token, time).RunAsync(cancellationToken),
             found => $"verified; its control plane is {Member.Names(found.Record.ControlPlane)}");
-        if (MachineFolder.IsJoining(paths))
-        {
-            await MachineJoin.UndoAsync(paths, progress, time, cancellationToken);
-            (saved, cluster) = (null, await new ClusterDiscovery(server, token, time).RunAsync(cancellationToken));
-        }
-
         var spec = saved?.Cluster.Spec
             ?? cluster.Record.Settings.ApplyTo(_machine.New(result, result.GetValue(_controlPlane), own.ToString()));
         var member = new Member(new LocalCluster(_machine.Apply(result, spec), paths, time)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
 
@@ -50,13 +51,14 @@ internal sealed class LeaveCommand(TimeProvider time)
             if (MachineFolder.IsJoining(member.Paths)) await removal.WithdrawAsync(cancellationToken);
             else await removal.LeaveAsync(cancellationToken);
         }
-        catch (ClusterException e)
+        catch (Exception e) when (e is ClusterException or HttpRequestException or StatusException { IsUnauthorized: true })
         {
+            var reason = e is StatusException ? "the cluster refuses this machine's certificate, which may have expired" : e.Message;
             // The others may need this machine's store member when they return.
             if (member.Machine.IsControlPlane || !removal.IsForced)
-                throw new CommandException($"{e.Message}. If the cluster is gone for good, clear this machine with "
+                throw new CommandException($"{reason}. To clear this machine without the cluster, run "
                     + (member.Machine.IsControlPlane ? "`mk down --wipe`" : "`mk leave --force`"));
-            progress.Line("!", "cluster", $"{e.Message}. If it returns, run `sudo mk leave {member.Machine.Name}` on its control plane.");
+            progress.Line("!", "cluster", $"{reason}. If it goes on, run `sudo mk leave {member.Machine.Name}` on its control plane.");
         }
 
         await member.ClearAsync(progress, cancellationToken);

@@ -48,9 +48,16 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
     private async Task JoinControlPlaneAsync(byte[] keys, CancellationToken cancellationToken)
     {
         ClusterKeys.Unseal(keys, token.Key!, _paths);
+        if (member.LacksBucketCredentials)
+            throw new CommandException("the token was created without the credentials for the cluster's backups; "
+                + "on the machine where --backup-url was given, run: mk token create --control-plane");
         await new MachineCertificates(member.Cluster.Spec, _paths, time).EnsureAsync(cancellationToken);
         await using (var admin = ConnectDirectly(_paths.AdminKubeconfig, cluster.Server))
+        {
+            await JoinChecks.RequireFreeNamesAsync(admin, cluster.Record, _machine.TlsSans, cancellationToken);
             await Departures.ReadmitAsync(admin, _machine.Name, null, cancellationToken);
+        }
+
         var peer = Member.PeerUrl(_machine.Address);
         var members = await progress.StepAsync("store", () => member.Store().AddLearnerAsync(_machine.StoreName, peer, cancellationToken),
             _ => $"{_machine.StoreName} is a learner");
@@ -81,10 +88,12 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
     {
         if (!member.Machine.IsControlPlane) return;
         await using var admin = member.Cluster.Connect();
-        if (await ClusterRecord.FindAsync(admin, cancellationToken) is { Settings: var settings }
-            && member.Machine.TlsSans.Except(settings.TlsSans).Any())
-            await ClusterRecord.PublishAsync(admin, settings with { TlsSans = [.. settings.TlsSans.Union(member.Machine.TlsSans)] },
-                cancellationToken);
+        var names = member.Machine.TlsSans;
+        if (await ClusterRecord.FindAsync(admin, cancellationToken) is not { } record || !names.Except(record.Settings.TlsSans).Any())
+            return;
+        await JoinChecks.RequireFreeNamesAsync(admin, record, names, cancellationToken);
+        await ClusterRecord.PublishAsync(admin, record.Settings with { TlsSans = [.. record.Settings.TlsSans.Union(names)] },
+            cancellationToken);
     }
 
     private async Task TryUndoAsync()

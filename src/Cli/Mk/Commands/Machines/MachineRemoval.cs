@@ -7,6 +7,8 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
@@ -16,6 +18,8 @@ namespace MiniKube.Cli.Mk.Commands.Machines;
 /// <param name="member">The machine on which the command runs.</param>
 internal sealed class MachineRemoval(Member member, Progress progress, TimeProvider time)
 {
+    private static readonly TimeSpan QuorumTimeout = TimeSpan.FromSeconds(30);
+
     private readonly MachineSpec _own = member.Machine;
 
     /// <summary>For the drain.</summary>
@@ -42,6 +46,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     public async Task WithdrawAsync(CancellationToken cancellationToken)
     {
         if (!File.Exists(Kubeconfig)) return;
+        await ResumeStoreAsync(cancellationToken);
         await using var client = await ConnectAsync(_own.Name, cancellationToken);
         if (_own.IsControlPlane) await RemoveFromControlPlaneAsync(client, _own.Name, _own.Address, cancellationToken);
         await member.Cluster.Process("kubelet").StopAsync(cancellationToken);
@@ -86,6 +91,18 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
         {
             return false;
         }
+    }
+
+    /// <summary>After a reboot during a join, the cluster may need this machine's vote in order to take it away again.</summary>
+    private async Task ResumeStoreAsync(CancellationToken cancellationToken)
+    {
+        if (!Directory.Exists(member.Paths.Store(1)) || member.Cluster.Process("store") is not { IsRunning: false } store) return;
+        if (!MachineFolder.IsJoining(member.Paths) || await FindServerAsync(_own.Name, cancellationToken) is not null) return;
+        await MachineKernel.PrepareBootAsync(member.Cluster, progress, cancellationToken);
+        await store.StartAsync(cancellationToken);
+        var begin = time.GetTimestamp();
+        while (await FindServerAsync(_own.Name, cancellationToken) is null && time.GetElapsedTime(begin) < QuorumTimeout)
+            await Task.Delay(TimeSpan.FromMilliseconds(500), time, cancellationToken);
     }
 
     private async Task RequireQuorumAsync(string name, string address, CancellationToken cancellationToken)
@@ -142,13 +159,17 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     }
 
     /// <summary>A client of an API server that is ready, and that does not go away with the machine that leaves.</summary>
-    private async Task<KubeClient> ConnectAsync(string leaving, CancellationToken cancellationToken)
+    private async Task<KubeClient> ConnectAsync(string leaving, CancellationToken cancellationToken) =>
+        MachineJoin.ConnectDirectly(Kubeconfig, await FindServerAsync(leaving, cancellationToken) ?? throw new ClusterException(
+            $"the control plane ({Member.Names(Others(leaving))}) does not respond, or its store has no quorum; see `mk status`"));
+
+    private IEnumerable<ControlPlaneMachine> Others(string name) => ControlPlaneList.Load(member.Paths).Machines.Where(m => m.Name != name);
+
+    private async Task<Uri?> FindServerAsync(string leaving, CancellationToken cancellationToken)
     {
-        var others = ControlPlaneList.Load(member.Paths).Machines.Where(m => m.Name != leaving).ToList();
-        await foreach (var probe in Task.WhenEach(others.Select(m => ProbeAsync(m.Address, cancellationToken))))
-            if (await probe is { } server) return MachineJoin.ConnectDirectly(Kubeconfig, server);
-        throw new ClusterException(
-            $"the control plane ({Member.Names(others)}) does not respond, or its store has no quorum; see `mk status`");
+        await foreach (var probe in Task.WhenEach(Others(leaving).Select(m => ProbeAsync(m.Address, cancellationToken))))
+            if (await probe is { } server) return server;
+        return null;
     }
 
     private async Task<Uri?> ProbeAsync(string address, CancellationToken cancellationToken)

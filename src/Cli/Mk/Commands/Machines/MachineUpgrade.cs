@@ -14,8 +14,8 @@ internal sealed class MachineUpgrade(Member before, Member after, Progress progr
     /// <returns>How many were.</returns>
     public async Task<int> RunAsync(bool isNewPackage, CancellationToken cancellationToken)
     {
-        var outdated = after.Cluster.Processes.Where(p => IsOutdated(p.Spec, isNewPackage)).ToList();
-        if (outdated.Exists(p => p.Spec.Kind == ProcessKind.Store)) await RequireSpareMemberAsync(cancellationToken);
+        await CheckAsync(isNewPackage, cancellationToken);
+        var outdated = Outdated(isNewPackage);
         foreach (var surplus in before.Cluster.Processes.ExceptBy(after.Cluster.Processes.Select(p => p.Name), p => p.Name))
             await surplus.StopAsync(cancellationToken);
         var starter = new MachineStarter(after.Cluster, progress, time);
@@ -30,10 +30,29 @@ internal sealed class MachineUpgrade(Member before, Member after, Progress progr
         return outdated.Count;
     }
 
+    /// <exception cref="CommandException">The restarts would stop the cluster.</exception>
+    public Task CheckAsync(bool isNewPackage, CancellationToken cancellationToken) =>
+        Outdated(isNewPackage).Exists(p => p.Spec.Kind == ProcessKind.Store) ? RequireSpareMemberAsync(cancellationToken)
+            : Task.CompletedTask;
+
     private static bool IsForeign(ProcessSpec process) => process.Kind is ProcessKind.Containerd or ProcessKind.LoadBalancer;
 
-    private bool IsOutdated(ProcessSpec process, bool isNewPackage) => !IsForeign(process) && (isNewPackage
-        || before.Cluster.Processes.FirstOrDefault(p => p.Name == process.Name)?.Spec.Arguments.SequenceEqual(process.Arguments) != true);
+    private List<ClusterProcess> Outdated(bool isNewPackage) =>
+        [.. after.Cluster.Processes.Where(p => !IsForeign(p.Spec) && (isNewPackage || !HasPlannedFlags(p)))];
+
+    /// <summary>Asks the kernel, because an earlier command may have saved the plan and ended before its restarts.</summary>
+    private static bool HasPlannedFlags(ClusterProcess process)
+    {
+        try
+        {
+            return process.Find() is { } stat
+                && File.ReadAllText($"/proc/{stat.Pid}/cmdline").Split('\0')[1..^1].SequenceEqual(process.Spec.Arguments);
+        }
+        catch (Exception e) when (e is IOException or ArgumentOutOfRangeException)
+        {
+            return false; // It has just ended.
+        }
+    }
 
     /// <summary>With one or two members, a restart pauses the API in any case.</summary>
     private async Task RequireSpareMemberAsync(CancellationToken cancellationToken)

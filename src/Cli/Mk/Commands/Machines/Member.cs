@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
@@ -17,6 +18,10 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     public MachineSpec Machine => cluster.Spec.Machine!;
 
     public ClusterPaths Paths => cluster.Paths;
+
+    /// <summary>Whether its store is to upload backups, and cannot.</summary>
+    public bool LacksBucketCredentials =>
+        Machine is { IsControlPlane: true, Backups.Url: not null } && !File.Exists(Paths.PkiFile(ClusterKeys.BucketFile));
 
     /// <summary>The version of this program.</summary>
     public static string Version => VersionCommand.OwnVersion().TrimStart('v');
@@ -39,6 +44,14 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     /// <exception cref="CommandException">This machine is a worker.</exception>
     public Member RequireControlPlane() => Machine.IsControlPlane ? this : throw new CommandException(
         $"{Machine.Name} is a worker; run this on a machine of the control plane ({Names(ControlPlaneList.Load(Paths).Machines)})");
+
+    /// <exception cref="CommandException">See <see cref="LacksBucketCredentials"/>.</exception>
+    public void RequireBucketCredentials()
+    {
+        if (LacksBucketCredentials)
+            throw new CommandException($"the cluster's backups go to {Machine.Backups.Url}, but this machine has no credentials "
+                + "for that; give them to it: mk init --backup-url URL --backup-credentials FILE");
+    }
 
     /// <summary>Only one command at a time may add or remove this machine, or restart its processes.</summary>
     /// <exception cref="CommandException">Another one runs.</exception>

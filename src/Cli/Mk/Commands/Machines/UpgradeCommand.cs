@@ -3,7 +3,6 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
-using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 
@@ -64,10 +63,7 @@ internal static class UpgradeCommand
         if (!member.Machine.IsControlPlane && settings.CompareVersion(Member.Version) > 0)
             throw new CommandException($"the control plane has version {settings.Version}; upgrade its machines to {Member.Version} first");
         var upgraded = member.With(settings.ApplyTo(member.Cluster.Spec.On(member.Machine with { Version = Member.Version })));
-        if (upgraded.Machine is { IsControlPlane: true, Backups.Url: not null }
-            && !File.Exists(member.Paths.PkiFile(ClusterKeys.BucketFile)))
-            throw new CommandException($"the cluster's backups go to {upgraded.Machine.Backups.Url}, but this machine has no credentials "
-                + "for that; give them to it: mk init --backup-url URL --backup-credentials FILE");
+        upgraded.RequireBucketCredentials();
         await new MachineStarter(upgraded.Cluster, progress, time).PrepareAsync(cancellationToken);
         await new MachineUpgrade(member, upgraded, progress, time).RunAsync(isNewPackage: true, cancellationToken);
         if (member.Machine.IsControlPlane && settings.Version != Member.Version && settings.CompareVersion(Member.Version) >= 0)

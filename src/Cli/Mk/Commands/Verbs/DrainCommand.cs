@@ -199,8 +199,9 @@ public sealed class DrainCommand(TimeProvider time)
 
         if (_dryRun.IsServer(arguments)) return;
         // A node that drains itself may list only its own pods, and gets no answer about one that is gone.
-        var onNode = $"{ApiPath.Of<Pod>(ns)}?fieldSelector={Uri.EscapeDataString($"spec.nodeName={pod.Spec?.NodeName},metadata.name={name}")}";
-        while ((await session.GetAsync<PodList>(onNode, cancellationToken)).Items.Any(left => left.Uid == pod.Uid))
+        var selector = Uri.EscapeDataString($"spec.nodeName={pod.Spec?.NodeName},metadata.name={name}");
+        while (await TryGetAsync<PodList>(session, $"{ApiPath.Of<Pod>(ns)}?fieldSelector={selector}", cancellationToken) is { } list
+            && list.Items.Any(left => left.Uid == pod.Uid))
             await Task.Delay(TimeSpan.FromMilliseconds(300), time, cancellationToken);
         await Console.Out.WriteLineAsync($"pod/{name} evicted");
     }
