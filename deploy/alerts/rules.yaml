@@ -52,8 +52,8 @@ groups:
         expr: count(up{job="etcd"}) == 1
         labels: { severity: warning }
         annotations:
-          summary: The store has a single member. If its disk is lost, the cluster is lost. The fix creates a new cluster, and deletes all data.
-          fix: mk down --wipe && mk up --stores 3
+          summary: The store has a single member. If its disk is lost, the cluster is lost. With machines, join two more with --control-plane.
+          fix: mk up --stores 3
       - alert: ControlPlaneWithoutStandby
         expr: sum by (job) (up{job=~"apiserver|kube-scheduler|kube-controller-manager"}) == 1
         for: 5m
