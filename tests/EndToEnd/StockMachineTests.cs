@@ -22,7 +22,8 @@ public sealed class StockMachineTests(PackageFixture packages) : IAsyncLifetime
     public async Task InitializeAsync() => (await Shell.RunAsync($"""
         set -e
         {Folder}/machine start "$({Folder}/rootfs $MK_STOCK_SUITE)"
-        {Folder}/machine run 'cat >/tmp/mk.deb && sudo apt-get update -qq && sudo apt-get install -y -qq /tmp/mk.deb nftables' <{packages.Deb}
+        {Folder}/machine run 'cat >/tmp/mk.deb && sudo apt-get update -qq && sudo apt-get install -y -qq /tmp/mk.deb nftables' \
+            <{packages.Deb}
         """, timeout: Shell.BuildTimeout)).MustSucceed();
 
     public async Task DisposeAsync() => (await Shell.RunAsync($"{Folder}/machine stop")).MustSucceed();
