@@ -16,7 +16,7 @@ internal static class MachineAddons
     public const string ControlPlaneLabel = "node-role.kubernetes.io/control-plane";
 
     /// <summary>How long the pod of an add-on stays on a node that is not ready. Kubernetes' default is five minutes.</summary>
-    private const int TolerationSeconds = 15;
+    private const int TolerationSeconds = 60;
 
     private static readonly string[] FailureTaints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 
