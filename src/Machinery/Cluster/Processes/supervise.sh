@@ -64,9 +64,17 @@ end_pods() { # seconds unit-of-containerd
   [ "$(systemctl is-system-running)" = stopping ] || return 0
   systemctl kill --signal=TERM kubepods.slice
   deadline=$(($(uptime_seconds) + $1))
-  while [ -n "$(processes_in kubepods.slice)" ] && [ "$(uptime_seconds)" -lt "$deadline" ]; do sleep 0.5; done
+  while has_containers && [ "$(uptime_seconds)" -lt "$deadline" ]; do sleep 0.5; done
   { processes_in kubepods.slice; processes_in "system.slice/$2"; } | while read -r pid; do kill -KILL "$pid" 2>/dev/null; done
   return 0
+}
+
+# The process of a sandbox does not count, because it ignores SIGTERM.
+has_containers() {
+  for pid in $(processes_in kubepods.slice); do
+    if read -r program <"/proc/$pid/comm" && [ "$program" != pause ]; then return 0; fi
+  done 2>/dev/null
+  return 1
 }
 
 uptime_seconds() { cut -d. -f1 /proc/uptime; }

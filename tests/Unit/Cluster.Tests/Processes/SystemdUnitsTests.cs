@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -88,6 +89,31 @@ public sealed class SystemdUnitsTests : IDisposable
         Assert.Equal($"prepare --state {_systemd.Paths.Root}\n", (await _systemd.SuperviseAsync(["prepare", "echo"])).Require());
         Assert.Equal(0, (await _systemd.SuperviseAsync(run)).ExitCode);
         Assert.Empty((await _systemd.SuperviseAsync(["prepare", "echo"])).Require());
+    }
+
+    [Theory]
+    [InlineData("pause", "")]
+    [InlineData("database", "waiting\n")]
+    public async Task A_shutdown_waits_for_containers_but_not_for_sandboxes(string program, string output)
+    {
+        await _systemd.Units.InstallAsync([_systemd.Spec("store", "s")], default);
+        using var process = Process.Start(new ProcessStartInfo(_systemd.Program(program, "#!/bin/sh\necho; read -r _"))
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        await process.StandardOutput.ReadLineAsync();
+        _systemd.Program("systemctl", "#!/bin/sh\n[ $1 = kill ] || echo stopping");
+        _systemd.Program("find", $"#!/bin/sh\n[ -e $0.empty ] || echo {process.Id}");
+        // The cgroup is empty after the first pause.
+        var folder = Path.GetDirectoryName(_systemd.Program("sleep", "#!/bin/sh\necho waiting; touch ${0%/*}/find.empty"));
+
+        var result = await _systemd.SuperviseAsync(["end-pods", "60", "mk-containerd.service"], ("PATH", $"{folder}:/usr/bin:/bin"));
+
+        Assert.Equal(output, result.Require());
+        process.StandardInput.Close();
+        await process.WaitForExitAsync();
+        Assert.Equal(program == "pause", process.ExitCode == 137);
     }
 
     [Fact]
