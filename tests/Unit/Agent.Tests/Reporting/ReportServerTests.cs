@@ -98,6 +98,21 @@ public sealed class ReportServerTests : IAsyncLifetime, IDisposable
         Assert.Equal("0.2.0", agent.Version);
     }
 
+    [Fact]
+    public async Task The_client_asks_for_packets_that_fit_every_path()
+    {
+        const int TcpMaxSegment = 2;
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var connecting = AgentClient.ConnectAsync("m2", (IPEndPoint)listener.LocalEndpoint, _paths.AdminKubeconfig, TimeProvider.System,
+            default);
+        using var accepted = await listener.AcceptSocketAsync().WaitAsync(Limit);
+        var size = new byte[sizeof(int)];
+        accepted.GetRawSocketOption((int)ProtocolType.Tcp, TcpMaxSegment, size);
+        await Assert.ThrowsAsync<IOException>(() => connecting); // it has no kubeconfig
+        Assert.InRange(BitConverter.ToInt32(size), 1, 536);
+    }
+
     /// <summary>The client's limits suit a command, and not a test machine that stalls for seconds.</summary>
     private async Task<AgentClient> ConnectAsync(string group, CertificateAuthority? issuer = null, string name = "m2")
     {

@@ -14,6 +14,10 @@ namespace MiniKube.Machinery.Cluster.Observation.Machines;
 public sealed class AgentClient : IDisposable
 {
     private const int MaxText = 200;
+    private const int TcpMaxSegment = 2;
+
+    /// <summary>Fits every path, in both directions. The agent must also respond where large packets are lost, to find that out.</summary>
+    private const int SegmentSize = 536;
 
     /// <summary>The kernel accepts a connection however busy the machine is. This allows for one lost packet.</summary>
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
@@ -23,9 +27,7 @@ public sealed class AgentClient : IDisposable
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private SslStream? _tls;
 
-    private AgentClient()
-    {
-    }
+    private AgentClient() => _socket.SetRawSocketOption((int)ProtocolType.Tcp, TcpMaxSegment, BitConverter.GetBytes(SegmentSize));
 
     /// <summary>The version of the machine's running programs.</summary>
     public string Version { get; private set; } = "";
