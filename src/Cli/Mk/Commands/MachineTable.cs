@@ -28,6 +28,7 @@ internal static class MachineTable
         var members = machines.SelectMany(m => m.Processes).Where(p => p.Process.Kind == ProcessKind.Store).ToList();
         var (alive, majority) = (members.Count(Problems.Responds), (members.Count / 2) + 1);
         return alive == members.Count ? ""
+            : members.Count == 1 ? " The only member of the store does not respond."
             : alive < majority ? $" The store has no quorum: {alive} of {members.Count} members respond, and {majority} are required."
             : $" The store has its quorum with {alive} of {members.Count} members"
                 + (alive == majority ? "; if one more fails, all writes are refused." : ".");

@@ -64,6 +64,8 @@ public sealed class MachineProblemsTests
             [.. Healthy.Select(p => p.IsRemote ? p : p with { Faults = [cut], Reason = cut.Describe("m1") })];
         var problem = Problems.Find(Silent(Silent(Silent(own, 2), 3), 4))[0];
         Assert.Equal(("m1 is cut off from the other machines", "mk heal m1"), (problem.Title, problem.Repair));
+        Assert.StartsWith("the machine is cut off from the others",
+            new MachineStatus(Known(1)) { Processes = [.. own.Where(p => !p.IsRemote)] }.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -58,7 +58,7 @@ internal static class JoinHints
         [
             await member.ShareAsync(progress, cancellationToken),
             member.Machine.IsControlPlane ? "kubectl get nodes -o wide" : null,
-            $"{$"{mk} status{state}",-30} # shows all machines, and the processes of this one",
+            $"{$"{mk} status{state}",-30} # shows all machines and their processes",
             member.Machine.IsControlPlane ? $"{$"{mk} kubeconfig{state}",-30} # prints a kubeconfig for another computer" : null,
         ];
         string?[] paragraphs =

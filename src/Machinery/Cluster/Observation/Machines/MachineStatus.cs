@@ -41,6 +41,7 @@ public sealed record MachineStatus(KnownMachine Machine)
     /// <summary>Why it is not healthy; empty if it is.</summary>
     public string Reason => IsDown ? $"does not respond: {Failure}"
         : Failure.Length > 0 ? $"is up, but its agent does not respond on port {MachineSpec.AgentPort}: {Failure}"
+        : Processes.SelectMany(p => p.Faults).FirstOrDefault(f => f.IsMachine) is { } cut ? cut.Describe(Name)
         : Processes.Where(p => !p.IsHealthy).Select(p => p.Process.Name).ToList() is [_, ..] names
             ? names.Count > 3 ? $"{names.Count} processes are not healthy" : $"not healthy: {string.Join(", ", names)}"
         : IsReady == false ? "its Node is not Ready"
