@@ -120,6 +120,13 @@ public sealed class ClusterFaults
         return healed;
     }
 
+    /// <summary>Mounts the full disks again after a reboot. A member of the store would otherwise start without its data.</summary>
+    internal async Task MountDisksAsync(CancellationToken cancellationToken)
+    {
+        foreach (var disk in _cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store).Select(p => DiskOf(p.Name)))
+            if (!disk.HasContents) await disk.MountAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>A reboot of a machine ends all faults but a full disk, which has to be healed.</summary>
     private bool StillLasts(Fault fault) => _cluster.Spec.Machine is null || fault.Kind == FaultKind.FullDisk || fault.Boot == BootId();
 

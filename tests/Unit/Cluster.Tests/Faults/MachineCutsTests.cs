@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cluster.Tests.Faults;
 
@@ -71,6 +72,27 @@ public sealed class MachineCutsTests : IDisposable
     [Fact]
     public void The_small_disk_takes_the_place_of_the_data_of_the_store() =>
         Assert.Equal(_paths.Store(1), SmallDisk.Of(Open("m").Process("store"), _paths).Folder);
+
+    [Fact]
+    public async Task The_data_on_a_full_disk_is_back_after_a_reboot()
+    {
+        var cluster = Open("m");
+        var disk = SmallDisk.Of(cluster.Process("store"), _paths);
+        var file = Path.Combine(Directory.CreateDirectory(Path.Combine(disk.Folder, "member")).FullName, "wal");
+        await File.WriteAllTextAsync(file, "votes");
+        await disk.MountAsync(default);
+        try
+        {
+            (await Tool.RunAsync("umount", [disk.Folder])).Require();
+            Assert.False(File.Exists(file));
+            await cluster.Faults.MountDisksAsync(default);
+            Assert.Equal("votes", await File.ReadAllTextAsync(file));
+        }
+        finally
+        {
+            await disk.RemoveAsync(default);
+        }
+    }
 
     private LocalCluster Open(string name) => new(
         new ClusterSpec().On(new MachineSpec { Name = name, Address = "192.168.1.1", IsControlPlane = true }), _paths, TimeProvider.System);
