@@ -38,6 +38,7 @@ public sealed class MachineViewsTests
             """, text, StringComparison.Ordinal);
         Assert.Contains("store-m2", text, StringComparison.Ordinal);
         Assert.DoesNotContain("store-m3", text, StringComparison.Ordinal);
+        Assert.Contains("of memory.\nThis leaves out m3, which does not respond.\n", text, StringComparison.Ordinal);
     }
 
     [Fact]

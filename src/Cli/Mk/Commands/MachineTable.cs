@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
@@ -14,7 +15,14 @@ internal static class MachineTable
         + $"{machines.Count(m => m.IsHealthy)} of {machines.Count} machines are healthy.{Quorum(machines)}\n"
         + (apiFailure.Length == 0 ? ""
             : $"The API does not respond ({TerminalText.Line(apiFailure)}), so these are the machines last seen.\n")
-        + "\n" + StatusTable.Full([.. machines.Where(m => m.Failure.Length == 0).SelectMany(m => m.Processes)]);
+        + "\n" + StatusTable.Full([.. machines.Where(m => m.Failure.Length == 0).SelectMany(m => m.Processes)]) + Advice(machines);
+
+    /// <summary>The count of processes ends the table, and would read as if all were well.</summary>
+    private static string Advice(IReadOnlyList<MachineStatus> machines) =>
+        string.Concat(machines.Where(m => m.Failure.Length > 0).Select(m => $"This leaves out {m.Name}, which does not respond.\n"))
+        + (machines.Any(m => m is { IsLocal: true, Processes.Count: > 0 } && m.Processes.All(p => p.Pid is null))
+            ? Installation.Hint("Nothing runs on this machine; start it with `mk up`.\n")
+            : "");
 
     private static string[] Row(MachineStatus m) =>
     [

@@ -63,9 +63,8 @@ internal sealed class InitCommand(TimeProvider time)
             Timeout = _machine.Timeout(result),
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);
-        member = saved is null ? await CreateAsync(result, member, progress, cancellationToken)
-            : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken);
-        await Console.Out.WriteLineAsync(await JoinHints.OfInitAsync(member, progress, time, cancellationToken));
+        await Console.Out.WriteLineAsync(saved is null ? await CreateAsync(result, member, progress, cancellationToken)
+            : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken));
     }
 
     private async Task<ClusterSpec> NewAsync(ParseResult result, ClusterPaths paths, CancellationToken cancellationToken)
@@ -97,7 +96,8 @@ internal sealed class InitCommand(TimeProvider time)
             : throw new CommandException($"the networks of pods ({saved.PodCidr}) and Services ({saved.ServiceCidr}) cannot be changed");
     }
 
-    private async Task<Member> CreateAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
+    /// <returns>What to print.</returns>
+    private async Task<string> CreateAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
         var isSource = $"{result.GetValue<string?>("--restore")}/".StartsWith($"{member.Machine.Backups.Url}/", StringComparison.Ordinal);
         var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isSource, cancellationToken);
@@ -113,12 +113,13 @@ internal sealed class InitCommand(TimeProvider time)
         }
 
         await member.Cluster.StartAsync(progress, cancellationToken);
-        return member;
+        return await JoinHints.OfInitAsync(member, progress, time, cancellationToken);
     }
 
     /// <summary>Starts the machine as it is, and then applies the options to the cluster's settings, which may be newer than its own.
     /// </summary>
-    private async Task<Member> ChangeAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
+    /// <returns>What to print. If nothing has changed, that is what a new cluster gets, because the first run may not have ended.</returns>
+    private async Task<string> ChangeAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
         await member.Cluster.StartAsync(progress, cancellationToken);
         await using var admin = member.Cluster.Connect();
@@ -137,9 +138,8 @@ internal sealed class InitCommand(TimeProvider time)
         // This comes last: the agent reacts to it, and must find the new spec.
         var settings = ClusterSettings.Of(changed.Cluster.Spec, member.Paths) with { Version = record.Settings.Version };
         await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
-        if (restarted > 0 || bucket is not null)
-            progress.Line("!", "settings", Installation.Hint(bucket is null ? "the other machines take them over with `mk upgrade`"
-                : "give the other machines of the control plane the same options, because the bucket's credentials stay on this one"));
-        return changed;
+        return restarted == 0 && settings.ToJson() == record.Settings.ToJson()
+            ? await JoinHints.OfInitAsync(changed, progress, time, cancellationToken)
+            : JoinHints.OfChange(changed, hasNewBucket: bucket is not null);
     }
 }

@@ -20,12 +20,6 @@ internal static class JoinHints
         var tokens = new JoinTokens(admin, member.Paths, time);
         var worker = await tokens.CreateAsync(false, JoinTokens.DefaultLifetime, "printed by mk init", cancellationToken);
         var server = await tokens.CreateAsync(true, JoinTokens.DefaultLifetime, "printed by mk init", cancellationToken);
-        var recovery = member.Machine.Backups.Url is null ? "" : $"""
-
-
-            A restore on a new machine needs this recovery key. Keep it somewhere else than in the cluster or the bucket:
-              {ClusterKeys.EnsureSealed(member.Paths)}
-            """;
         return $"""
 
             The cluster is ready after {progress.Elapsed.TotalSeconds:0.0}s. To add a worker, run this on it:
@@ -34,9 +28,15 @@ internal static class JoinHints
             To add a machine to the control plane, run this on it. With three, any one can fail:
               {Command(member, server)}
 
-            The tokens are valid for 24 hours; `{Installation.RootCommand} token create` makes new ones.{recovery}
+            The tokens are valid for 24 hours; `{Installation.RootCommand} token create` makes new ones.{Recovery(member)}
             """ + await UsageAsync(member, progress, cancellationToken);
     }
+
+    public static string OfChange(Member member, bool hasNewBucket) => $"\nThe settings are changed on {member.Machine.Name}. "
+        + Installation.Hint(hasNewBucket
+            ? "Give the other machines of the control plane the same options, because the bucket's credentials stay on this one."
+            : "If there are other machines, run `mk upgrade` on each in turn. Names of --tls-san reach them without that.")
+        + (hasNewBucket ? Recovery(member) : "");
 
     public static async Task<string> OfJoinAsync(Member member, Progress progress, CancellationToken cancellationToken)
     {
@@ -49,6 +49,13 @@ internal static class JoinHints
         return $"\n{machine.Name} is {role} after {progress.Elapsed.TotalSeconds:0.0}s."
             + quorum + await UsageAsync(member, progress, cancellationToken);
     }
+
+    private static string Recovery(Member member) => member.Machine.Backups.Url is null ? "" : $"""
+
+
+        A restore on a new machine needs this recovery key. Keep it somewhere else than in the cluster or the bucket:
+          {ClusterKeys.EnsureSealed(member.Paths)}
+        """;
 
     private static async Task<string> UsageAsync(Member member, Progress progress, CancellationToken cancellationToken)
     {
