@@ -18,7 +18,6 @@ public static class MachineKernel
     /// <summary>All that the processes need before they start after a reboot. It installs nothing.</summary>
     public static async Task PrepareBootAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
     {
-        // This comes first, because systemd starts the store even if a later step fails.
         await cluster.Faults.MountDisksAsync(cancellationToken).ConfigureAwait(false);
         await LocalMachine.PrepareKernelAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
         await PrepareAsync(cluster, cancellationToken).ConfigureAwait(false);

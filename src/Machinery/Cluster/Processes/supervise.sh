@@ -41,12 +41,9 @@ ended() { # name log unit
   fi
 }
 
-# Once after each boot. The store must not start on an empty folder if `mk fill-disk` has moved its data to an image.
+# Once after each boot.
 prepare() { # mk
   [ ! -e "$records/prepared" ] || return 0
-  for image in "$state"/*.disk; do
-    [ ! -e "$image" ] || mountpoint -q "${image%.disk}" || mount -o loop "$image" "${image%.disk}" || return
-  done
   "$1" prepare --state "$state" && touch "$records/prepared"
 }
 
