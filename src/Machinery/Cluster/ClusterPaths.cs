@@ -65,8 +65,9 @@ public sealed record ClusterPaths(string Root)
         Path.Combine(Root, "containers", container) is var own && Directory.Exists(own) ? this with { Root = own } : this;
 
     /// <summary>The folder given by <c>--state</c>, else by <c>MK_STATE</c>, else <see cref="DefaultRoot"/>, as an absolute path.</summary>
-    public static ClusterPaths From(string? option) =>
-        new(Path.GetFullPath(option ?? Environment.GetEnvironmentVariable("MK_STATE") ?? DefaultRoot));
+    /// <exception cref="ClusterException">The option is empty.</exception>
+    public static ClusterPaths From(string? option) => option is "" ? throw new ClusterException("--state must not be empty")
+        : new(Path.GetFullPath(option ?? (Environment.GetEnvironmentVariable("MK_STATE") is { Length: > 0 } set ? set : DefaultRoot)));
 
     /// <summary>Creates the folders. Logs and lock files are private, because any user who can read a file can also lock it.</summary>
     public void CreateFolders()

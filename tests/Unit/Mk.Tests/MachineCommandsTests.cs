@@ -49,6 +49,19 @@ public sealed class MachineCommandsTests : IDisposable
             new() { Metadata = new() { Name = name }, Status = new() { Addresses = [new() { Type = "InternalIP", Address = address }] } };
     }
 
+    [Fact]
+    public void Values_that_cannot_work_are_refused_by_their_flag()
+    {
+        var file = Path.Combine(_paths.Root, "hostname");
+        File.WriteAllText(file, "m1\n");
+
+        Assert.StartsWith("--resolv-conf", Refusal(() => MachineOptions.RequireNameServers(file)), StringComparison.Ordinal);
+        Assert.StartsWith("--console-port", Refusal(() => MachineOptions.RequireFree(6443)), StringComparison.Ordinal);
+        Assert.StartsWith("--state", Refusal(() => ClusterPaths.From("")), StringComparison.Ordinal);
+
+        static string? Refusal(Action check) => Record.Exception(check)?.Message;
+    }
+
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, "kubernetes")]

@@ -59,7 +59,7 @@ public static partial class MachineNetwork
     private static IEnumerable<(IPAddress Address, string Use)> TakenAddresses(IPInterfaceProperties link) => link.UnicastAddresses
         .Where(own => own.Address.AddressFamily == AddressFamily.InterNetwork)
         .SelectMany(own => TakenAddresses(own.Address, own.PrefixLength))
-        .Concat(link.GatewayAddresses.Select(gateway => (gateway.Address, "a router of this machine")));
+        .Concat(link.GatewayAddresses.Select(gateway => (gateway.Address, "a router or a node that this machine sends packets to")));
 
     /// <param name="withLoopback">The loopback device has the load balancer addresses that this machine answers for.</param>
     private static IEnumerable<IPInterfaceProperties> Links(bool withLoopback = true) => NetworkInterface.GetAllNetworkInterfaces()

@@ -20,6 +20,7 @@ public sealed class ClusterDiscoveryTests(MachineFolderFixture machine) : IClass
     [Theory]
     [InlineData("")]
     [InlineData("http://192.0.2.1")]
+    [InlineData("192.0.2")]
     [InlineData("192.0.2.1:0")]
     [InlineData("192.0.2.1:65536")]
     [InlineData("user@192.0.2.1")]

@@ -24,7 +24,7 @@ internal sealed class InitCommand(TimeProvider time)
     };
     private readonly Option<string[]> _pool = new("--load-balancer-pool")
     {
-        Description = "free addresses for Services of type LoadBalancer, such as 192.168.1.240-192.168.1.250; can be repeated",
+        Description = "free addresses for Services of type LoadBalancer, such as 192.168.1.240-192.168.1.250; none removes them",
         HelpName = "CIDR|RANGE",
     };
     private readonly Option<string?> _proxyMode =
@@ -58,6 +58,7 @@ internal sealed class InitCommand(TimeProvider time)
         if (isRestore && Array.Find(fixedByBackup, option => result.GetResult(option) is not null) is { } given)
             throw new CommandException($"{given.Name} cannot be combined with --restore: the cluster keeps what it had");
         var spec = saved is null ? await NewAsync(result, paths, cancellationToken) : Change(result, saved.Cluster.Spec);
+        MachineNetwork.CheckPool(spec.Machine!.LoadBalancerPool);
         var member = new Member(new LocalCluster(spec, paths, time)
         {
             Timeout = _machine.Timeout(result),
@@ -82,7 +83,7 @@ internal sealed class InitCommand(TimeProvider time)
         {
             PodNetwork = result.GetValue(_podNetwork) ?? machine.PodNetwork,
             LoadBalancerPool = result.GetValue(_pool) is [_, ..] pools
-                ? [.. pools.SelectMany(list => list.Split(',')).SelectMany(AddressPools.Networks).Distinct()]
+                ? [.. pools.SelectMany(list => list.Split(',')).Except(["none"]).SelectMany(AddressPools.Networks).Distinct()]
                 : machine.LoadBalancerPool,
             Backups = _backups.Apply(result, machine.Backups),
         });
@@ -125,7 +126,6 @@ internal sealed class InitCommand(TimeProvider time)
         await using var admin = member.Cluster.Connect();
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
         var changed = member.With(Change(result, record.Settings.ApplyTo(member.Cluster.Spec)));
-        MachineNetwork.CheckPool(changed.Machine.LoadBalancerPool);
         await JoinChecks.RequireFreeNamesAsync(admin, record, changed.Machine.TlsSans, cancellationToken);
         var isOwnBucket = changed.Machine.Backups.Url is var url
             && (url == record.Settings.Backups.Url || url == member.Machine.Backups.Url);

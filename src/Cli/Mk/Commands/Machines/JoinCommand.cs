@@ -74,7 +74,7 @@ internal sealed class JoinCommand(TimeProvider time)
             throw new CommandException("this machine is in another cluster; take it out of that one first: mk leave");
         if (machine.IsControlPlane != result.GetValue(_controlPlane))
             throw new CommandException($"this machine is already {(machine.IsControlPlane ? "in the control plane" : "a worker")} of the "
-                + "cluster; to change its role, take it out first: mk leave");
+                + "cluster; run this command on the machine that is to join. To change the role of this one, first run: mk leave");
         if (machine.IsControlPlane && cluster.Record.ControlPlane.All(m => m.Name != machine.Name))
             throw new CommandException("this machine has been removed from the control plane; clear it first: mk leave");
         ControlPlaneList.Load(paths).With(cluster.Record.ControlPlane).Save(paths);

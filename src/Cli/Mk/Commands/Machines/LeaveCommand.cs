@@ -34,6 +34,7 @@ internal sealed class LeaveCommand(TimeProvider time)
 
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
+        if (result.GetValue(_name) is "") throw new CommandException("NAME must not be empty");
         using var _ = Member.Lock();
         var (member, progress) = (Member.Open(result, _state, time), new Progress(Console.Error, time));
         var removal = new MachineRemoval(member, progress, time) { Timeout = _timeout.Read(result), IsForced = result.GetValue(_force) };

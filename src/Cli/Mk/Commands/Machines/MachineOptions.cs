@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Net;
+using System.Net.NetworkInformation;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
@@ -58,12 +60,25 @@ internal sealed class MachineOptions
         RequireSame(result, _address, machine.Address);
         if (!machine.IsControlPlane && Array.Find<Option>([_names, _console], o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} is for the machines of the control plane");
-        var resolvConf = result.GetValue(_resolvConf) is { } file
-            ? File.Exists(file) ? Path.GetFullPath(file) : throw new CommandException($"--resolv-conf: there is no file \"{file}\"")
-            : machine.ResolvConf;
+        var resolvConf = result.GetValue(_resolvConf) is { } file ? RequireNameServers(file) : machine.ResolvConf;
+        if (result.GetValue(_console) is { } port and not 0 && port != spec.ConsolePort) RequireFree(port);
         var names = (result.GetValue(_names) ?? []).SelectMany(list => list.Split(',')).Select(name => name.ToLowerInvariant());
         return (spec with { ConsolePort = result.GetValue(_console) ?? spec.ConsolePort })
             .On(machine with { ResolvConf = resolvConf, TlsSans = [.. machine.TlsSans.Union(names)] });
+    }
+
+    /// <returns>Its full path.</returns>
+    internal static string RequireNameServers(string file) =>
+        !File.Exists(file) ? throw new CommandException($"--resolv-conf: there is no file \"{file}\"")
+        : File.ReadLines(file).Any(line => line.TrimStart().StartsWith("nameserver", StringComparison.Ordinal)) ? Path.GetFullPath(file)
+        : throw new CommandException($"--resolv-conf: {file} has no line that starts with \"nameserver\"");
+
+    internal static void RequireFree(int consolePort)
+    {
+        if (consolePort == MachineSpec.BalancerPort
+            || MachinePorts.All.Any(p => p is { Protocol: "tcp", IsListener: true } && p.First == consolePort)
+            || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == consolePort))
+            throw new CommandException($"--console-port {consolePort} is in use, or the cluster needs it; choose another");
     }
 
     /// <exception cref="CommandException">The option has another value.</exception>

@@ -97,7 +97,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     private async Task ResumeStoreAsync(CancellationToken cancellationToken)
     {
         if (!Directory.Exists(member.Paths.Store(1)) || member.Cluster.Process("store") is not { IsRunning: false } store) return;
-        if (!MachineFolder.IsJoining(member.Paths) || await FindServerAsync(_own.Name, cancellationToken) is not null) return;
+        if (!MachineFolder.IsJoining(member.Paths)) return;
         await MachineKernel.PrepareBootAsync(member.Cluster, progress, cancellationToken);
         await store.StartAsync(cancellationToken);
         var begin = time.GetTimestamp();
@@ -161,7 +161,8 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     /// <summary>A client of an API server that is ready, and that does not go away with the machine that leaves.</summary>
     private async Task<KubeClient> ConnectAsync(string leaving, CancellationToken cancellationToken) =>
         MachineJoin.ConnectDirectly(Kubeconfig, await FindServerAsync(leaving, cancellationToken) ?? throw new ClusterException(
-            $"the control plane ({Member.Names(Others(leaving))}) does not respond, or its store has no quorum; see `mk status`"));
+            $"the control plane ({Member.Names(Others(leaving))}) does not respond, or its store has no quorum; start the "
+            + "machines that are off, and repeat a join that was interrupted, or see `mk store recover --help`"));
 
     private IEnumerable<ControlPlaneMachine> Others(string name) => ControlPlaneList.Load(member.Paths).Machines.Where(m => m.Name != name);
 

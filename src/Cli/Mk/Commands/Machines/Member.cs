@@ -27,9 +27,12 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     public static string Version => VersionCommand.OwnVersion().TrimStart('v');
 
     /// <exception cref="CommandException">This machine is not a member.</exception>
-    public static Member Open(ParseResult result, Option<string?> state, TimeProvider time) =>
-        Find(ClusterPaths.From(result.GetValue(state)), time)
-        ?? throw new CommandException("this machine is not in a cluster; start one with `mk init`, or add it to one with `mk join`");
+    public static Member Open(ParseResult result, Option<string?> state, TimeProvider time)
+    {
+        var paths = ClusterPaths.From(result.GetValue(state));
+        return Find(paths, time)
+            ?? throw new CommandException($"there is no cluster in {paths.Root}; start one with `mk init`, or join one with `mk join`");
+    }
 
     /// <returns>Null if the state folder has no cluster.</returns>
     /// <exception cref="CommandException">It has one of <c>mk up</c>.</exception>

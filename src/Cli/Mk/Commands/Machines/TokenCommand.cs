@@ -32,7 +32,8 @@ internal static class TokenCommand
         return WithTokens(command, time, async (result, member, tokens, cancellationToken) =>
         {
             if (ShortDuration.TryParse(result.GetValue(lifetime)!) is not { TotalSeconds: >= 1 } span || span > MaxLifetime)
-                throw new CommandException($"--ttl must be between 1s and 87600h, such as 30m or 48h, not \"{result.GetValue(lifetime)}\"");
+                throw new CommandException(
+                    $"--ttl must be between 1s and 87600h, in the units s, m and h, not \"{result.GetValue(lifetime)}\"");
             var token = await tokens.CreateAsync(result.GetValue(controlPlane), span, result.GetValue(description) ?? "",
                 cancellationToken);
             await Console.Out.WriteLineAsync(result.GetValue(printsCommand) ? JoinHints.Command(member, token) : token.Text);
@@ -72,6 +73,7 @@ internal static class TokenCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var member = Member.Open(result, state, time).RequireControlPlane();
+            if (!member.Cluster.Process("haproxy").IsRunning) throw new CommandException("this machine is stopped; start it with `mk up`");
             await using var admin = member.Cluster.Connect();
             await run(result, member, new JoinTokens(admin, member.Paths, time), cancellationToken);
         });
