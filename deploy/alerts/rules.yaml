@@ -93,6 +93,12 @@ groups:
         annotations:
           summary: No backup has been restored successfully for 7 hours.
           fix: mk store backups; mk store drill
+      - alert: etcdBackupUploadsFail
+        expr: increase(mk_store_backup_upload_failures_total[10m]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: Backups do not reach their bucket, so they would be lost with the machines.
+          fix: mk store backups
       - alert: etcdDiskLowSpace
         expr: 1 - mk_store_disk_free_bytes / mk_store_disk_size_bytes >= 0.7
         labels: { severity: warning }

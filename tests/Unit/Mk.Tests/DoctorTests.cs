@@ -140,6 +140,7 @@ public sealed partial class DoctorTests
     public void Data_is_at_risk_without_a_recent_backup_space_and_speed()
     {
         Finds("there is no backup that has been restored successfully", Healthy with { ProvenBackup = null });
+        Finds("the newest backup is not in the bucket: access denied", Healthy with { UploadFailure = "access denied" });
         Finds("the last proven backup is 10 hours old", Healthy with { ProvenBackup = Now.AddHours(-10) });
         Assert.Empty(Find(Stores(("diskSize", 100), ("diskFree", 31), ("quota", 100), ("size", 69), ("diskSeconds", 0.004))));
         Finds("the disk of store-1, store-2, store-3 is 75% full", Stores(("diskSize", 100), ("diskFree", 25)));

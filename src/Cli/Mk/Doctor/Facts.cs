@@ -30,6 +30,9 @@ public sealed record Facts
     /// <summary>When the newest backup that a drill has restored was taken; null if there is none.</summary>
     public DateTimeOffset? ProvenBackup { get; init; }
 
+    /// <summary>Why the newest backup is not in the bucket; null if it is, or if there is no bucket.</summary>
+    public string? UploadFailure { get; init; }
+
     /// <summary>Whether this user may not read the folder of the backups, or another machine takes them.</summary>
     public bool AreBackupsHidden { get; init; }
 

@@ -55,6 +55,7 @@ internal static class FactsReader
             CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
             ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
+            UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
             AreBackupsHidden = !seesBackups,
             Machine = MachineReader.Read() with { Problems = await machine },
         };
@@ -105,9 +106,13 @@ internal static class FactsReader
     }
 
     /// <summary>Beside each backup, the store keeps a record with the time of its last successful drill.</summary>
-    private static DateTimeOffset? ReadProvenBackup(string folder) => !Directory.Exists(folder) ? null : Directory
-        .EnumerateFiles(folder, "*.db.json")
-        .Select(f => JsonNode.Parse(File.ReadAllText(f)))
+    private static DateTimeOffset? ReadProvenBackup(string folder) => BackupRecords(folder)
         .Where(r => r?["ProvenAt"] is not null && r["Failure"] is null)
         .Max(r => (DateTimeOffset?)r!["TakenAt"]);
+
+    private static string? ReadUploadFailure(string folder) =>
+        (string?)BackupRecords(folder).MaxBy(r => (DateTimeOffset?)r?["TakenAt"])?["UploadFailure"];
+
+    private static IEnumerable<JsonNode?> BackupRecords(string folder) =>
+        !Directory.Exists(folder) ? [] : Directory.EnumerateFiles(folder, "*.db.json").Select(f => JsonNode.Parse(File.ReadAllText(f)));
 }

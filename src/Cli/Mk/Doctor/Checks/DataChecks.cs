@@ -27,6 +27,10 @@ internal static class DataChecks
             yield return new Finding(Severity.Warning, Text($"the last proven backup is {(facts.Now - taken).TotalHours:0} hours old"),
                 "Everything that was changed since then would be lost with the store.", "mk store backups; mk store drill");
         }
+
+        if (facts.UploadFailure is { } reason)
+            yield return new Finding(Severity.Warning, $"the newest backup is not in the bucket: {reason}",
+                "It would be lost with the machines.", "mk init --backup-url URL --backup-credentials FILE");
     }
 
     /// <summary>Members that share a disk are one finding.</summary>
