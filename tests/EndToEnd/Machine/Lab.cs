@@ -3,7 +3,8 @@ namespace MiniKube.EndToEnd.Tests.Machine;
 /// <summary>The machines of <c>Machines/lab</c>, and a user outside of their networks who has the files of this machine.</summary>
 public sealed class Lab
 {
-    private const string Root = "/var/lib/mk-e2e-lab";
+    /// <summary>Must not start with the folder of <see cref="LocalClusterFixture"/>, which looks for leftovers by that.</summary>
+    private const string Root = "/var/lib/mk-test-lab";
 
     /// <summary>The working folder of the user outside. It is deleted with the lab.</summary>
     public const string Home = $"{Root}/home";
