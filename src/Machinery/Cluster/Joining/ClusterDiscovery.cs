@@ -33,7 +33,7 @@ public sealed class ClusterDiscovery(Uri server, JoinToken token, TimeProvider t
         var rest = (address.StartsWith("https://", StringComparison.Ordinal) ? address["https://".Length..] : address).TrimEnd('/');
         return Uri.TryCreate($"mk://{rest}", UriKind.Absolute, out var uri)
             && uri.HostNameType is UriHostNameType.Dns or UriHostNameType.IPv4
-            && rest.Split(':')[0].Equals(uri.Host, StringComparison.OrdinalIgnoreCase) // Uri reads 192.168.1 as 192.168.0.1
+            && (!IPAddress.TryParse(uri.Host, out var ip) || ip.ToString() == rest.Split(':')[0]) // 192.168.1 would be 192.168.0.1
             && uri is { PathAndQuery: "/", UserInfo: "", Fragment: "", Port: not 0 }
             ? new UriBuilder("https", uri.Host, uri.Port < 0 ? ClusterNetwork.LoadBalancerPort : uri.Port).Uri
             : throw new ClusterException("the address must be the IPv4 address or the name of a machine of the control plane, "
