@@ -86,8 +86,10 @@ public sealed class GrpcPeersTests : IDisposable
         int last = bytes.AsSpan().LastIndexOfAnyExcept((byte)0);
         for (int i = last / 2; i < last; i++) bytes[i] ^= 1;
         using (var file = new FileStream(log, FileMode.Open, FileAccess.Write, FileShare.ReadWrite)) await file.WriteAsync(bytes);
+        // On a busy machine, the third member could take the lead and send the entries from its own log.
+        await cluster.StopAsync(cluster.Founders.Single(m => m.Id != leader.MemberId && m.Id != away.Id).Id);
         await cluster.StartAsync(away, joins: false);
-        await Assert.ThrowsAsync<WalCorruptException>(() => leader.Completion);
+        await Assert.ThrowsAsync<WalCorruptException>(() => leader.Completion.WaitAsync(TimeSpan.FromMinutes(5)));
     }
 
     [Fact]
