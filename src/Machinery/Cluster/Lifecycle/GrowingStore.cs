@@ -39,17 +39,7 @@ public sealed class GrowingStore(LocalCluster cluster, Progress progress, TimePr
 
     private string MembersFlag => $"--etcd-servers={cluster.Spec.Addresses.Stores}";
 
-    private bool KnowsAllMembers(ClusterProcess server)
-    {
-        try
-        {
-            return server.Find() is { } stat && File.ReadAllText($"/proc/{stat.Pid}/cmdline").Split('\0').Contains(MembersFlag);
-        }
-        catch (IOException)
-        {
-            return false;
-        }
-    }
+    private bool KnowsAllMembers(ClusterProcess server) => server.ReadArguments()?.Contains(MembersFlag) == true;
 
     private async Task<bool> RestartAsync(ClusterProcess server, CancellationToken cancellationToken)
     {

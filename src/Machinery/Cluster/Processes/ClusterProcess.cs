@@ -68,6 +68,21 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     /// <summary>The running process, or null. A paused process counts as running.</summary>
     public ProcessStat? Find() => _finder.Find(ReadRecord());
 
+    /// <summary>The arguments that it runs with, which may be those of an earlier plan. Null if it is not running.</summary>
+    public IReadOnlyList<string>? ReadArguments()
+    {
+        try
+        {
+            return Find() is { } stat && File.ReadAllText($"/proc/{stat.Pid}/cmdline").Split('\0') is [_, .. var arguments, _]
+                ? arguments
+                : null;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>What is recorded of its last start; null if it was never started.</summary>
     public ProcessRecord? ReadRecord() => _staticPod?.Find() is { } running ? running
         : Unit is { } unit ? unit.ReadRecord()

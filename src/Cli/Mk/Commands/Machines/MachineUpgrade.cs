@@ -41,18 +41,7 @@ internal sealed class MachineUpgrade(Member before, Member after, Progress progr
         [.. after.Cluster.Processes.Where(p => !IsForeign(p.Spec) && (isNewPackage || !HasPlannedFlags(p)))];
 
     /// <summary>Asks the kernel, because an earlier command may have saved the plan and ended before its restarts.</summary>
-    private static bool HasPlannedFlags(ClusterProcess process)
-    {
-        try
-        {
-            return process.Find() is { } stat
-                && File.ReadAllText($"/proc/{stat.Pid}/cmdline").Split('\0')[1..^1].SequenceEqual(process.Spec.Arguments);
-        }
-        catch (Exception e) when (e is IOException or ArgumentOutOfRangeException)
-        {
-            return false; // It has just ended.
-        }
-    }
+    private static bool HasPlannedFlags(ClusterProcess process) => process.ReadArguments()?.SequenceEqual(process.Spec.Arguments) == true;
 
     /// <summary>With one or two members, a restart pauses the API in any case.</summary>
     private async Task RequireSpareMemberAsync(CancellationToken cancellationToken)
