@@ -67,8 +67,9 @@ public sealed partial class LayoutTests
     private static bool IsLongCode(string line) =>
         line.Length > LongestLine && !line.Contains('"', StringComparison.Ordinal) && !char.IsLetterOrDigit(line[^1]) && line[^1] != '.';
 
-    private static string Expected(string file) =>
-        "MiniKube." + Path.GetDirectoryName(file)!.Replace("src/", "", StringComparison.Ordinal).Replace('/', '.');
+    /// <summary>The namespace of the package for tests is its name, <c>MiniKube.Testing</c>.</summary>
+    private static string Expected(string file) => "MiniKube." + Path.GetDirectoryName(file)!.Replace("src/", "", StringComparison.Ordinal)
+        .Replace("Testing/Library", "Testing", StringComparison.Ordinal).Replace('/', '.');
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex NamespaceLine();

@@ -33,6 +33,13 @@ public sealed class ReferenceTests
         ["mk-gateway"] = ["Controllers", "Client", "Api", "Hosting", "Limits"],
         ["mk-console"] = ["Client", "Api", "Hosting", "Limits"],
         ["mk-kubelet"] = ["Client", "Api", "Protos", "Grpc", "Hosting", "Limits"],
+        ["mk-simulator"] = ["Client", "Api", "Hosting", "Limits"],
+        ["mk-testing-host"] =
+        [
+            "mk-store", "mk-apiserver", "mk-scheduler", "mk-controller-manager", "mk-simulator",
+            "Cluster", "Controllers", "Client", "Api", "Hosting", "Limits",
+        ],
+        ["MiniKube.Testing"] = [],
         ["mk"] = ["Cluster", "Client", "Api", "Histories", "Protos", "Grpc", "Hosting", "Limits"],
     };
 
@@ -49,8 +56,7 @@ public sealed class ReferenceTests
     {
         Assert.True(Allowed.TryGetValue(assembly, out var allowed), $"{assembly} is not in the table");
         var offending = References(file)
-            .Where(r => Allowed.ContainsKey(r)
-                && !(r.StartsWith(Prefix, StringComparison.Ordinal) && allowed!.Contains(r[Prefix.Length..])))
+            .Where(r => Allowed.ContainsKey(r) && !allowed!.Contains(r.Replace(Prefix, "", StringComparison.Ordinal)))
             .Select(r => $"{assembly} -> {r}");
         Assert.Empty(offending);
     }

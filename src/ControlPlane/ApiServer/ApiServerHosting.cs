@@ -9,4 +9,7 @@ public static class ApiServerHosting
 {
     public static IServiceCollection AddApiServer(this IServiceCollection services, ApiServerOptions options) =>
         services.AddComponent((logs, stop) => ApiServerHost.RunAsync(options, logs, stop));
+
+    public static IServiceCollection AddApiServer(this IServiceCollection services, ApiServerOptions options, Embedding embedding) =>
+        services.AddComponent((logs, stop) => ApiServerHost.RunAsync(options, embedding, logs, stop));
 }

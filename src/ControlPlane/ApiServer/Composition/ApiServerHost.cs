@@ -27,7 +27,11 @@ public static class ApiServerHost
     /// <summary>Time for leaving the endpoints of the kubernetes service, draining, and closing the remaining connections.</summary>
     private static readonly TimeSpan StopTime = DrainTime * 3;
 
-    public static async Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
+    public static Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken cancellationToken) =>
+        RunAsync(options, new Embedding(), logs, cancellationToken);
+
+    public static async Task RunAsync(ApiServerOptions options, Embedding embedding, ILoggerFactory logs,
+        CancellationToken cancellationToken)
     {
         options.Validate();
         TimeProvider time = TimeProvider.System;
@@ -38,7 +42,7 @@ public static class ApiServerHost
         using var lifetime = new ServerLifetime();
         await using ServiceProvider services = ServerServices.Build(options, storage, lifetime, time, logs);
         SlowReaders? readers = options.Protections ? new(time) : null;
-        ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, readers, logs);
+        ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, readers, logs, embedding);
         ServerHealth.AddChecks(health, storage.Caches, lifetime);
         ServerHealth.AddMetrics(metrics, storage.Caches);
         var custom = new CustomResourceLoops(storage.Served, storage.Caches, storage.Reader, services.GetRequiredService<IObjectWriter>(),
@@ -56,6 +60,7 @@ public static class ApiServerHost
             await using WebApplication app = await WebServer.StartAsync(options, pipeline, time, logs, ending);
             ApiLog.Serving(log, options.BindAddress, options.SecurePort);
             LoopGroup presence = AfterStart(hooks, storage.Caches, options.Protections, time);
+            presence.AddTask("report of the start", ct => embedding.ReportStartAsync(hooks.Done, ct));
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));
             await presence.RunAsync(ending);

@@ -31,7 +31,7 @@ public static class RequestParts
 
     public static ApiPipeline Pipeline(
         ApiServerOptions options, StorageParts storage, IServiceProvider services, HealthChecks health, MetricRegistry metrics,
-        SlowReaders? readers, ILoggerFactory logs)
+        SlowReaders? readers, ILoggerFactory logs, Embedding? embedding = null)
     {
         ILogger log = logs.CreateLogger("http");
         TimeProvider time = services.GetRequiredService<TimeProvider>();
@@ -45,7 +45,8 @@ public static class RequestParts
         var paths = new PathRequests(health, new VersionHandler(),
             Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health)),
             authorizer, flows);
-        return new ApiPipeline(RequestStages.All(Caller(options, services, time, log), paths, resources, time, options.Protections),
+        IReadOnlyList<Stage> stages = RequestStages.All(Caller(options, services, time, log), paths, resources, time, options.Protections);
+        return new ApiPipeline(embedding?.Stages?.Invoke(stages, new ServerParts(storage, services)) ?? stages,
             new RequestObserver(metrics, time, log), services.GetService<Auditor>(), log);
     }
 

@@ -1,0 +1,24 @@
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+
+namespace MiniKube.ControlPlane.ApiServer.Composition;
+
+/// <summary>What a program that runs the server in its own process can add to it. No flag reaches this, so <c>mk-apiserver</c> never has
+/// any of it.</summary>
+public sealed record Embedding
+{
+    /// <summary>Gets the stages of <see cref="RequestStages"/>, and returns those to use. Called once, before the server listens.</summary>
+    public Func<IReadOnlyList<Stage>, ServerParts, IReadOnlyList<Stage>>? Stages { get; init; }
+
+    /// <summary>Called when the server listens and its standard objects exist.</summary>
+    public Action? Started { get; init; }
+
+    internal async Task ReportStartAsync(Task hooks, CancellationToken cancellationToken)
+    {
+        await hooks.WaitAsync(cancellationToken);
+        Started?.Invoke();
+    }
+}
+
+/// <summary>The parts of a running server. They are disposed when it stops.</summary>
+/// <param name="Services">Those of <see cref="ServerServices"/>.</param>
+public sealed record ServerParts(StorageParts Storage, IServiceProvider Services);

@@ -1,0 +1,42 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Testing.Host.Api;
+
+/// <param name="User">Any name, also that of a service account: <c>system:serviceaccount:NAMESPACE:NAME</c>.</param>
+internal sealed record KubeconfigRequest(string User, IReadOnlyList<string>? Groups = null);
+
+/// <summary><c>POST /testing/kubeconfigs</c> returns a kubeconfig with a new client certificate for a user.</summary>
+internal static class KubeconfigRoute
+{
+    public static void AddTo(TestingApi api, ClusterPaths paths, KubeClient admin) => api.Map("POST", "kubeconfigs", async (exchange, _) =>
+    {
+        var (user, groups) = await TestingApi.ReadAsync<KubeconfigRequest>(exchange.Http);
+        if (string.IsNullOrWhiteSpace(user)) throw ApiErrors.BadRequest("the name of the user must not be empty");
+        if (groups?.Any(string.IsNullOrWhiteSpace) == true) throw ApiErrors.BadRequest("the name of a group must not be empty");
+        using var authority = CertificateAuthority.Load(paths.PkiFile("ca.crt"), paths.PkiFile("ca.key"));
+        var issued = authority.Issue(new CertificateSpec { CommonName = user, Organizations = groups ?? [] });
+        return Kubeconfig(admin.Server, await File.ReadAllTextAsync(paths.PkiFile("ca.crt"), exchange.Http.RequestAborted), user, issued);
+    });
+
+    /// <summary>As JSON, which clients read like YAML, and in which any name is safe.</summary>
+    public static JsonObject Kubeconfig(Uri server, string authorityPem, string user, IssuedCertificate client) => new()
+    {
+        ["apiVersion"] = "v1",
+        ["kind"] = "Config",
+        ["clusters"] = Named("mk", "cluster",
+            new() { ["server"] = server.GetLeftPart(UriPartial.Authority), ["certificate-authority-data"] = Base64(authorityPem) }),
+        ["users"] = Named(user, "user",
+            new() { ["client-certificate-data"] = Base64(client.CertificatePem), ["client-key-data"] = Base64(client.PrivateKeyPem) }),
+        ["contexts"] = Named("mk", "context", new() { ["cluster"] = "mk", ["user"] = user }),
+        ["current-context"] = "mk",
+    };
+
+    private static JsonArray Named(string name, string member, JsonObject value) => [new JsonObject { ["name"] = name, [member] = value }];
+
+    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+}

@@ -1,0 +1,72 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.Testing.Host.Api;
+
+/// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON. Throw a <see cref="StatusException"/> to refuse.</summary>
+/// <param name="rest">What follows the route in the path: <c>7</c> in <c>/testing/faults/7</c>, or empty.</param>
+internal delegate Task<object> TestingHandler(Exchange exchange, string rest);
+
+/// <summary>What the host adds to the API server of one cluster: routes below <c>/testing/</c>, and stages in the way of every request.
+/// The routes are authorized like other paths that are not resources, so by default only administrators can use them.</summary>
+internal sealed class TestingApi(ServerParts server)
+{
+    private const string Prefix = "/testing/";
+    private const string PathStage = "health, discovery and other paths";
+
+    private readonly Dictionary<(string Method, string Route), TestingHandler> _routes = [];
+    private readonly List<(string Before, Stage Stage)> _stages = [];
+
+    public ServerParts Server => server;
+
+    /// <param name="route">The first segment after <c>/testing/</c>.</param>
+    public void Map(string method, string route, TestingHandler handler) => _routes.Add((method, route), handler);
+
+    /// <summary>Adds a stage before one of <see cref="RequestStages"/>, and after those that were added there earlier.</summary>
+    public void InsertBefore(string stageName, Stage stage) => _stages.Add((stageName, stage));
+
+    /// <summary>The stages of the server with those that were added.</summary>
+    public IReadOnlyList<Stage> Extend(IReadOnlyList<Stage> stages)
+    {
+        (string Before, Stage Stage)[] added = [(PathStage, new Stage("routes for tests", AnswerAsync)), .. _stages];
+        if (added.Select(a => a.Before).Except(stages.Select(s => s.Name), StringComparer.Ordinal).FirstOrDefault() is { } unknown)
+            throw new InvalidOperationException($"the API server has no stage \"{unknown}\"");
+        return [.. stages.SelectMany(stage => added.Where(a => a.Before == stage.Name).Select(a => a.Stage).Append(stage))];
+    }
+
+    /// <exception cref="StatusException">400, if the body is not a <typeparamref name="T"/> or has a member that it lacks.</exception>
+    public static async Task<T> ReadAsync<T>(HttpContext http)
+        where T : class
+    {
+        try
+        {
+            return await JsonSerializer.DeserializeAsync<T>(http.Request.Body, TestingJson.Options, http.RequestAborted)
+                ?? throw ApiErrors.BadRequest("the body must be a JSON object");
+        }
+        catch (JsonException e)
+        {
+            throw ApiErrors.BadRequest(TestingJson.Explain(e), e);
+        }
+    }
+
+    private Task AnswerAsync(Exchange exchange, Handler next) =>
+        exchange.Http.Request.Path.Value is { } path && path.StartsWith(Prefix, StringComparison.Ordinal)
+            ? HandleAsync(exchange, path[Prefix.Length..].Split('/', 2))
+            : next(exchange);
+
+    private async Task HandleAsync(Exchange exchange, string[] segments)
+    {
+        var http = exchange.Http;
+        var attributes = RequestAttributes.OfPath(http.Request, exchange.User);
+        var decision = await server.Services.GetRequiredService<IAuthorizer>().AuthorizeAsync(attributes, http.RequestAborted);
+        if (!decision.IsAllowed) throw Refusals.Forbidden(attributes, decision.Reason);
+        if (!_routes.TryGetValue((http.Request.Method, segments[0]), out var handler))
+            throw _routes.Keys.Any(key => key.Route == segments[0]) ? ApiErrors.MethodNotAllowed() : ApiErrors.PathNotFound();
+        await TestingJson.WriteAsync(http, await handler(exchange, segments.ElementAtOrDefault(1) ?? ""));
+    }
+}

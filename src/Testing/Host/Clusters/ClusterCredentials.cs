@@ -1,0 +1,25 @@
+using System.Security.Cryptography;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Testing.Host.Clusters;
+
+/// <summary>The certificates, keys and kubeconfigs of a cluster, in the files that <c>mk up</c> uses.</summary>
+internal static class ClusterCredentials
+{
+    /// <summary>Keeps the files that exist.</summary>
+    public static void Ensure(ClusterPaths paths, string server)
+    {
+        paths.CreateFolders();
+        if (!File.Exists(paths.PkiFile("sa.key")))
+        {
+            // Generating an RSA key would take as long as the rest of the start.
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            PemFiles.WritePublic(paths.PkiFile("sa.pub"), key.ExportSubjectPublicKeyInfoPem() + "\n");
+            PemFiles.WritePrivate(paths.PkiFile("sa.key"), key.ExportPkcs8PrivateKeyPem() + "\n");
+        }
+
+        new ClusterPki(paths, TimeProvider.System).Ensure(new PkiPlan { ServerUrl = server, ApiServerNames = [], StoreNames = [], Nodes = [] });
+    }
+}

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Testing.Host.Api;
+
+namespace MiniKube.Testing.Host.Clusters;
+
+/// <summary>What the host adds to every cluster's API server, one line for each part.</summary>
+/// <param name="Paths">Has the certificate authority and the kubeconfigs.</param>
+/// <param name="Admin">The administrator's client.</param>
+internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILoggerFactory Logs)
+{
+    public Embedding Embedding(Action started) => new()
+    {
+        Started = started,
+        Stages = (stages, server) =>
+        {
+            var api = new TestingApi(server);
+            AddTo(api);
+            return api.Extend(stages);
+        },
+    };
+
+    private void AddTo(TestingApi api)
+    {
+        KubeconfigRoute.AddTo(api, Paths, Admin);
+    }
+}

@@ -1,0 +1,21 @@
+namespace MiniKube.Testing.Host.Clusters;
+
+/// <summary>What a cluster consists of. This is also the body of <c>POST /clusters</c>.</summary>
+internal sealed record ClusterSettings
+{
+    /// <summary>The number of simulated nodes.</summary>
+    public int Nodes { get; init; } = 1;
+
+    /// <summary>As <c>--controllers</c> of the controller manager. If the list is empty, no controller manager runs.</summary>
+    public IReadOnlyList<string> Controllers { get; init; } = ["*"];
+
+    /// <summary>Whether the scheduler runs.</summary>
+    public bool Scheduler { get; init; } = true;
+
+    /// <summary>Flags that are added to those of the plan, or replace them. So are the next two.</summary>
+    public IReadOnlyList<string> ApiServerFlags { get; init; } = [];
+
+    public IReadOnlyList<string> SchedulerFlags { get; init; } = [];
+
+    public IReadOnlyList<string> ControllerManagerFlags { get; init; } = [];
+}

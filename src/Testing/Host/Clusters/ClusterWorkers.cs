@@ -1,0 +1,47 @@
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.ControlPlane.Scheduler;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.Testing.Host.Clusters;
+
+/// <summary>The components of a cluster that are clients of its API server: the scheduler, the controllers and the simulated nodes.
+/// </summary>
+internal sealed class ClusterWorkers
+{
+    private readonly ClusterParts _parts;
+    private readonly SchedulerOptions? _scheduler;
+    private readonly ControllerManagerOptions? _controllers;
+
+    /// <exception cref="FlagException">The settings are not valid.</exception>
+    public ClusterWorkers(ClusterSettings settings, ClusterFlags flags, ClusterParts parts)
+    {
+        _parts = parts;
+        _scheduler = settings.Scheduler ? flags.Scheduler() : null;
+        _controllers = settings.Controllers.Count > 0 ? flags.ControllerManager() : null;
+        if (_controllers?.Validate() is { } problem) throw new FlagException(problem);
+    }
+
+    public void AddTo(IServiceCollection services)
+    {
+        if (_controllers is not null) services.AddControllerManager(_controllers);
+        if (_scheduler is not null) services.AddScheduler(_scheduler);
+    }
+
+    /// <summary>Completes when a pod can be created in the default namespace, and the nodes are ready for it.</summary>
+    public async Task ReadyAsync(CancellationToken cancellationToken)
+    {
+        if (IsEnabled("serviceaccount-controller")) await DefaultAccountAsync(cancellationToken);
+    }
+
+    private bool IsEnabled(string controller) => _controllers?.Process.IsEnabled(controller) == true;
+
+    private async Task DefaultAccountAsync(CancellationToken cancellationToken)
+    {
+        var named = new ListOptions { FieldSelector = "metadata.name=default" };
+        while (!await _parts.Admin.Resource<ServiceAccount>().WatchAsync("default", named, cancellationToken).AnyAsync(cancellationToken))
+            cancellationToken.ThrowIfCancellationRequested();
+    }
+}

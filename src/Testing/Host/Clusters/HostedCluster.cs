@@ -1,0 +1,98 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.Store;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.Testing.Host.Clusters;
+
+/// <summary>One cluster in this process: a store, an API server, and its <see cref="ClusterWorkers"/>. They talk over loopback, as they do
+/// between processes. Disposing it stops them, and keeps the files.</summary>
+internal sealed class HostedCluster : IAsyncDisposable
+{
+    private static readonly TimeSpan PortInterval = TimeSpan.FromMilliseconds(5);
+
+    private readonly RunningComponents _components;
+
+    private HostedCluster(ClusterPaths paths, ILoggerFactory logs)
+    {
+        Paths = paths;
+        Admin = KubeClient.FromKubeConfig(paths.AdminKubeconfig, new KubeClientOptions { UserAgent = "mk-testing-host" });
+        _components = new RunningComponents(logs);
+    }
+
+    public ClusterPaths Paths { get; }
+
+    public KubeClient Admin { get; }
+
+    /// <summary>Completes when a component has failed. <see cref="StopAsync"/> then throws the reason.</summary>
+    public Task Ended => _components.Ended;
+
+    /// <summary>Returns when pods can be created and the nodes are ready. A folder that has been used keeps its data and credentials, and
+    /// needs the same port for the API.</summary>
+    /// <exception cref="FlagException">The settings are not valid.</exception>
+    public static async Task<HostedCluster> StartAsync(ClusterSettings settings, ClusterPaths paths, ClusterPorts ports,
+        ILoggerFactory logs, CancellationToken cancellationToken)
+    {
+        ClusterCredentials.Ensure(paths, ports.Server);
+        var cluster = new HostedCluster(paths, logs);
+        try
+        {
+            await cluster.StartComponentsAsync(settings, ports, logs, cancellationToken);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Throws if a component has failed.</summary>
+    public Task StopAsync() => _components.StopAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        await Admin.DisposeAsync();
+        await _components.DisposeAsync();
+    }
+
+    /// <summary>Each step waits for the one below it, because a client that is refused would wait before it tries again.</summary>
+    private async Task StartComponentsAsync(ClusterSettings settings, ClusterPorts ports, ILoggerFactory logs,
+        CancellationToken cancellationToken)
+    {
+        var flags = new ClusterFlags(settings, Paths, ports);
+        var parts = new ClusterParts(Paths, Admin, logs);
+        var (store, apiServer, workers) = (flags.Store(), flags.ApiServer(), new ClusterWorkers(settings, flags, parts));
+
+        await _components.StartAsync(services => services.AddStore(store));
+        await _components.UntilAsync(stop => ListensAsync(ports.Store, stop), cancellationToken);
+
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _components.StartAsync(services => services.AddApiServer(apiServer, parts.Embedding(started.SetResult)));
+        await _components.UntilAsync(started.Task.WaitAsync, cancellationToken);
+
+        await _components.StartAsync(workers.AddTo);
+        await _components.UntilAsync(workers.ReadyAsync, cancellationToken);
+    }
+
+    private static async Task ListensAsync(int port, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            try
+            {
+                await socket.ConnectAsync(IPAddress.Loopback, port, cancellationToken);
+                return;
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(PortInterval, cancellationToken);
+            }
+        }
+    }
+}
