@@ -1,0 +1,122 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using MiniKube.Testing.Faults;
+
+namespace MiniKube.Testing;
+
+/// <summary>Something that goes wrong for one client of a cluster. A fault is an immutable description: each method returns a new one,
+/// and <c>TestCluster.InjectAsync</c> puts it into effect. Its text is the arguments of <c>mk fault add</c>.</summary>
+/// <example><c>await using var fault = await cluster.InjectAsync(user, Fault.Conflict().On("deployments").Times(2));</c></example>
+public sealed class Fault : IEquatable<Fault>
+{
+    private readonly ImmutableDictionary<string, string> _flags;
+
+    private Fault(string kind, ImmutableDictionary<string, string>? flags = null) =>
+        (Kind, _flags) = (kind, flags ?? ImmutableDictionary<string, string>.Empty);
+
+    /// <summary>The first word of the text, such as <c>lag</c> or <c>crash</c>.</summary>
+    public string Kind { get; }
+
+    /// <summary>The client's watches get their events late, but all of them and in order.</summary>
+    /// <param name="delay">How late. By default, events are withheld until the fault is released.</param>
+    public static Fault LagWatches(TimeSpan? delay = null) => new Fault("lag").With("delay", FaultText.Of(delay));
+
+    /// <summary>The client's watches end, and it lists an older state. It catches up when the fault is released.</summary>
+    /// <param name="resourceVersion">That of the older state. The default is the state when the fault is injected, which is useful with
+    /// <see cref="AtWrite"/>.</param>
+    public static Fault RewindWatches(string? resourceVersion = null) => new Fault("rewind").With("revision", resourceVersion);
+
+    /// <summary>The client's watches get no events. When the fault is released they end with 410 Gone, so the client must list again,
+    /// and never sees an object that came and went in the meantime.</summary>
+    public static Fault ExpireWatches() => new("expire");
+
+    /// <summary>The client's watches stay open, even beyond their timeout, but get neither events nor bookmarks. They are closed when
+    /// the fault is released.</summary>
+    public static Fault SilenceWatches() => new("silence");
+
+    /// <summary>A write is applied, and the request is reset instead of answered.</summary>
+    public static Fault LoseResponse() => new("lose-response");
+
+    /// <summary>An update, patch or delete that is conditional on a resourceVersion is refused with 409 Conflict.</summary>
+    public static Fault Conflict() => new("conflict");
+
+    /// <summary>Requests are refused with 429 Too Many Requests.</summary>
+    /// <param name="retryAfter">The Retry-After header, in whole seconds. The default is one second.</param>
+    public static Fault Throttle(TimeSpan? retryAfter = null) => new Fault("throttle").With("retry-after", FaultText.Of(retryAfter));
+
+    /// <summary>Requests are refused with 503 Service Unavailable.</summary>
+    public static Fault Unavailable() => new("unavailable");
+
+    /// <summary>A write is applied but not answered. From then on nothing of the client gets through, until the fault is released.
+    /// </summary>
+    /// <param name="write">Which of the client's writes, counted from 1 since the fault was injected. <see cref="On"/> and
+    /// <see cref="ForVerbs"/> select the writes that count.</param>
+    public static Fault CrashAfterWrite(int write = 1) => new Fault("crash").AtWrite(write);
+
+    /// <summary>Reads what <see cref="ToString"/> returns. The cluster checks the values when the fault is injected.</summary>
+    /// <exception cref="FormatException">The kind or a flag is unknown, or a flag has no valid value.</exception>
+    public static Fault Parse(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        var (kind, flags) = FaultText.Parse(text);
+        return new Fault(kind, flags);
+    }
+
+    /// <summary>Limits the fault to a resource, and optionally to one object or namespace.</summary>
+    /// <param name="resource">As kubectl names it: <c>pods</c>, <c>deploy</c>, <c>widgets.example.com</c>. Without a subresource, such as
+    /// <c>pods/status</c>, all are included; <c>pods/</c> is the resource alone. Null for all resources.</param>
+    /// <param name="name">Null for all objects. A final <c>*</c> stands for any text.</param>
+    /// <param name="namespace">Null for all namespaces.</param>
+    public Fault On(string? resource, string? name = null, string? @namespace = null) =>
+        With("resource", resource).With("name", name).With("namespace", @namespace);
+
+    /// <summary>Limits the fault to some of get, list, watch, create, update, patch, delete and deletecollection.</summary>
+    public Fault ForVerbs(params string[] verbs) => With("verbs", string.Join(',', verbs));
+
+    /// <summary>Limits the fault to requests whose User-Agent header contains a text, for clients that share a user.</summary>
+    public Fault ForUserAgent(string text) => With("user-agent", text);
+
+    /// <summary>Limits how many requests or watches the fault affects. By default there is no limit, except that a fault of requests with
+    /// <see cref="AtWrite"/> affects one.</summary>
+    public Fault Times(int count) => With("times", Positive(count, nameof(count)));
+
+    /// <summary>Releases the fault when this time has passed since it started.</summary>
+    public Fault Lasting(TimeSpan duration) => With("duration", FaultText.Of(duration));
+
+    /// <summary>Starts the fault at one of the client's writes, which is the first to be affected. Writes count if they succeed. Those to
+    /// Leases and Events count only if the resource is named.</summary>
+    /// <param name="write">Counted from 1 since the fault was injected. If the other arguments are null, a fault of watches counts all
+    /// writes, and a fault of requests those that it selects.</param>
+    /// <param name="verb">Counts only writes with this verb.</param>
+    /// <param name="resource">Counts only writes to this resource, named as in <see cref="On"/>.</param>
+    /// <param name="name">Counts only writes to this object. A final <c>*</c> stands for any text.</param>
+    /// <param name="namespace">Counts only writes in this namespace.</param>
+    public Fault AtWrite(int write, string? verb = null, string? resource = null, string? name = null, string? @namespace = null) =>
+        With("at-write", Positive(write, nameof(write))).With("at-verb", verb).With("at-resource", resource).With("at-name", name)
+            .With("at-namespace", @namespace);
+
+    /// <summary>The arguments of <c>mk fault add</c> without the user, such as <c>crash --resource=secrets --at-write=2</c>.</summary>
+    public override string ToString() => FaultText.Format(Kind, _flags);
+
+    /// <summary>Faults are equal if their texts are.</summary>
+    public bool Equals(Fault? other) => ToString() == other?.ToString();
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => Equals(obj as Fault);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => StringComparer.Ordinal.GetHashCode(ToString());
+
+    /// <summary>The body of <c>POST /testing/faults</c>.</summary>
+    internal JsonObject ToJson(string user) => FaultText.ToJson(Kind, user, _flags);
+
+    private static string Positive(int number, string parameter)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(number, parameter);
+        return number.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private Fault With(string flag, string? value) =>
+        new(Kind, string.IsNullOrEmpty(value) ? _flags.Remove(flag) : _flags.SetItem(flag, value));
+}
