@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Journal;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -24,6 +25,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
 
     private void AddTo(TestingApi api)
     {
+        JournalRoutes.AddTo(api);
         KubeconfigRoute.AddTo(api, Paths, Admin);
     }
 }

@@ -1,0 +1,107 @@
+namespace MiniKube.Testing.Host.Journal;
+
+/// <summary>One write request, whether it succeeded or not. It has nothing of the object's content.</summary>
+/// <param name="Resource">As in <c>configmaps</c> or <c>deployments.apps</c>.</param>
+/// <param name="Name">Empty for a collection, and for a creation that was refused before its body was read.</param>
+internal sealed record JournalEntry(string User, string UserAgent, string Verb, string Resource, string Subresource, string Namespace,
+    string Name)
+{
+    /// <summary>Rises by one with each write, in the order in which they ended.</summary>
+    public long Sequence { get; init; }
+
+    public DateTimeOffset Time { get; init; }
+
+    public int Code { get; init; }
+
+    /// <summary>The reason of a refusal, such as <c>Conflict</c>. Its message is not kept, because it can quote the object.</summary>
+    public string? Reason { get; init; }
+
+    public bool Changed { get; init; }
+
+    /// <summary>The resource version of the change. For a deletion it can be a little later. Heartbeats have none.</summary>
+    public long? Revision { get; init; }
+
+    /// <summary>Whether the server made the name from <c>generateName</c>.</summary>
+    public bool GeneratedName { get; init; }
+
+    /// <summary>Whether writes like this one go on in a cluster that is at rest.</summary>
+    public bool Heartbeat =>
+        Resource is "leases.coordination.k8s.io" or "events" or "events.events.k8s.io" || (Resource, Subresource) is ("nodes", "status");
+}
+
+/// <summary>How one user has listed and watched one resource.</summary>
+internal sealed record ResourceReads(string User, string Resource)
+{
+    public long Lists { get; init; }
+
+    public long Watches { get; init; }
+
+    public int OpenWatches { get; init; }
+
+    /// <summary>Whether it has asked for <c>resourceVersion=0</c>, which Kubernetes may answer with an old state.</summary>
+    public bool AcceptsStale { get; init; }
+}
+
+/// <summary>The latest writes of a cluster, and what its users list and watch. Thread-safe.</summary>
+internal sealed class RequestJournal(TimeProvider time)
+{
+    public const int MaxWrites = 10_000;
+
+    /// <summary>Heartbeats are kept apart, so that those of many nodes do not displace the other writes.</summary>
+    public const int MaxHeartbeats = 2000;
+
+    private const int MaxReaders = 10_000;
+
+    private readonly Lock _gate = new();
+    private readonly Queue<JournalEntry> _writes = new();
+    private readonly Queue<JournalEntry> _heartbeats = new();
+    private readonly HashSet<long> _revisions = [];
+    private readonly Dictionary<(string User, string Resource), ResourceReads> _reads = [];
+    private long _sequence;
+    private int _inFlight;
+
+    /// <summary>The sequence number of the newest write.</summary>
+    public long Sequence => Interlocked.Read(ref _sequence);
+
+    /// <summary>The number of requests that are being handled, apart from heartbeats, watches and other streams.</summary>
+    public int InFlight => Volatile.Read(ref _inFlight);
+
+    public void CountInFlight(int change) => Interlocked.Add(ref _inFlight, change);
+
+    /// <summary>Gives the entry its number and time. A revision belongs to the first write that reports it; a later one has changed
+    /// nothing.</summary>
+    public void Add(JournalEntry entry)
+    {
+        lock (_gate)
+        {
+            if (entry.Revision is { } revision && !_revisions.Add(revision) && entry.Verb is "update" or "patch")
+                entry = entry with { Changed = false, Revision = null };
+            var (queue, max) = entry.Heartbeat ? (_heartbeats, MaxHeartbeats) : (_writes, MaxWrites);
+            if (queue.Count == max && queue.Dequeue().Revision is { } dropped) _revisions.Remove(dropped);
+            queue.Enqueue(entry with { Sequence = Interlocked.Increment(ref _sequence), Time = time.GetUtcNow() });
+        }
+    }
+
+    /// <summary>The writes after a sequence number, oldest first.</summary>
+    public List<JournalEntry> Writes(long after = 0)
+    {
+        lock (_gate) return after >= _sequence ? [] : [.. _writes.Concat(_heartbeats).Where(w => w.Sequence > after).OrderBy(w => w.Sequence)];
+    }
+
+    /// <summary>When the table is full, the rows without an open watch are dropped.</summary>
+    public void ChangeReads(string user, string resource, Func<ResourceReads, ResourceReads> change)
+    {
+        lock (_gate)
+        {
+            if (!_reads.TryGetValue((user, resource), out var reads) && _reads.Count >= MaxReaders)
+                foreach (var (key, _) in _reads.Where(row => row.Value.OpenWatches == 0)) _reads.Remove(key);
+            _reads[(user, resource)] = change(reads ?? new(user, resource));
+        }
+    }
+
+    /// <param name="user">Null for all.</param>
+    public List<ResourceReads> Reads(string? user)
+    {
+        lock (_gate) return [.. _reads.Values.Where(reads => user is null || reads.User == user)];
+    }
+}
