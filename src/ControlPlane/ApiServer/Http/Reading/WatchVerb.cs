@@ -50,7 +50,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         {
             if (query is { Revision: > 0 and var since, SendInitialEvents: not true })
                 await caches.BackfillAsync(cache, since, stop.Token);
-            using CacheWatcher watcher = await BeginAsync(request, query, filter, output, stop.Token);
+            using IWatchQueue watcher = await BeginAsync(request, query, filter, output, stop.Token);
             request.Admitted?.Dispose();
             using IDisposable? tracked = readers?.Track(request, () => watcher.HeldBytes);
             await PumpAsync(request, watcher, output, query, cache, stop.Token);
@@ -76,11 +76,13 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 
     /// <summary>Starts a watch and sends its first events. They refer to all objects of that moment, so they must not be a variable of
     /// the method that runs for as long as the watch.</summary>
-    private async Task<CacheWatcher> BeginAsync(ApiRequest request, ListQuery query, ObjectFilter filter, WatchStream output,
+    private async Task<IWatchQueue> BeginAsync(ApiRequest request, ListQuery query, ObjectFilter filter, WatchStream output,
         CancellationToken stop)
     {
         KindCache cache = caches.For(request.Resource);
-        CacheWatcher watcher = Start(cache, filter, query, query.Revision, out IReadOnlyList<WatchItem> first, out long listed);
+        var (watcher, first, listed) = request.Context.Features.Get<IWatchSource>() is { } source
+            ? await source.StartAsync(cache, filter, query, stop)
+            : Start(cache, filter, query);
         try
         {
             long bytes = first.Sum(CacheWatcher.SizeOf);
@@ -103,24 +105,19 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
     }
 
     /// <summary>Starts a watch and returns its first events: the changes since the given revision, or all current objects.</summary>
-    /// <param name="listed">The revision of the current objects; 0 if they are not sent.</param>
-    private static CacheWatcher Start(KindCache cache, ObjectFilter filter, ListQuery query, long? since,
-        out IReadOnlyList<WatchItem> first, out long listed)
+    internal static StartedWatch Start(KindCache cache, ObjectFilter filter, ListQuery query)
     {
-        bool listFirst = query.ListsFirst;
-        first = [];
-        listed = 0;
-        if (!listFirst && since is > 0)
-            return cache.Watch(since.Value, filter, query.AllowWatchBookmarks, out first);
+        if (query is { ListsFirst: false, Revision: > 0 and var since })
+            return new(cache.Watch(since, filter, query.AllowWatchBookmarks, out IReadOnlyList<WatchItem> missed), missed, 0);
         CacheWatcher watcher = cache.WatchFromNow(filter, query.AllowWatchBookmarks, out ObjectSnapshot snapshot);
-        if (!listFirst)
-            return watcher;
-        first = [.. filter.Select(filter.CandidatesIn(snapshot)).Select(o => new WatchItem(WatchItemType.Added, o, o.ResourceVersion))];
-        listed = snapshot.Revision;
-        return watcher;
+        return query.ListsFirst ? new(watcher, Additions(filter, filter.CandidatesIn(snapshot)), snapshot.Revision) : new(watcher, [], 0);
     }
 
-    private async Task PumpAsync(ApiRequest request, CacheWatcher watcher, WatchStream output, ListQuery query, KindCache cache,
+    /// <summary>An event for each object that the filter selects.</summary>
+    internal static WatchItem[] Additions(ObjectFilter filter, SortedObjects objects) =>
+        [.. filter.Select(objects).Select(o => new WatchItem(WatchItemType.Added, o, o.ResourceVersion))];
+
+    private async Task PumpAsync(ApiRequest request, IWatchQueue watcher, WatchStream output, ListQuery query, KindCache cache,
         CancellationToken stop)
     {
         string connection = output.Connection;
