@@ -8,6 +8,9 @@ public sealed class ReferenceTests
 {
     private const string Prefix = "MiniKube.Machinery.";
 
+    /// <summary>Whoever may know <c>Limits</c> may know this too.</summary>
+    private const string Portability = Prefix + "Portability";
+
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
         ["MiniKube.Machinery.Raft"] = [],
@@ -15,6 +18,7 @@ public sealed class ReferenceTests
         ["MiniKube.Machinery.Grpc"] = [],
         ["MiniKube.Machinery.Histories"] = [],
         ["MiniKube.Machinery.Limits"] = [],
+        [Portability] = [],
         ["MiniKube.Machinery.Hosting"] = ["Limits"],
         ["MiniKube.Machinery.Protos"] = [],
         ["MiniKube.Machinery.Client"] = ["Api", "Limits"],
@@ -57,6 +61,7 @@ public sealed class ReferenceTests
         Assert.True(Allowed.TryGetValue(assembly, out var allowed), $"{assembly} is not in the table");
         var offending = References(file)
             .Where(r => Allowed.ContainsKey(r) && !allowed!.Contains(r.Replace(Prefix, "", StringComparison.Ordinal)))
+            .Where(r => r != Portability || !allowed!.Contains("Limits"))
             .Select(r => $"{assembly} -> {r}");
         Assert.Empty(offending);
     }

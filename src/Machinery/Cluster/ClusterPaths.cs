@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Cluster;
 
@@ -8,7 +9,7 @@ public sealed record ClusterPaths(string Root)
     public const string DefaultRoot = "/var/lib/mk";
 
     /// <summary>The folder with all executables; by default this program's own.</summary>
-    public string Binaries { get; init; } = AppContext.BaseDirectory.TrimEnd('/');
+    public string Binaries { get; init; } = AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar);
 
     public string SpecFile => Path.Combine(Root, "cluster.json");
 
@@ -73,8 +74,7 @@ public sealed record ClusterPaths(string Root)
     public void CreateFolders()
     {
         foreach (var folder in new[] { Root, Pki, Path.Combine(Pki, "etcd"), Conf, Logs, Run, Images }) Directory.CreateDirectory(folder);
-        foreach (var folder in new[] { Pki, Conf, Logs, Run })
-            File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        foreach (var folder in new[] { Pki, Conf, Logs, Run }) FileModes.Set(folder, FileModes.PrivateFolder);
     }
 
     /// <summary>Deletes the state folder: data, certificates and logs. A folder that is a mount point is only emptied.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting;
 
@@ -49,7 +50,7 @@ public static partial class MemoryTrim
     {
         try
         {
-            _ = Trim(0);
+            if (Platform.UsesLinuxCalls) _ = Trim(0);
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.ApiServer.Audit;
 
@@ -58,8 +59,7 @@ public sealed class AuditFile : IAuditSink, IDisposable
             Mode = FileMode.OpenOrCreate,
             Access = FileAccess.Write,
             BufferSize = 0,
-            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        });
+        }.WithMode(FileModes.PrivateFile));
     }
 
     private void Append(byte[] line)

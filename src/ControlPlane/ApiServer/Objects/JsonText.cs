@@ -13,6 +13,7 @@ public static class JsonText
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Indented = true,
+        NewLine = "\n",
         IndentSize = 2,
     };
 }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Client.Rest;
 
@@ -107,7 +108,7 @@ internal sealed class TransportSecurity
             try
             {
                 var key = _config.ClientKey ?? throw new KubeConfigException("a client certificate requires a client key");
-                _certificate = X509Certificate2.CreateFromPem(_config.ClientCertificate.Read(), key.Read());
+                _certificate = HandshakeKeys.For(X509Certificate2.CreateFromPem(_config.ClientCertificate.Read(), key.Read()));
                 _certificateWritten = written;
             }
             catch (Exception e) when (_certificate is null && e is CryptographicException or ArgumentException)

@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Files;
 
 /// <summary>System calls that make file contents and names durable. The base library cannot sync a folder, and ignores
-/// errors when it syncs a file.</summary>
+/// errors when it syncs a file. Without the calls of Linux, it syncs files nevertheless, and folders are not synced.</summary>
 public static partial class DurableFiles
 {
     private const int ReadOnly = 0;
@@ -14,7 +15,8 @@ public static partial class DurableFiles
     /// <exception cref="IOException">The disk failed.</exception>
     public static void SyncData(SafeFileHandle file)
     {
-        if (FDataSync(file) != 0) throw Failure("fdatasync");
+        if (!Platform.UsesLinuxCalls) RandomAccess.FlushToDisk(file);
+        else if (FDataSync(file) != 0) throw Failure("fdatasync");
     }
 
     /// <summary>Writes a stream's buffer, and makes the file's contents durable.</summary>
@@ -28,6 +30,7 @@ public static partial class DurableFiles
     /// <summary>Makes the names in a folder durable (fsync).</summary>
     public static void SyncFolder(string folder)
     {
+        if (!Platform.UsesLinuxCalls) return;
         int descriptor = Open(folder, ReadOnly | FolderCalls.FoldersOnly | CloseOnExec);
         if (descriptor < 0) throw Failure($"open {folder}");
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);

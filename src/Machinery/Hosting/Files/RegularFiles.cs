@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Files;
 
@@ -18,12 +19,13 @@ public static class RegularFiles
     {
         try
         {
+            if (!Platform.UsesLinuxCalls) return OpenTrusted(path);
             using var folder = FolderCalls.OpenPath(Path.GetDirectoryName(Path.GetFullPath(path))!);
             using var file = FolderCalls.OpenPath(folder, Encoding.UTF8.GetBytes(Path.GetFileName(path)));
             return file is null || (FolderCalls.Describe(file).Mode & TypeMask) != Regular ? null
                 : FolderCalls.OpenWithoutWaiting($"/proc/self/fd/{file.DangerousGetHandle()}", FileAccess.Read);
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return null;
         }
@@ -45,7 +47,7 @@ public static class RegularFiles
         var temporary = $"{path}.{Guid.NewGuid():N}.tmp";
         try
         {
-            var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode };
+            var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write }.WithMode(mode);
             using (var file = new StreamWriter(temporary, options)) file.Write(text);
             File.Move(temporary, path, overwrite: true);
         }
@@ -54,4 +56,9 @@ public static class RegularFiles
             File.Delete(temporary);
         }
     }
+
+    /// <summary>The portable fallback, which does not detect a named pipe. Untrusted programs run only on Linux nodes.</summary>
+    private static FileStream? OpenTrusted(string path) => new FileInfo(path) is { Exists: true, LinkTarget: null }
+        ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete)
+        : null;
 }

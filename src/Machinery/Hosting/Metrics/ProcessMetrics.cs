@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Metrics;
 
@@ -11,11 +12,8 @@ internal static class ProcessMetrics
         metrics.Observe("process_cpu_seconds_total", "Processor time used, in seconds.", () => Environment.CpuUsage.TotalTime.TotalSeconds);
         metrics.Observe("process_resident_memory_bytes", "Resident memory in bytes.", () => Environment.WorkingSet);
         metrics.Observe("process_start_time_seconds", "Start of the process, in seconds since 1970.", StartTime);
-        metrics.Observe("process_open_fds", "Open file descriptors.", OpenFiles);
-        metrics.Observe("process_max_fds", "Most file descriptors there may be.", () => Limit("Max open files"));
         metrics.Observe("process_virtual_memory_bytes", "Virtual memory in bytes.", VirtualMemory);
-        metrics.Observe("process_virtual_memory_max_bytes", "Most virtual memory there may be, in bytes.",
-            () => Limit("Max address space"));
+        if (Platform.UsesLinuxCalls) AddFromProc(metrics);
         metrics.Observe("dotnet_gc_heap_bytes", "Managed heap in bytes.", () => GC.GetTotalMemory(false));
         metrics.Observe("dotnet_gc_collections_total", "Garbage collections of any generation.", () => GC.CollectionCount(0));
         metrics.Observe("dotnet_gc_full_collections_total", "Garbage collections of the oldest generation.",
@@ -23,6 +21,14 @@ internal static class ProcessMetrics
         metrics.Observe("dotnet_gc_pause_seconds_total", "Time for which collections stopped the process, in seconds.",
             () => GC.GetTotalPauseDuration().TotalSeconds);
         metrics.Observe("dotnet_threadpool_threads", "Threads of the pool.", () => ThreadPool.ThreadCount);
+    }
+
+    private static void AddFromProc(MetricRegistry metrics)
+    {
+        metrics.Observe("process_open_fds", "Open file descriptors.", OpenFiles);
+        metrics.Observe("process_max_fds", "Most file descriptors there may be.", () => Limit("Max open files"));
+        metrics.Observe("process_virtual_memory_max_bytes", "Most virtual memory there may be, in bytes.",
+            () => Limit("Max address space"));
     }
 
     private static double StartTime()

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -62,7 +63,7 @@ public static class ClientTls
         Func<X509Certificate2>? certificate) => new()
         {
             RemoteCertificateValidationCallback = verify,
-            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate(),
+            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => HandshakeKeys.For(certificate()),
             AllowTlsResume = false,
 
             // Otherwise the platform requests any URL that a certificate names as its issuer, even before the validation callback.

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using MiniKube.Machinery.Limits;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -46,7 +47,7 @@ internal static unsafe partial class OpenSslHandshakes
     {
         try
         {
-            return OperatingSystem.IsLinux() ? NewIndex(ConnectionClass, 0, 0, &Begins, 0, 0) : -1;
+            return Platform.UsesLinuxCalls ? NewIndex(ConnectionClass, 0, 0, &Begins, 0, 0) : -1;
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
         {

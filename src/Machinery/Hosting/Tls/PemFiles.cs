@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -10,6 +11,9 @@ public static class PemFiles
 {
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Public = Private | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    [ThreadStatic]
+    private static bool _skipsSyncs;
 
     /// <summary>A certificate with its private key, ready for a handshake.</summary>
     /// <exception cref="CryptographicException">The files are not a certificate and its key.</exception>
@@ -59,10 +63,25 @@ public static class PemFiles
         WritePublic(publicPath, key.ExportSubjectPublicKeyInfoPem() + "\n");
     }
 
+    /// <summary>Runs an action whose writes on this thread are not synced, for files that are not needed after a crash.</summary>
+    public static void WithoutSyncing(Action write)
+    {
+        var skipped = _skipsSyncs;
+        _skipsSyncs = true;
+        try
+        {
+            write();
+        }
+        finally
+        {
+            _skipsSyncs = skipped;
+        }
+    }
+
     /// <summary>A file that root replaces keeps its owner, who could not read it otherwise.</summary>
     private static void KeepOwner(string path, FileStream replacement)
     {
-        using var old = Environment.IsPrivilegedProcess ? RegularFiles.OpenRead(path) : null;
+        using var old = Platform.UsesLinuxCalls && Environment.IsPrivilegedProcess ? RegularFiles.OpenRead(path) : null;
         if (old is not null && FolderCalls.Describe(old.SafeFileHandle).Owner is not 0 and var owner)
             FolderCalls.ChangeOwner(replacement.SafeFileHandle, owner);
     }
@@ -74,14 +93,14 @@ public static class PemFiles
         var temporary = $"{path}.{Environment.ProcessId}.tmp";
         File.Delete(temporary);
         using (var file = new FileStream(temporary,
-            new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode }))
+            new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write }.WithMode(mode)))
         {
             KeepOwner(path, file);
             file.Write(Encoding.UTF8.GetBytes(text));
-            DurableFiles.Flush(file);
+            if (!_skipsSyncs) DurableFiles.Flush(file);
         }
 
         File.Move(temporary, path, overwrite: true);
-        DurableFiles.SyncFolder(folder);
+        if (!_skipsSyncs) DurableFiles.SyncFolder(folder);
     }
 }

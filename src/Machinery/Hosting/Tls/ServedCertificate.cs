@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -20,7 +21,8 @@ internal sealed class ServedCertificate(Func<X509Certificate2> certificate)
             {
                 var now = certificate();
                 if (_context is not null && ReferenceEquals(now, _certificate)) return _context;
-                (_certificate, _context) = (now, SslStreamCertificateContext.Create(now, [.. Intermediates.Of(now)], offline: true));
+                _context = SslStreamCertificateContext.Create(HandshakeKeys.For(now), [.. Intermediates.Of(now)], offline: true);
+                _certificate = now;
                 return _context;
             }
         }

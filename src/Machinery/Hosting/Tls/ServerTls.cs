@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using MiniKube.Machinery.Limits;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -48,7 +49,9 @@ public static class ServerTls
         Func<X509Certificate2Collection>? trust, ClientCertificates clients)
     {
         OpenSslHandshakes.Configure();
-        https.SslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13;
+
+        // .NET cannot serve TLS 1.3 on macOS or on Windows 10.
+        https.SslProtocols = Platform.UsesLinuxCalls ? SslProtocols.Tls12 | SslProtocols.Tls13 : SslProtocols.Tls12;
         https.ServerCertificateSelector = (_, _) => certificate();
         https.CheckCertificateRevocation = false;
         var served = new ServedCertificate(certificate);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -30,7 +31,8 @@ internal static class ServerVerification
             if (!isIssued) return ChainProblem(certificate, sent, trust);
 
             // The platform's own check also accepts the common name, which authorities and name constraints often do not restrict.
-            return !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+            // On macOS it also reports a wrong name if a certificate breaks Apple's rules, for example by being valid for ten years.
+            return (!errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) || !Platform.UsesLinuxCalls)
                 && certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false)
                 ? null
                 : NameProblem(certificate, host);

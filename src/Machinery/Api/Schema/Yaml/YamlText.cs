@@ -13,7 +13,7 @@ public static partial class YamlText
         using var document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
         var text = new StringWriter();
         var emitter = new Emitter(text,
-            new EmitterSettings(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024));
+            new EmitterSettings(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024, newLine: "\n"));
         emitter.Emit(new StreamStart());
         emitter.Emit(new DocumentStart(null, null, isImplicit: true));
         Write(emitter, document.RootElement);
