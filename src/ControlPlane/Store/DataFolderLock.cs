@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store;
 
@@ -10,7 +11,7 @@ internal static class DataFolderLock
     /// <exception cref="ConfigurationException">Another process has the lock.</exception>
     public static IDisposable Take(string folder)
     {
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        FileModes.CreatePrivateFolder(folder);
         return FileLock.TryTake(Path.Combine(folder, "lock"))
             ?? throw new ConfigurationException($"data-dir \"{folder}\" is in use by another process");
     }

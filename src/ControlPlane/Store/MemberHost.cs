@@ -23,6 +23,8 @@ internal static class MemberHost
     private const int CompactionThresholdDivisor = 8;
     private const long MinCompactionThreshold = 48L << 20;
     private const long MaxCompactionThreshold = 256L << 20;
+    private const int UnsyncedSegmentBytes = 4 << 20;
+    private const long UnsyncedSnapshotBytes = 32L << 20;
     private static readonly TimeSpan StartupDelay = TimeSpan.FromSeconds(1);
 
     public static async Task RunAsync(StoreOptions options, ILoggerFactory logs, TimeProvider time, Action? afterReplay,
@@ -31,6 +33,7 @@ internal static class MemberHost
         _ = new StoreTls(options); // a wrong certificate must stop the start before a new cluster is written to the folder
         using var folder = DataFolderLock.Take(options.DataFolder);
         var log = logs.CreateLogger("Store");
+        if (options.UnsafeNoFsync) StoreLog.NoFsync(log, options.DataFolder);
         await RecoverCommands.PrepareAsync(options, log, cancellationToken);
         var identity = await StoreIdentity.ResolveAsync(options, cancellationToken);
         if (identity.HasData && options.InitialCluster.Length > 0) StoreLog.InitialClusterIgnored(log, options.DataFolder);
@@ -38,8 +41,9 @@ internal static class MemberHost
         var watches = new WatchHub();
         var values = Values(options, metrics);
         using var state = new StoreStateMachine(values, watches, new LeaseClock(time)) { Timings = new StateTimings(metrics, time) };
+        var settings = Settings(options, identity, logs, time, metrics);
         await using var consensus = await ConsensusHost.StartAsync(
-            Settings(options, identity, logs, time, metrics), state, Peers(options, logs, time, metrics), cancellationToken);
+            options.UnsafeNoFsync ? Unsynced(settings) : settings, state, Peers(options, logs, time, metrics), cancellationToken);
         if (options.ChecksAtStart)
             await new InitialCorruptCheck(consensus, consensus, state, time, log).RunAsync(cancellationToken);
         await using var server = new StoreServer(options, new StoreParts(consensus, state, watches, metrics), logs, time);
@@ -49,11 +53,12 @@ internal static class MemberHost
             .RunAsync("server", server.RunAsync, cancellationToken);
     }
 
-    private static FasterValueTier Values(StoreOptions options, MetricRegistry metrics)
+    private static IValueTier Values(StoreOptions options, MetricRegistry metrics)
     {
         var written = metrics.Histogram(
             "etcd_disk_backend_commit_duration_seconds", "The latency distributions of commit called by backend.",
             MaintenanceMetrics.Doubling(0.001, 14)).With();
+        if (options.UnsafeNoFsync) return new MemoryValueTier();
         return new FasterValueTier(
             Path.Combine(options.DataFolder, "member", "values"), CompactionThreshold(options),
             duration => written.Observe(duration.TotalSeconds));
@@ -64,7 +69,7 @@ internal static class MemberHost
     /// value files from the last run. Nothing can be released until the replay is complete, and right after it clients are waiting.
     /// </summary>
     private static async Task ReleaseReplayBuffersAsync(
-        IPeerComparison member, FasterValueTier values, TimeProvider time, Action? afterReplay, CancellationToken cancellationToken)
+        IPeerComparison member, IValueTier values, TimeProvider time, Action? afterReplay, CancellationToken cancellationToken)
     {
         if (!member.Replayed.IsCompleted)
         {
@@ -98,6 +103,14 @@ internal static class MemberHost
             Logs = logs,
             Metrics = metrics,
         };
+
+    /// <summary>A member that does not sync belongs to a test, so it also keeps its log small.</summary>
+    private static ConsensusOptions Unsynced(ConsensusOptions settings) => settings with
+    {
+        Storage = MemberStorage.In(settings.DataFolder, syncs: false),
+        Wal = settings.Wal with { SegmentBytes = UnsyncedSegmentBytes, FirstSegmentBytes = UnsyncedSegmentBytes },
+        SnapshotBytes = UnsyncedSnapshotBytes,
+    };
 
     private static GrpcPeers Peers(StoreOptions options, ILoggerFactory logs, TimeProvider time, MetricRegistry metrics)
     {

@@ -31,7 +31,6 @@ internal static class StoreFlags
         ["enable-pprof"] = (["false"], "use dotnet-trace and dotnet-counters"),
         ["auto-tls"] = (["false"], "use --cert-file and --key-file"),
         ["peer-auto-tls"] = (["false"], "use --peer-cert-file and --peer-key-file"),
-        ["unsafe-no-fsync"] = (["false"], "writes are never acknowledged before they are durable"),
         ["experimental-compact-hash-check-enabled"] = (["false"], "use --corrupt-check-time, which can compare any revision"),
         ["experimental-enable-lease-checkpoint"] = (["true", "false"], ""),
         ["experimental-enable-lease-checkpoint-persist"] = (["true", "false"], ""),

@@ -46,4 +46,7 @@ internal static partial class StoreLog
 
     [LoggerMessage(112, LogLevel.Warning, "The scheme of {Url} is HTTP, so client certificates are not checked there")]
     public static partial void UnprotectedUrl(ILogger log, string url);
+
+    [LoggerMessage(113, LogLevel.Warning, "--unsafe-no-fsync is set: a crash of the machine can lose or damage the data in {Folder}")]
+    public static partial void NoFsync(ILogger log, string folder);
 }

@@ -67,6 +67,9 @@ public sealed record StoreOptions
     [Flag("nospace-auto-disarm", "Clear the NOSPACE alarm when there is enough space again, without waiting for 'alarm disarm'.")]
     public bool NospaceAutoDisarm { get; init; }
 
+    [Flag("unsafe-no-fsync", "Disables fsync, unsafe, will cause data loss. Also keeps all values in memory, and reserves no disk space.")]
+    public bool UnsafeNoFsync { get; init; }
+
     [Flag("max-txn-ops", "Maximum number of operations permitted in a transaction.")]
     public int MaxTxnOps { get; init; } = 128;
 

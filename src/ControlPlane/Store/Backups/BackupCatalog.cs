@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Backups;
 
@@ -23,7 +24,7 @@ internal sealed partial class BackupCatalog
     public BackupCatalog(string folder)
     {
         _folder = Path.GetFullPath(folder);
-        Directory.CreateDirectory(_folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        FileModes.CreatePrivateFolder(_folder);
     }
 
     public string PathOf(string file) => Path.Combine(_folder, file);
@@ -146,8 +147,7 @@ internal sealed partial class BackupCatalog
         Access = FileAccess.Write,
         Options = FileOptions.Asynchronous,
         BufferSize = 128 << 10,
-        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-    });
+    }.WithMode(FileModes.PrivateFile));
 
     [GeneratedRegex(@"^store-\d{8}T\d{6}Z-r\d+\.db$")]
     private static partial Regex ScheduledName();

@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Wal;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 using SnapshotPoint = MiniKube.Machinery.Raft.Log.SnapshotPoint;
@@ -105,7 +106,7 @@ internal static class SnapshotRestore
         header.Members.AddRange(founders.Select(MemberRecords.ToRecord));
         var member = Path.Combine(folder, Unfinished);
         if (Directory.Exists(member)) Directory.Delete(member, recursive: true);
-        Directory.CreateDirectory(member, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        FileModes.CreatePrivateFolder(member);
         var view = snapshot.View;
         var head = new StateHead(
             view.Revision, view.CompactRevision, [.. snapshot.Alarms.Where(a => a.Alarm == Etcdserverpb.AlarmType.Corrupt)],

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Store.Snapshots;
 using MiniKube.ControlPlane.Store.Wal;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Consensus;
 
@@ -7,10 +8,12 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 internal sealed record MemberStorage(IWalDisk Log, ISnapshotFolder Snapshots)
 {
     /// <summary>Storage in a folder of the file system, created if it does not exist.</summary>
-    public static MemberStorage In(string dataFolder)
+    /// <param name="syncs">If false, nothing is synced, and a crash of the machine can damage the data.</param>
+    public static MemberStorage In(string dataFolder, bool syncs = true)
     {
         string member = Path.Combine(dataFolder, "member");
-        Directory.CreateDirectory(member, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        return new MemberStorage(new PosixWalDisk(Path.Combine(member, "wal")), new PosixSnapshotFolder(Path.Combine(member, "snap")));
+        FileModes.CreatePrivateFolder(member);
+        return new MemberStorage(
+            new PosixWalDisk(Path.Combine(member, "wal"), syncs), new PosixSnapshotFolder(Path.Combine(member, "snap"), syncs));
     }
 }

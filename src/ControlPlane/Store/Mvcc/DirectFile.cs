@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Mvcc;
 
@@ -21,7 +22,7 @@ internal sealed partial class DirectFile : IDisposable
         _direct = Flag != 0 && SetControl(_file, SetFlags, Flag) == 0;
     }
 
-    private static int Flag { get; } = !OperatingSystem.IsLinux() ? 0 : RuntimeInformation.ProcessArchitecture switch
+    private static int Flag { get; } = !Platform.UsesLinuxCalls ? 0 : RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => 0x4000,
         Architecture.Arm64 => 0x10000,

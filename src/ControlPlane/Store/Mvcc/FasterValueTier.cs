@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Mvcc;
 
@@ -36,7 +37,7 @@ internal sealed class FasterValueTier : IValueTier
         _folder = folder;
         _compactAt = compactAt;
         _written = written;
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        FileModes.CreatePrivateFolder(folder);
         var first = NextPath();
         ValueDevice.Adopt(Directory.EnumerateFiles(folder), first);
         _engine = new ValueEngine(first, _written);

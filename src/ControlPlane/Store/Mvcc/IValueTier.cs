@@ -26,6 +26,11 @@ internal interface IValueTier : IDisposable
     /// <summary>Returns the disk space of removed values, as far as there is any, while reads and writes continue. Any thread.</summary>
     Task FreeSpaceAsync() => Task.CompletedTask;
 
+    /// <summary>Deletes files found at the start that were not needed to restore the values.</summary>
+    void DeleteUnusedFiles()
+    {
+    }
+
     /// <summary>Starts again without values. A tier may go on returning the old ones until <see cref="ForgetCleared"/>.</summary>
     void Clear();
 

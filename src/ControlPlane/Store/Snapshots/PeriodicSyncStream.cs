@@ -6,7 +6,7 @@ namespace MiniKube.ControlPlane.Store.Snapshots;
 /// Writes to a file, which it owns, and syncs it every few megabytes. Otherwise the dirty pages of a large snapshot would be flushed all at
 /// once, and delay the log's syncs.
 /// </summary>
-internal sealed class PeriodicSyncStream(FileStream file) : DurableStream
+internal sealed class PeriodicSyncStream(FileStream file, bool syncs = true) : DurableStream
 {
     private const long Pace = 4 << 20;
     private long _unsynced;
@@ -15,7 +15,7 @@ internal sealed class PeriodicSyncStream(FileStream file) : DurableStream
     {
         _unsynced = 0;
         file.Flush();
-        DurableFiles.SyncData(file.SafeFileHandle);
+        if (syncs) DurableFiles.SyncData(file.SafeFileHandle);
     }
 
     public override void Flush() => file.Flush();

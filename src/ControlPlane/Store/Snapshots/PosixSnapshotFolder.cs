@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Snapshots;
 
@@ -7,14 +8,16 @@ internal sealed class PosixSnapshotFolder : ISnapshotFolder
 {
     private const int BufferBytes = 128 << 10;
     private readonly string _folder;
+    private readonly bool _syncs;
 
     /// <summary>Uses the folder, and creates it if it does not exist.</summary>
-    public PosixSnapshotFolder(string folder)
+    /// <param name="syncs">If false, nothing is synced.</param>
+    public PosixSnapshotFolder(string folder, bool syncs = true)
     {
-        _folder = folder;
+        (_folder, _syncs) = (folder, syncs);
         if (Directory.Exists(folder)) return;
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        DurableFiles.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(folder))!);
+        FileModes.CreatePrivateFolder(folder);
+        if (syncs) DurableFiles.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(folder))!);
     }
 
     public IReadOnlyList<string> List() => [.. Directory.EnumerateFiles(_folder).Select(f => Path.GetFileName(f))];
@@ -43,16 +46,15 @@ internal sealed class PosixSnapshotFolder : ISnapshotFolder
     {
         Mode = FileMode.CreateNew,
         Access = FileAccess.Write,
-        Share = FileShare.Read,
+        Share = FileShare.Read | FileShare.Delete,
         Options = FileOptions.Asynchronous,
         BufferSize = BufferBytes,
-        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-    }));
+    }.WithMode(FileModes.PrivateFile)), _syncs);
 
     public void Rename(string from, string to)
     {
         File.Move(PathOf(from), PathOf(to), overwrite: true);
-        DurableFiles.SyncFolder(_folder);
+        if (_syncs) DurableFiles.SyncFolder(_folder);
     }
 
     public void Delete(string name) => File.Delete(PathOf(name));

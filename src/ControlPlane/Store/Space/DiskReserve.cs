@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Portability;
+
 namespace MiniKube.ControlPlane.Store.Space;
 
 /// <summary>
@@ -34,8 +36,7 @@ internal sealed class DiskReserve(string path, long bytes)
                 Mode = FileMode.CreateNew,
                 Access = FileAccess.Write,
                 PreallocationSize = bytes,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            });
+            }.WithMode(FileModes.PrivateFile));
             return true;
         }
         catch (IOException)

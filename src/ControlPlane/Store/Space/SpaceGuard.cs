@@ -48,7 +48,7 @@ internal sealed class SpaceGuard
     public static SpaceGuard For(StoreOptions options, long quota, StoreParts parts, ILogger log)
     {
         Directory.CreateDirectory(Path.Combine(options.DataFolder, "member"));
-        var reserve = DiskReserve.For(options.DataFolder, options.DiskReserveBytes);
+        var reserve = DiskReserve.For(options.DataFolder, options.UnsafeNoFsync ? 0 : options.DiskReserveBytes);
         var disk = new DriveInfo(Path.GetFullPath(options.DataFolder));
         parts.Metrics.Observe("mk_store_disk_size_bytes", "Size of the disk where the data is, without blocks that are reserved for root.",
             () => disk.TotalSize - disk.TotalFreeSpace + disk.AvailableFreeSpace);

@@ -1,5 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Wal;
 
@@ -12,16 +13,21 @@ public sealed class PosixWalDisk : IWalDisk
     private static readonly TimeSpan ThrottlePause = TimeSpan.FromMilliseconds(10);
     private const int NoSpaceOnDevice = 28;
     private const int QuotaExceeded = 122;
+
+    /// <summary>A segment is renamed, and opened for reading, while it is open. Windows allows that only if all handles do.</summary>
+    private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
     private readonly string _folder;
+    private readonly bool _syncs;
     private readonly ManualResetEventSlim _unthrottled = new();
 
     /// <summary>Uses the folder, and creates it if it does not exist.</summary>
-    public PosixWalDisk(string folder)
+    /// <param name="syncs">If false, nothing is synced, and the files are sparse.</param>
+    public PosixWalDisk(string folder, bool syncs = true)
     {
-        _folder = folder;
+        (_folder, _syncs) = (folder, syncs);
         if (Directory.Exists(folder)) return;
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        DurableFiles.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(folder))!);
+        FileModes.CreatePrivateFolder(folder);
+        SyncFolder(Path.GetDirectoryName(Path.GetFullPath(folder))!);
     }
 
     /// <inheritdoc/>
@@ -36,15 +42,14 @@ public sealed class PosixWalDisk : IWalDisk
         try
         {
             RequireRoom(path, size);
-            using (SafeFileHandle handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read))
+            using (SafeFileHandle handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, Shared))
             {
-                if (RandomAccess.GetLength(handle) > size) RandomAccess.SetLength(handle, size);
-                File.SetUnixFileMode(handle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-                FillWithZeros(handle, size);
-                DurableFiles.SyncData(handle);
+                FileModes.Set(path, FileModes.PrivateFile);
+                if (_syncs) FillWithZeros(handle, size);
+                else MakeSparse(handle, size);
             }
 
-            DurableFiles.SyncFolder(_folder);
+            SyncFolder(_folder);
             return Open(name);
         }
         catch (IOException failure)
@@ -61,20 +66,20 @@ public sealed class PosixWalDisk : IWalDisk
 
     /// <inheritdoc/>
     public IWalFile Open(string name) =>
-        new PosixFile(File.OpenHandle(Path.Combine(_folder, name), FileMode.Open, FileAccess.ReadWrite, FileShare.Read));
+        new PosixFile(File.OpenHandle(Path.Combine(_folder, name), FileMode.Open, FileAccess.ReadWrite, Shared), _syncs);
 
     /// <inheritdoc/>
     public void Rename(string from, string to)
     {
         File.Move(Path.Combine(_folder, from), Path.Combine(_folder, to), overwrite: true);
-        DurableFiles.SyncFolder(_folder);
+        SyncFolder(_folder);
     }
 
     /// <inheritdoc/>
     public void Delete(string name)
     {
         File.Delete(Path.Combine(_folder, name));
-        DurableFiles.SyncFolder(_folder);
+        SyncFolder(_folder);
     }
 
     /// <summary>
@@ -98,6 +103,7 @@ public sealed class PosixWalDisk : IWalDisk
     /// </summary>
     private void FillWithZeros(SafeFileHandle handle, long size)
     {
+        if (RandomAccess.GetLength(handle) > size) RandomAccess.SetLength(handle, size);
         var zeros = new byte[Math.Min(size, ZeroChunk)];
         for (long at = 0; at < size; at += zeros.Length)
         {
@@ -105,9 +111,22 @@ public sealed class PosixWalDisk : IWalDisk
             if (at > 0) DurableFiles.SyncData(handle);
             _unthrottled.Wait(ThrottlePause);
         }
+
+        DurableFiles.SyncData(handle);
     }
 
-    internal sealed class PosixFile(SafeFileHandle handle) : IWalFile
+    private static void MakeSparse(SafeFileHandle handle, long size)
+    {
+        if (RandomAccess.GetLength(handle) > 0) RandomAccess.SetLength(handle, 0);
+        RandomAccess.SetLength(handle, size);
+    }
+
+    private void SyncFolder(string folder)
+    {
+        if (_syncs) DurableFiles.SyncFolder(folder);
+    }
+
+    internal sealed class PosixFile(SafeFileHandle handle, bool syncs = true) : IWalFile
     {
         public long Length { get; } = RandomAccess.GetLength(handle);
 
@@ -124,7 +143,10 @@ public sealed class PosixWalDisk : IWalDisk
 
         public void Write(long offset, ReadOnlySpan<byte> bytes) => RandomAccess.Write(handle, bytes, offset);
 
-        public void Sync() => DurableFiles.SyncData(handle);
+        public void Sync()
+        {
+            if (syncs) DurableFiles.SyncData(handle);
+        }
 
         public void Dispose() => handle.Dispose();
     }

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Google.Protobuf;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 using MiniKube.Raft.V1;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;
@@ -42,7 +43,7 @@ internal sealed partial class PeerStream : IDisposable
     /// Whether the socket has so little unacknowledged data that a batch of moderate size can be written without blocking.
     /// </summary>
     public bool HasRoom =>
-        OperatingSystem.IsLinux() && Control(_socket.SafeHandle, SocketOutputQueueSize, out int unsent) == 0 && unsent < MaxUnsentBytes;
+        Platform.UsesLinuxCalls && Control(_socket.SafeHandle, SocketOutputQueueSize, out int unsent) == 0 && unsent < MaxUnsentBytes;
 
     /// <summary>The peer's answer.</summary>
     public PeerHello Answer { get; private set; } = new();
@@ -101,7 +102,7 @@ internal sealed partial class PeerStream : IDisposable
             await socket.ConnectAsync(url.DnsSafeHost, url.Port, timeout.Token);
             Span<byte> silence = stackalloc byte[4];
             BinaryPrimitives.WriteInt32LittleEndian(silence, (int)Silence.TotalMilliseconds);
-            if (OperatingSystem.IsLinux()) socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, silence);
+            if (Platform.UsesLinuxCalls) socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, silence);
             stream = new NetworkStream(socket, ownsSocket: true);
             if (url.Scheme != Uri.UriSchemeHttps) return new PeerStream(stream, socket);
             var tls = new SslStream(stream);

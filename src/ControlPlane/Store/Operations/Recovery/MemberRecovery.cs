@@ -2,6 +2,7 @@ using System.Globalization;
 using MiniKube.ControlPlane.Store.Backups;
 using MiniKube.ControlPlane.Store.Backups.Etcd;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Operations.Recovery;
 
@@ -64,8 +65,7 @@ internal static class MemberRecovery
             {
                 Mode = FileMode.Create,
                 Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            });
+            }.WithMode(FileModes.PrivateFile));
         await new EtcdSnapshotWriter(new SnapshotOrigin(moment, member.Members, member.LastIndex, member.HardState.Term))
             .WriteAsync(target, cancellationToken);
         DurableFiles.Flush(target);
