@@ -31,7 +31,7 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     {
         var member = new StoreMember("store-1", paths.Store(1), StoreUrl, $"https://127.0.0.1:{ports.StorePeer}");
         var options = Bind<StoreOptions>(StoreProcess.Of(1, Spec, paths), member.Flags(StoreMember.InitialCluster([member])), []);
-        return options with { ListenMetricsUrls = [], BackupDir = "", DiskReserveBytes = 0 };
+        return options with { ListenMetricsUrls = [], BackupDir = "", DiskReserveBytes = 0, UnsafeNoFsync = settings.IsTemporary };
     }
 
     public ApiServerOptions ApiServer() => WithPatience(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),

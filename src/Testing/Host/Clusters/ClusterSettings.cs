@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace MiniKube.Testing.Host.Clusters;
 
 /// <summary>What a cluster consists of. This is also the body of <c>POST /clusters</c>.</summary>
@@ -11,6 +13,10 @@ internal sealed record ClusterSettings
 
     /// <summary>Whether the scheduler runs.</summary>
     public bool Scheduler { get; init; } = true;
+
+    /// <summary>Whether the files are deleted with the cluster. They are then not synced. Only the host sets this.</summary>
+    [JsonIgnore]
+    public bool IsTemporary { get; init; }
 
     /// <summary>Flags that are added to those of the plan, or replace them. So are the next two.</summary>
     public IReadOnlyList<string> ApiServerFlags { get; init; } = [];

@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.Store;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -37,7 +38,8 @@ internal sealed class HostedCluster : IAsyncDisposable
     public static async Task<HostedCluster> StartAsync(ClusterSettings settings, ClusterPaths paths, ClusterPorts ports,
         ILoggerFactory logs, CancellationToken cancellationToken)
     {
-        ClusterCredentials.Ensure(paths, ports.Server);
+        if (settings.IsTemporary) PemFiles.WithoutSyncing(() => ClusterCredentials.Ensure(paths, ports.Server));
+        else ClusterCredentials.Ensure(paths, ports.Server);
         var cluster = new HostedCluster(paths, logs);
         try
         {

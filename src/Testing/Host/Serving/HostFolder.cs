@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Testing.Host.Serving;
 
@@ -7,7 +8,6 @@ namespace MiniKube.Testing.Host.Serving;
 internal sealed class HostFolder : IDisposable
 {
     private const string Prefix = "mk-testing-", LockName = "host.lock";
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>A younger folder may belong to a host that is about to lock it.</summary>
     private static readonly TimeSpan MinAbandonedAge = TimeSpan.FromSeconds(10);
@@ -22,7 +22,7 @@ internal sealed class HostFolder : IDisposable
     {
         foreach (var other in Directory.EnumerateDirectories(parent, Prefix + "*")) DeleteIfAbandoned(other);
         var path = System.IO.Path.GetFullPath(System.IO.Path.Combine(parent, $"{Prefix}{Guid.NewGuid():N}"[..(Prefix.Length + 12)]));
-        _ = OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, Private);
+        FileModes.CreatePrivateFolder(path);
         return new HostFolder(path, FileLock.TryTake(LockOf(path)) ?? throw new IOException($"{path} is in use"));
     }
 
@@ -43,6 +43,7 @@ internal sealed class HostFolder : IDisposable
         if (!file.Exists || DateTime.UtcNow - file.LastWriteTimeUtc < MinAbandonedAge) return;
         if (FileLock.TryTake(file.FullName) is not { } taken) return;
         taken.Dispose();
+        HandshakeKeys.DeleteListedIn(folder);
         Directory.Delete(folder, recursive: true);
     });
 

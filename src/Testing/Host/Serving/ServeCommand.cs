@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Serving;
@@ -28,6 +29,7 @@ internal static class ServeCommand
     private static async Task ServeAsync(ServeOptions options, CancellationToken cancellationToken)
     {
         using var folder = HostFolder.Create(options.TempDir.Length > 0 ? options.TempDir : Path.GetTempPath());
+        HandshakeKeys.TrackIn(folder.Path);
         await using var clusters = new ServedClusters(folder.Path);
         await using var server = await ControlServer.StartAsync(clusters, cancellationToken);
         Console.WriteLine(JsonSerializer.Serialize(new { server.Address, server.Token }, TestingJson.Options));

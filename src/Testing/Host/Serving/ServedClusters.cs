@@ -30,7 +30,7 @@ internal sealed class ServedClusters(string folder) : IAsyncDisposable
             {
                 try
                 {
-                    return await StartOnceAsync(settings, cancellationToken);
+                    return await StartOnceAsync(settings with { IsTemporary = true }, cancellationToken);
                 }
                 catch (Exception e) when (attempt < MaxPortAttempts && ClusterPorts.IsInUse(e))
                 {
