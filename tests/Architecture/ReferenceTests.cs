@@ -41,7 +41,7 @@ public sealed class ReferenceTests
         ["mk-testing-host"] =
         [
             "mk-store", "mk-apiserver", "mk-scheduler", "mk-controller-manager", "mk-simulator",
-            "Cluster", "Controllers", "Client", "Api", "Hosting", "Limits",
+            "Cluster", "Controllers", "Client", "Api", "Protos", "Hosting", "Limits",
         ],
         ["MiniKube.Testing"] = [],
         ["mk"] = ["Cluster", "Client", "Api", "Histories", "Protos", "Grpc", "Hosting", "Limits"],

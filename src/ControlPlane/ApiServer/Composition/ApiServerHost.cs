@@ -68,6 +68,7 @@ public static class ApiServerHost
             await DrainAsync(options, app, storage.Caches, lifetime, log);
         }
 
+        await (embedding.Starting?.Invoke(storage, cancellationToken) ?? Task.CompletedTask);
         await new LoopGroup(time) { StopTimeout = options.ShutdownDelay + StopTime }
             .Add("caches", storage.Caches.RunAsync)
             .Add("custom resources", custom.RunAsync)

@@ -9,6 +9,9 @@ public sealed record Embedding
     /// <summary>Gets the stages of <see cref="RequestStages"/>, and returns those to use. Called once, before the server listens.</summary>
     public Func<IReadOnlyList<Stage>, ServerParts, IReadOnlyList<Stage>>? Stages { get; init; }
 
+    /// <summary>Called before the server first reads the store.</summary>
+    public Func<StorageParts, CancellationToken, Task>? Starting { get; init; }
+
     /// <summary>Called when the server listens and its standard objects exist.</summary>
     public Action? Started { get; init; }
 

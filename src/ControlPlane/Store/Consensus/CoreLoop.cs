@@ -37,6 +37,7 @@ internal sealed partial class CoreLoop : ITurnLoop
     /// <summary>The leader's snapshot that is being stored and installed. Nothing else is given out meanwhile.</summary>
     private Ready? _installing;
 
+    private bool _isBeginning;
     private ulong _applied;
     private int _snapshotRequestTicks;
 
@@ -66,14 +67,20 @@ internal sealed partial class CoreLoop : ITurnLoop
     /// <inheritdoc/>
     public TimeSpan MaxSleep => _pace.Delay is not { } delay ? _clock.TimeToNextTick() : delay > ShortestSleep ? delay : ShortestSleep;
 
-    /// <summary>To be called before the first turn: the only voter need not wait for an election timeout.</summary>
-    public void Begin() => _core.CampaignIfAlone();
+    /// <summary>To be called before the first turn: the only voter need not wait for an election timeout. A new member knows that it is
+    /// alone only when it has applied its first entries, so turns repeat this until there is a candidate or a leader.</summary>
+    public void Begin()
+    {
+        _core.CampaignIfAlone();
+        _isBeginning = _core is { Role: RaftRole.Follower, Leader: 0 };
+    }
 
     /// <inheritdoc/>
     public bool Turn()
     {
         TakeTicks(_clock.Take());
         TakeProgress();
+        if (_isBeginning) Begin();
         TakeCommands();
         Trim();
         TakeMessages();

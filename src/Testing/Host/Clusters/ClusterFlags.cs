@@ -6,6 +6,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -31,7 +32,14 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     {
         var member = new StoreMember("store-1", paths.Store(1), StoreUrl, $"https://127.0.0.1:{ports.StorePeer}");
         var options = Bind<StoreOptions>(StoreProcess.Of(1, Spec, paths), member.Flags(StoreMember.InitialCluster([member])), []);
-        return options with { ListenMetricsUrls = [], BackupDir = "", DiskReserveBytes = 0, UnsafeNoFsync = settings.IsTemporary };
+        return options with
+        {
+            ListenMetricsUrls = [],
+            BackupDir = "",
+            DiskReserveBytes = 0,
+            UnsafeNoFsync = settings.IsTemporary,
+            MaxTxnOps = StandardObjectsCopy.MaxObjects,
+        };
     }
 
     public ApiServerOptions ApiServer() => WithPatience(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -17,6 +18,10 @@ internal sealed record ClusterSettings
     /// <summary>Whether the files are deleted with the cluster. They are then not synced. Only the host sets this.</summary>
     [JsonIgnore]
     public bool IsTemporary { get; init; }
+
+    /// <summary>Shared by the new clusters of a host whose API servers have no flags of the user. Only the host sets this.</summary>
+    [JsonIgnore]
+    public StandardObjectsCopy? StandardObjects { get; init; }
 
     /// <summary>Flags that are added to those of the plan, or replace them. So are the next two.</summary>
     public IReadOnlyList<string> ApiServerFlags { get; init; } = [];

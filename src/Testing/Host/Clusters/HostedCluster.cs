@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.Store;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
@@ -74,11 +75,17 @@ internal sealed class HostedCluster : IAsyncDisposable
         await _components.UntilAsync(stop => ListensAsync(ports.Store, stop), cancellationToken);
 
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await _components.StartAsync(services => services.AddApiServer(apiServer, parts.Embedding(started.SetResult)));
+        StorageParts? storage = null;
+        var embedding = parts.Embedding(started.SetResult) with
+        {
+            Starting = (opened, stop) => settings.StandardObjects?.WriteAsync(storage = opened, stop) ?? Task.CompletedTask,
+        };
+        await _components.StartAsync(services => services.AddApiServer(apiServer, embedding));
         await _components.UntilAsync(started.Task.WaitAsync, cancellationToken);
 
         await _components.StartAsync(workers.AddTo);
         await _components.UntilAsync(workers.ReadyAsync, cancellationToken);
+        if (settings.StandardObjects is { } copy) await copy.ReadAsync(storage!, cancellationToken);
     }
 
     private static async Task ListensAsync(int port, CancellationToken cancellationToken)

@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Text.Json;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Serving;
 
@@ -9,7 +12,7 @@ namespace MiniKube.Testing.Host.Serving;
 internal sealed record ServedCluster(string Id, HostedCluster Cluster, ClusterLog Log);
 
 /// <summary>The clusters of a host. Each has a folder of its own, which is deleted with it.</summary>
-internal sealed class ServedClusters(string folder) : IAsyncDisposable
+internal sealed class ServedClusters : IAsyncDisposable
 {
     private const int MaxPortAttempts = 5;
 
@@ -17,31 +20,26 @@ internal sealed class ServedClusters(string folder) : IAsyncDisposable
 
     /// <summary>A start mostly computes. With more at once, all would be late instead of the last.</summary>
     private readonly SemaphoreSlim _starts = new(Environment.ProcessorCount + 1);
+    private readonly StandardObjectsCopy _standardObjects = new();
+    private readonly SpareCluster<ServedCluster> _spare;
+    private readonly string _folder;
     private int _lastId;
+
+    public ServedClusters(string folder) => (_folder, _spare) = (folder, new(served => StopAsync(served.Id)));
 
     public ServedCluster? Find(string id) => _running.GetValueOrDefault(id);
 
     public async Task<ServedCluster> StartAsync(ClusterSettings settings, CancellationToken cancellationToken)
     {
-        await _starts.WaitAsync(cancellationToken);
-        try
-        {
-            for (var attempt = 1; ; attempt++)
-            {
-                try
-                {
-                    return await StartOnceAsync(settings with { IsTemporary = true }, cancellationToken);
-                }
-                catch (Exception e) when (attempt < MaxPortAttempts && ClusterPorts.IsInUse(e))
-                {
-                    // Another program took a port first.
-                }
-            }
-        }
-        finally
-        {
-            _starts.Release();
-        }
+        var kind = JsonSerializer.Serialize(settings, TestingJson.Options);
+        settings = settings with { IsTemporary = true, StandardObjects = settings.ApiServerFlags.Count == 0 ? _standardObjects : null };
+        // A flag may name a file, which the test can change before it starts the next cluster.
+        var served = settings is { ApiServerFlags: [], SchedulerFlags: [], ControllerManagerFlags: [] }
+            ? await _spare.TakeAsync(kind, stop => StartInTurnAsync(settings, stop), cancellationToken)
+            : await StartInTurnAsync(settings, cancellationToken);
+        if (cancellationToken.IsCancellationRequested) await StopAsync(served.Id);
+        cancellationToken.ThrowIfCancellationRequested();
+        return served;
     }
 
     /// <summary>Does nothing if there is no such cluster. Throws if one of its components had failed.</summary>
@@ -61,14 +59,38 @@ internal sealed class ServedClusters(string folder) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _spare.DisposeAsync();
         await Task.WhenAll(_running.Keys.Select(StopAsync)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _starts.Dispose();
+    }
+
+    private async Task<ServedCluster> StartInTurnAsync(ClusterSettings settings, CancellationToken cancellationToken)
+    {
+        await _starts.WaitAsync(cancellationToken);
+        try
+        {
+            for (var attempt = 1; ; attempt++)
+            {
+                try
+                {
+                    return await StartOnceAsync(settings, cancellationToken);
+                }
+                catch (Exception e) when (attempt < MaxPortAttempts && ClusterPorts.IsInUse(e))
+                {
+                    // Another program took a port first.
+                }
+            }
+        }
+        finally
+        {
+            _starts.Release();
+        }
     }
 
     private async Task<ServedCluster> StartOnceAsync(ClusterSettings settings, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastId).ToString(CultureInfo.InvariantCulture);
-        var (paths, log) = (new ClusterPaths(Path.Combine(folder, id)), new ClusterLog());
+        var (paths, log) = (new ClusterPaths(Path.Combine(_folder, id)), new ClusterLog());
         try
         {
             var cluster = await HostedCluster.StartAsync(settings, paths, ClusterPorts.Free(), log, cancellationToken);

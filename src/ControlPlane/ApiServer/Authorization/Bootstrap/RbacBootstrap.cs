@@ -16,6 +16,7 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
 {
     private const string ApiGroup = "rbac.authorization.k8s.io";
     private const string AutoUpdate = "rbac.authorization.kubernetes.io/autoupdate";
+    private const int MaxWritesAtOnce = 16;
     private static readonly Dictionary<string, string> BootstrapLabels = new() { ["kubernetes.io/bootstrapping"] = "rbac-defaults" };
 
     public string Name => "rbac/bootstrap-roles";
@@ -25,15 +26,14 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        foreach (var role in UserRoles.All.Concat(ComponentRoles.All).Concat(ControllerRoles.All))
-            await EnsureAsync("clusterroles", ClusterRoleOf(role), Complete, cancellationToken);
-        foreach (var role in NamespacedRoles.All) await EnsureAsync("roles", RoleOf(role), Complete, cancellationToken);
-        foreach (var binding in StandardBindings.All)
-        {
-            if (binding.Namespace.Length == 0)
-                await EnsureAsync("clusterrolebindings", ClusterBindingOf(binding), Complete, cancellationToken);
-            else await EnsureAsync("rolebindings", BindingOf(binding), Complete, cancellationToken);
-        }
+        var together = new ParallelOptions { MaxDegreeOfParallelism = MaxWritesAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(UserRoles.All.Concat(ComponentRoles.All).Concat(ControllerRoles.All), together,
+            (role, _) => new(EnsureAsync("clusterroles", ClusterRoleOf(role), Complete, cancellationToken)));
+        await Parallel.ForEachAsync(NamespacedRoles.All, together,
+            (role, _) => new(EnsureAsync("roles", RoleOf(role), Complete, cancellationToken)));
+        await Parallel.ForEachAsync(StandardBindings.All, together, (binding, _) => new(binding.Namespace.Length == 0
+            ? EnsureAsync("clusterrolebindings", ClusterBindingOf(binding), Complete, cancellationToken)
+            : EnsureAsync("rolebindings", BindingOf(binding), Complete, cancellationToken)));
     }
 
     /// <param name="complete">Adds to the first what it lacks of the second; returns the same object if it lacks nothing.</param>
