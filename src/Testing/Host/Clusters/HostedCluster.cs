@@ -17,6 +17,9 @@ internal sealed class HostedCluster : IAsyncDisposable
 {
     private static readonly TimeSpan PortInterval = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>Windows does not report a closed port at once, but tries again after half a second.</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromMilliseconds(50);
+
     private readonly RunningComponents _components;
 
     private HostedCluster(ClusterPaths paths, ILoggerFactory logs)
@@ -93,12 +96,14 @@ internal sealed class HostedCluster : IAsyncDisposable
         while (true)
         {
             using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            attempt.CancelAfter(ConnectTimeout);
             try
             {
-                await socket.ConnectAsync(IPAddress.Loopback, port, cancellationToken);
+                await socket.ConnectAsync(IPAddress.Loopback, port, attempt.Token);
                 return;
             }
-            catch (SocketException)
+            catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
                 await Task.Delay(PortInterval, cancellationToken);
             }
