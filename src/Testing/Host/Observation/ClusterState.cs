@@ -1,0 +1,83 @@
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Testing.Host.Journal;
+
+namespace MiniKube.Testing.Host.Observation;
+
+internal sealed record StateRequest
+{
+    /// <summary>Objects and fields to leave out. See <see cref="IgnoreRule"/>.</summary>
+    public IReadOnlyList<string> Ignore { get; init; } = [];
+
+    /// <summary>Objects to which a client gives random names, as <c>RESOURCE/PREFIX</c>.</summary>
+    public IReadOnlyList<string> RandomNames { get; init; } = [];
+}
+
+/// <summary>One object without what differs between any two clusters. Objects with generated names can have the same name here.</summary>
+/// <param name="Fields">Values in JSON, by their paths.</param>
+internal sealed record ObjectState(string Resource, string Namespace, string Name, SortedDictionary<string, string> Fields);
+
+/// <summary>An object as it is stored.</summary>
+internal sealed record SourceObject(string Resource, bool IsCustom, string Namespace, string Name, JsonObject Document);
+
+/// <summary>Reads all objects of a cluster, except heartbeats, histories, and what Kubernetes derives or creates for itself.</summary>
+internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
+{
+    private static readonly string[] SkippedResources =
+    [
+        "events", "events.events.k8s.io", "leases.coordination.k8s.io", "controllerrevisions.apps", "ipaddresses.networking.k8s.io",
+        "flowschemas.flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations.flowcontrol.apiserver.k8s.io",
+    ];
+
+    /// <exception cref="StatusException">400 for a rule that is not valid, 503 if the store does not answer.</exception>
+    public async Task<List<ObjectState>> ReadAsync(StateRequest request, CancellationToken cancellationToken)
+    {
+        var rules = request.Ignore.Select(IgnoreRule.Parse).ToList();
+        var objects = await ObjectsAsync(cancellationToken);
+        var masks = new TextMasks(objects, journal.Writes(), request.RandomNames.Select(IgnoreRule.Parse));
+        var states = new List<ObjectState>();
+        foreach (var source in objects)
+        {
+            var own = rules.FindAll(rule => rule.Selects(source.Resource, source.Name));
+            if (own.Exists(rule => rule.Path is null)) continue;
+            var fields = new ObjectFields(source, masks).Read();
+            foreach (var path in fields.Keys.Where(path => own.Exists(rule => rule.Covers(path))).ToList()) fields.Remove(path);
+            states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields));
+        }
+
+        return states;
+    }
+
+    private async Task<List<SourceObject>> ObjectsAsync(CancellationToken cancellationToken)
+    {
+        var resources = storage.Served.Current.All.Where(r => r.Virtual is null && !SkippedResources.Contains(r.QualifiedResource))
+            .DistinctBy(r => r.QualifiedResource).ToList();
+        while (await storage.Caches.CatchUpAsync(storage.Caches.For(resources[0]), cancellationToken) is not null)
+            await Task.Delay(TimeSpan.FromMilliseconds(100), cancellationToken);
+        var objects = new List<SourceObject>();
+        foreach (var resource in resources)
+        {
+            var snapshot = await storage.Reader.SnapshotAsync(resource, cancellationToken);
+            objects.AddRange(snapshot.Readable.Where(stored => !IsKubernetesOwn(resource.QualifiedResource, stored))
+                .Select(stored => new SourceObject(resource.QualifiedResource, resource.IsCustom, stored.Namespace, stored.Name, stored.Parse())));
+        }
+
+        return objects;
+    }
+
+    private static bool IsKubernetesOwn(string resource, StoredObject stored) => resource switch
+    {
+        "services" or "endpoints" or "endpointslices.discovery.k8s.io" when stored.Key == "default/kubernetes" => true,
+        "endpoints" => stored.Labels.ContainsKey("endpoints.kubernetes.io/managed-by"),
+        "endpointslices.discovery.k8s.io" =>
+            stored.Labels.GetValueOrDefault("endpointslice.kubernetes.io/managed-by", "").EndsWith("-controller.k8s.io", StringComparison.Ordinal),
+        "serviceaccounts" => stored.Namespace == "kube-system",
+
+        // Which old revisions a Deployment has depends on how many changes its operator has handled at once.
+        "replicasets.apps" => stored.Labels.ContainsKey("pod-template-hash") && stored.As<ReplicaSet>().Spec?.Replicas == 0,
+        _ => stored.Labels.ContainsKey("kubernetes.io/bootstrapping") || stored.Labels.ContainsKey("kube-aggregator.kubernetes.io/automanaged"),
+    };
+}
