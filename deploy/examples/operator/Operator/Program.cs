@@ -1,0 +1,6 @@
+using Databases;
+
+// Without KUBECONFIG, this uses ~/.kube/config, or the service account of its pod.
+var kubeconfig = Environment.GetEnvironmentVariable("KUBECONFIG");
+var @operator = args is ["--fixed"] ? new FixedDatabaseOperator(kubeconfig) : new DatabaseOperator(kubeconfig);
+await @operator.RunAsync(CancellationToken.None);
