@@ -4,6 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Host.Observation;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -25,7 +26,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
 
     private void AddTo(TestingApi api)
     {
-        JournalRoutes.AddTo(api);
+        ObservationRoutes.AddTo(api, JournalRoutes.AddTo(api));
         KubeconfigRoute.AddTo(api, Paths, Admin);
     }
 }

@@ -6,8 +6,8 @@ using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Journal;
 
-/// <summary><c>GET /testing/writes</c> returns the latest writes, oldest first, and <c>GET /testing/reads</c> what each user lists and
-/// watches. Query parameters select among them.</summary>
+/// <summary><c>GET /testing/writes</c> returns the latest writes and forbidden reads, oldest first, and <c>GET /testing/reads</c> what each
+/// user lists and watches. Query parameters select among them.</summary>
 internal static class JournalRoutes
 {
     private static readonly Dictionary<string, Func<JournalEntry, string>> Members = new(StringComparer.Ordinal)
@@ -20,6 +20,7 @@ internal static class JournalRoutes
         ["namespace"] = write => write.Namespace,
         ["name"] = write => write.Name,
         ["changed"] = write => write.Changed ? "true" : "false",
+        ["refused"] = write => write.Code >= 400 ? "true" : "false",
         ["heartbeat"] = write => write.Heartbeat ? "true" : "false",
     };
 
@@ -36,7 +37,7 @@ internal static class JournalRoutes
     private static object Writes(RequestJournal journal, IQueryCollection query)
     {
         RefuseOthers(query, [.. Members.Keys, "after", "limit"]);
-        if (Array.Find(["changed", "heartbeat"], name => (string?)query[name] is not (null or "true" or "false")) is { } flag)
+        if (Array.Find(["changed", "refused", "heartbeat"], name => (string?)query[name] is not (null or "true" or "false")) is { } flag)
             throw ApiErrors.BadRequest($"{flag} must be true or false");
         var (sequence, filters) = (journal.Sequence, Members.Where(member => query.ContainsKey(member.Key)).ToList());
         var selected = journal.Writes(Number(query, "after") ?? 0).Where(write => filters.TrueForAll(f => query[f.Key] == f.Value(write)));

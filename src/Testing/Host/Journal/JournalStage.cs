@@ -7,11 +7,15 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Testing.Host.Journal;
 
+/// <summary>A feature of each write, for later stages that need to know what it has done.</summary>
+/// <param name="RecordAsync">To be called after the verb has returned.</param>
+internal sealed record JournaledWrite(Func<Task<JournalEntry>> RecordAsync);
+
 /// <summary>Records requests for resources in the journal. It comes before authorization, so it also sees those that are refused.</summary>
 internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
 {
     /// <summary>Clients choose their user agents and paths, and the journal's memory must not depend on them.</summary>
-    private const int MaxTextLength = 256;
+    private const int MaxTextLength = 256, MaxMessageLength = 1000;
 
     /// <summary>The code of a request that ended without a response.</summary>
     private const int NoResponse = 0;
@@ -31,7 +35,7 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
             r => r with { Watches = r.Watches + 1, OpenWatches = r.OpenWatches + 1, AcceptsStale = r.AcceptsStale || stale });
         try
         {
-            await next(exchange);
+            await ReadAsync(exchange, next, "watch");
         }
         finally
         {
@@ -41,9 +45,7 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
 
     private async Task RequestAsync(Exchange exchange, Handler next, string verb)
     {
-        var info = exchange.Info;
-        var entry = new JournalEntry(exchange.User.Name, Cut(exchange.Http.Request.Headers.UserAgent.ToString()), verb, ResourceOf(info),
-            Cut(info.Subresource), Cut(info.Namespace), Cut(info.Name));
+        var entry = EntryOf(exchange, verb);
         if (verb == "list")
             journal.ChangeReads(entry.User, entry.Resource,
                 r => r with { Lists = r.Lists + 1, AcceptsStale = r.AcceptsStale || AcceptsStale(exchange) });
@@ -51,7 +53,7 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
         journal.CountInFlight(weight);
         try
         {
-            await (RequestVerbs.IsWrite(verb) ? WriteAsync(exchange, next, entry) : next(exchange));
+            await (RequestVerbs.IsWrite(verb) ? WriteAsync(exchange, next, entry) : ReadAsync(exchange, next, verb));
         }
         finally
         {
@@ -59,32 +61,47 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
         }
     }
 
+    private async Task ReadAsync(Exchange exchange, Handler next, string verb)
+    {
+        try
+        {
+            await next(exchange);
+        }
+        catch (StatusException e) when (e.Code == 403)
+        {
+            journal.Add(Refused(EntryOf(exchange, verb), e));
+            throw;
+        }
+    }
+
     /// <summary>Records the write before its response is sent, so that a client finds its own writes in the journal.</summary>
     private async Task WriteAsync(Exchange exchange, Handler next, JournalEntry entry)
     {
         var (response, before) = (exchange.Http.Response, storage.Caches.Feed.Revision);
-        Task? recording = null;
-        response.OnStarting(() => RecordOnceAsync(response.StatusCode, reason: null));
+        Task<JournalEntry>? recording = null;
+        response.OnStarting(AnsweredAsync);
+        exchange.Http.Features.Set(new JournaledWrite(AnsweredAsync));
         try
         {
             await next(exchange);
-            await RecordOnceAsync(response.StatusCode, reason: null);
+            await AnsweredAsync();
         }
         catch (StatusException e)
         {
-            await RecordOnceAsync(e.Code, e.Status.Reason);
+            await RecordOnceAsync(Refused(entry, e));
             throw;
         }
         finally
         {
-            await RecordOnceAsync(NoResponse, "NoResponse");
+            await RecordOnceAsync(entry with { Code = NoResponse, Reason = "NoResponse" });
         }
 
-        Task RecordOnceAsync(int code, string? reason) =>
-            recording ??= RecordAsync(exchange, entry with { Code = code, Reason = reason }, before);
+        Task<JournalEntry> AnsweredAsync() => recording ?? RecordOnceAsync(entry with { Code = response.StatusCode });
+
+        Task<JournalEntry> RecordOnceAsync(JournalEntry ended) => recording ??= RecordAsync(exchange, ended, before);
     }
 
-    private async Task RecordAsync(Exchange exchange, JournalEntry entry, long before)
+    private async Task<JournalEntry> RecordAsync(Exchange exchange, JournalEntry entry, long before)
     {
         if (exchange.Context is { } context)
         {
@@ -97,7 +114,7 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
             if (entry.Code < 300 && !context.DryRun) entry = await WithChangeAsync(entry, context, before);
         }
 
-        journal.Add(entry);
+        return journal.Add(entry);
     }
 
     /// <summary>Asks the store whether the object has changed since the request began.</summary>
@@ -127,9 +144,23 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
         }
     }
 
+    private static JournalEntry EntryOf(Exchange e, string verb) => new(e.User.Name, Cut(e.Http.Request.Headers.UserAgent.ToString()), verb,
+        ResourceOf(e.Info), Cut(e.Info.Subresource), Cut(e.Info.Namespace), Cut(e.Info.Name));
+
+    /// <summary>Only the authorizer's refusal is certain not to quote a Secret.</summary>
+    private static JournalEntry Refused(JournalEntry entry, StatusException error) => entry with
+    {
+        Code = error.Code,
+        Reason = error.Status.Reason,
+        Message = entry.Resource != "secrets" || error.Message.Contains($"cannot {entry.Verb} resource", StringComparison.Ordinal)
+            ? Cut(error.Message, MaxMessageLength)
+            : null,
+    };
+
     private static bool AcceptsStale(Exchange exchange) => exchange.Http.Request.Query["resourceVersion"] == "0";
 
-    private static string ResourceOf(RequestInfo info) => Cut(info.Group.Length == 0 ? info.ResourceName : $"{info.ResourceName}.{info.Group}");
+    private static string ResourceOf(RequestInfo info) =>
+        Cut(info.Group.Length == 0 ? info.ResourceName : $"{info.ResourceName}.{info.Group}");
 
-    private static string Cut(string text) => text.Length > MaxTextLength ? text[..MaxTextLength] : text;
+    private static string Cut(string text, int max = MaxTextLength) => text.Length > max ? text[..max] : text;
 }

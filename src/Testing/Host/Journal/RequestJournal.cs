@@ -1,6 +1,6 @@
 namespace MiniKube.Testing.Host.Journal;
 
-/// <summary>One write request, whether it succeeded or not. It has nothing of the object's content.</summary>
+/// <summary>A write, whether it succeeded or not, or a read that was forbidden. It has nothing of a Secret's content.</summary>
 /// <param name="Resource">As in <c>configmaps</c> or <c>deployments.apps</c>.</param>
 /// <param name="Name">Empty for a collection, and for a creation that was refused before its body was read.</param>
 internal sealed record JournalEntry(string User, string UserAgent, string Verb, string Resource, string Subresource, string Namespace,
@@ -13,8 +13,11 @@ internal sealed record JournalEntry(string User, string UserAgent, string Verb, 
 
     public int Code { get; init; }
 
-    /// <summary>The reason of a refusal, such as <c>Conflict</c>. Its message is not kept, because it can quote the object.</summary>
+    /// <summary>The reason of a refusal, such as <c>Conflict</c>.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>The message of a refusal. Null for a Secret if it could quote the object.</summary>
+    public string? Message { get; init; }
 
     public bool Changed { get; init; }
 
@@ -70,7 +73,7 @@ internal sealed class RequestJournal(TimeProvider time)
 
     /// <summary>Gives the entry its number and time. A revision belongs to the first write that reports it; a later one has changed
     /// nothing.</summary>
-    public void Add(JournalEntry entry)
+    public JournalEntry Add(JournalEntry entry)
     {
         lock (_gate)
         {
@@ -78,14 +81,16 @@ internal sealed class RequestJournal(TimeProvider time)
                 entry = entry with { Changed = false, Revision = null };
             var (queue, max) = entry.Heartbeat ? (_heartbeats, MaxHeartbeats) : (_writes, MaxWrites);
             if (queue.Count == max && queue.Dequeue().Revision is { } dropped) _revisions.Remove(dropped);
-            queue.Enqueue(entry with { Sequence = Interlocked.Increment(ref _sequence), Time = time.GetUtcNow() });
+            queue.Enqueue(entry = entry with { Sequence = Interlocked.Increment(ref _sequence), Time = time.GetUtcNow() });
+            return entry;
         }
     }
 
     /// <summary>The writes after a sequence number, oldest first.</summary>
     public List<JournalEntry> Writes(long after = 0)
     {
-        lock (_gate) return after >= _sequence ? [] : [.. _writes.Concat(_heartbeats).Where(w => w.Sequence > after).OrderBy(w => w.Sequence)];
+        if (after >= Sequence) return [];
+        lock (_gate) return [.. _writes.Concat(_heartbeats).Where(write => write.Sequence > after).OrderBy(write => write.Sequence)];
     }
 
     /// <summary>When the table is full, the rows without an open watch are dropped.</summary>

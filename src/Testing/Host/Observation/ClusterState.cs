@@ -61,8 +61,9 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
         foreach (var resource in resources)
         {
             var snapshot = await storage.Reader.SnapshotAsync(resource, cancellationToken);
-            objects.AddRange(snapshot.Readable.Where(stored => !IsKubernetesOwn(resource.QualifiedResource, stored))
-                .Select(stored => new SourceObject(resource.QualifiedResource, resource.IsCustom, stored.Namespace, stored.Name, stored.Parse())));
+            var name = resource.QualifiedResource;
+            objects.AddRange(snapshot.Readable.Range().Where(stored => !IsKubernetesOwn(name, stored))
+                .Select(stored => new SourceObject(name, resource.IsCustom, stored.Namespace, stored.Name, stored.Parse())));
         }
 
         return objects;
@@ -72,12 +73,13 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
     {
         "services" or "endpoints" or "endpointslices.discovery.k8s.io" when stored.Key == "default/kubernetes" => true,
         "endpoints" => stored.Labels.ContainsKey("endpoints.kubernetes.io/managed-by"),
-        "endpointslices.discovery.k8s.io" =>
-            stored.Labels.GetValueOrDefault("endpointslice.kubernetes.io/managed-by", "").EndsWith("-controller.k8s.io", StringComparison.Ordinal),
+        "endpointslices.discovery.k8s.io" => stored.Labels.GetValueOrDefault("endpointslice.kubernetes.io/managed-by", "")
+            .EndsWith("-controller.k8s.io", StringComparison.Ordinal),
         "serviceaccounts" => stored.Namespace == "kube-system",
 
         // Which old revisions a Deployment has depends on how many changes its operator has handled at once.
         "replicasets.apps" => stored.Labels.ContainsKey("pod-template-hash") && stored.As<ReplicaSet>().Spec?.Replicas == 0,
-        _ => stored.Labels.ContainsKey("kubernetes.io/bootstrapping") || stored.Labels.ContainsKey("kube-aggregator.kubernetes.io/automanaged"),
+        _ => stored.Labels.ContainsKey("kubernetes.io/bootstrapping")
+            || stored.Labels.ContainsKey("kube-aggregator.kubernetes.io/automanaged"),
     };
 }

@@ -40,7 +40,7 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
 
                 break;
             case JsonArray { Count: > 0 } items when items.All(item => item is JsonValue):
-                fields[path] = $"[{string.Join(", ", items.Select(item => Text(path, item!)).Order(StringComparer.Ordinal))}]";
+                fields[path] = $"[{string.Join(", ", items.Select(item => Text(path, item!.AsValue())).Order(StringComparer.Ordinal))}]";
                 break;
             case JsonArray items:
                 AddItems(fields, path, items);
@@ -55,7 +55,7 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
     {
         foreach (var key in ItemKeys)
         {
-            var names = items.Select(item => item is JsonObject o && o[key] is JsonValue name ? masks.Apply(name.ToString()) : null).ToList();
+            var names = items.Select(item => (item as JsonObject)?[key] is JsonValue name ? masks.Apply(name.ToString()) : null).ToList();
             if (names.Contains(null) || names.Distinct(StringComparer.Ordinal).Count() < names.Count) continue;
             foreach (var (name, item) in names.Zip(items)) Add(fields, $"{path}[{name}]", item);
             return;

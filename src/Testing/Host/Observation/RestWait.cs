@@ -35,7 +35,8 @@ internal sealed class RestWait
     /// <summary>A client that backs off doubles its pause, and adds some jitter.</summary>
     private const double BackoffFactor = 2.5;
 
-    /// <summary>A backoff extends the quiet period to at most this multiple, so that a write that is refused forever ends the wait.</summary>
+    /// <summary>A backoff extends the quiet period to at most this multiple, so that the wait ends even if a write is always refused.
+    /// </summary>
     private const int MaxExtension = 8;
 
     private readonly RequestJournal _journal;
@@ -103,7 +104,8 @@ internal sealed class RestWait
         var resource = write.Subresource.Length == 0 ? write.Resource : $"{write.Resource}/{write.Subresource}";
         var name = write.GeneratedName ? "with generated names" : $"{write.Namespace}/{write.Name}".TrimStart('/');
         var writer = $"{write.User}: {write.Verb} {resource} {name}{(write.Changed ? "" : $", refused with {write.Code} {write.Reason}")}";
-        if (_writers.Count < RequestJournal.MaxWrites || _writers.ContainsKey(writer)) _writers[writer] = _writers.GetValueOrDefault(writer) + 1;
+        if (_writers.Count < RequestJournal.MaxWrites || _writers.ContainsKey(writer))
+            _writers[writer] = _writers.GetValueOrDefault(writer) + 1;
         _writes++;
     }
 
