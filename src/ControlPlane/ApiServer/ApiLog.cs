@@ -62,4 +62,7 @@ internal static partial class ApiLog
     [LoggerMessage(119, LogLevel.Warning,
         "This server is not an endpoint of the kubernetes service, because pods cannot reach {Address}; set --advertise-address")]
     public static partial void NotAnEndpoint(ILogger log, string address);
+
+    [LoggerMessage(120, LogLevel.Warning, "--runtime-config: api/all enables the stable APIs; this server has no alpha or beta versions")]
+    public static partial void OnlyStableApis(ILogger log);
 }

@@ -5,6 +5,8 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Hosting.Options;
@@ -33,6 +35,11 @@ public sealed record ApiServerOptions
     [Flag("tls-private-key-file", "File containing the private key of the certificate.")]
     public string TlsPrivateKeyFile { get; init; } = "";
 
+    [Flag("cert-dir",
+        "The directory with apiserver.crt and apiserver.key. A self-signed certificate is generated there if they do not exist. "
+        + "If --tls-cert-file and --tls-private-key-file are provided, this flag is ignored.")]
+    public string CertDir { get; init; } = "";
+
     [Flag("kubelet-client-certificate", "Path to a client certificate file for connections to kubelets.")]
     public string KubeletClientCertificate { get; init; } = "";
 
@@ -58,10 +65,27 @@ public sealed record ApiServerOptions
     [Flag("allow-privileged", "If true, allow privileged containers.")]
     public bool AllowPrivileged { get; init; } = true;
 
-    [Flag("max-requests-inflight", "This and --max-mutating-requests-inflight are summed to determine the server's total concurrency limit. There is no limit if both are 0.")]
+    [Flag("feature-gates",
+        "A set of key=value pairs of the feature gates of Kubernetes. A gate can only be set to the state that this server has.")]
+    public string[] FeatureGates { get; init; } = [];
+
+    [Flag("runtime-config",
+        "A set of key=value pairs that enable or disable built-in APIs: v1, GROUP/VERSION, GROUP/VERSION/RESOURCE, api/all or api/ga. "
+        + "Alpha and beta versions cannot be enabled.")]
+    public string[] RuntimeConfig { get; init; } = [];
+
+    [Flag("enable-priority-and-fairness",
+        "If true, requests are queued and dispatched with priority and fairness. If false, those beyond the in-flight limits are refused.")]
+    public bool EnablePriorityAndFairness { get; init; } = true;
+
+    [Flag("max-requests-inflight",
+        "This and --max-mutating-requests-inflight are summed to determine the server's total concurrency limit. There is no limit if "
+        + "both are 0. Without priority and fairness, this limits the non-mutating requests in flight, unless it is 0.")]
     public int MaxRequestsInFlight { get; init; } = 400;
 
-    [Flag("max-mutating-requests-inflight", "This is added to --max-requests-inflight. Writes have no separate limit.")]
+    [Flag("max-mutating-requests-inflight",
+        "This is added to --max-requests-inflight. Without priority and fairness, this limits the mutating requests in flight, "
+        + "unless it is 0.")]
     public int MaxMutatingRequestsInFlight { get; init; } = 200;
 
     [Flag("shutdown-delay-duration",
@@ -101,6 +125,9 @@ public sealed record ApiServerOptions
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
 
+    [FlagGroup]
+    public FixedOptions Fixed { get; init; } = new();
+
     /// <exception cref="FlagException">The server could not work with these flags.</exception>
     public void Validate()
     {
@@ -108,5 +135,8 @@ public sealed record ApiServerOptions
         if (ControlPlaneEndpoint.Length > 0 && !(IPEndPoint.TryParse(ControlPlaneEndpoint, out IPEndPoint? endpoint)
             && endpoint is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }))
             throw new FlagException("--control-plane-endpoint must be an IPv4 address and a port, such as 10.0.0.1:6443");
+        GateSettings.Check(FeatureGates);
+        ApiEnablement.Parse(RuntimeConfig);
+        Fixed.Check();
     }
 }

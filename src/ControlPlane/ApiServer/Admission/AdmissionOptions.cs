@@ -2,7 +2,7 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-/// <summary>The admission flags. All plugins are enabled by default; unknown names are refused.</summary>
+/// <summary>The admission flags. All plugins but <see cref="OwnerPermissions"/> are enabled by default; unknown names are refused.</summary>
 public sealed record AdmissionOptions
 {
     [Flag("enable-admission-plugins", "Admission plugins to enable in addition to the default ones.")]

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.ControlPlane.ApiServer.Resources.Core;
@@ -33,6 +34,12 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
     private volatile bool _isStarted;
 
     public bool IsStarted => _isStarted;
+
+    /// <summary>Whether servers are reached at the cluster IP of their Service instead of its endpoints.</summary>
+    public bool UsesClusterIps { get; init; }
+
+    /// <summary>The built-in resources that are enabled.</summary>
+    public IReadOnlyList<ResourceDescriptor> BuiltIn { get; init; } = ResourceTable.All;
 
     /// <summary>A server that does not know the APIServices yet would say that their resources do not exist.</summary>
     public void AddChecks(HealthChecks health) => health.Add("apiservice-discovery-controller", HealthEndpoints.Readyz,
@@ -81,8 +88,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             apis.Current = [.. remote.Select(Unchecked)];
         _isStarted = true;
         IReadOnlyList<AggregatedApi> before = apis.Current;
-        Task<AggregatedApi>[] checks =
-            [.. remote.Select(s => UpdateAsync(s, ServiceLocation.Of(s.Spec!.Service!, services, slices), all, cancellationToken))];
+        Task<AggregatedApi>[] checks = [.. remote.Select(s =>
+            UpdateAsync(s, ServiceLocation.Of(s.Spec!.Service!, services, slices, UsesClusterIps), all, cancellationToken))];
         // Each result counts at once, so that a server that hangs does not hold up the others.
         await foreach (Task<AggregatedApi> check in Task.WhenEach(checks))
         {
@@ -97,7 +104,7 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         for (int i = 0; i < remote.Length; i++)
             if (all || !before.Contains(now[i]))
                 await ReportAsync(remote[i], now[i].Availability, cancellationToken);
-        await _local.SyncAsync(stored, cancellationToken);
+        await _local.SyncAsync(stored, BuiltIn, cancellationToken);
     }
 
     /// <returns>The same reference if nothing has changed.</returns>

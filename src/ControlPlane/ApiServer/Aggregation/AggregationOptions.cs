@@ -11,4 +11,8 @@ public sealed record AggregationOptions
 
     [Flag("proxy-client-key-file", "Private key for the client certificate in --proxy-client-cert-file.")]
     public string ProxyClientKeyFile { get; init; } = "";
+
+    [Flag("enable-aggregator-routing",
+        "Route requests for aggregated APIs and webhooks to the endpoints of their Service rather than to its cluster IP.")]
+    public bool RoutesToEndpoints { get; init; } = true;
 }

@@ -1,7 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Errors;
@@ -18,10 +17,10 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
 
     /// <param name="services">All APIServices. The definitions are read afterwards, so that no APIService is newer than its
     /// definition.</param>
-    public async ValueTask SyncAsync(ObjectSnapshot services, CancellationToken cancellationToken)
+    public async ValueTask SyncAsync(ObjectSnapshot services, IReadOnlyList<ResourceDescriptor> builtIn, CancellationToken cancellationToken)
     {
         ObjectSnapshot definitions = await reader.SnapshotAsync(CustomResourceDefinitionResource.Descriptor, cancellationToken);
-        Dictionary<string, APIService> wanted = Wanted(definitions);
+        Dictionary<string, APIService> wanted = Wanted(builtIn, definitions);
         foreach ((string name, APIService service) in wanted)
             if (services.Find("", name) is null)
                 await CreateAsync(service, cancellationToken);
@@ -30,12 +29,12 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
                 await DeleteAsync(stored, cancellationToken);
     }
 
-    private static Dictionary<string, APIService> Wanted(ObjectSnapshot definitions)
+    private static Dictionary<string, APIService> Wanted(IReadOnlyList<ResourceDescriptor> builtIn, ObjectSnapshot definitions)
     {
         IEnumerable<(string Group, string Version)> custom = KnownDefinition.All(definitions)
             .Where(d => d.Object.Status.IsServed() && !DefinitionServing.IsBuiltIn(d))
             .SelectMany(d => d.Spec.Versions.Where(v => v.Served).Select(v => (d.Spec.Group, v.Name)));
-        return ResourceTable.All.Select(r => (r.Group, r.Version)).Distinct().Select(v => Of(v.Group, v.Version, "onstart"))
+        return builtIn.Select(r => (r.Group, r.Version)).Distinct().Select(v => Of(v.Group, v.Version, "onstart"))
             .Concat(custom.Distinct().Select(v => Of(v.Group, v.Version, "true")))
             .DistinctBy(s => s.Name)
             .ToDictionary(s => s.Name, StringComparer.Ordinal);

@@ -11,11 +11,11 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// <param name="Problem">Null if there are endpoints.</param>
 internal sealed record ServiceLocation(IReadOnlyList<DnsEndPoint> Endpoints, Availability? Problem)
 {
-    public static ServiceLocation Of(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices)
+    public static ServiceLocation Of(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices, bool usesClusterIp)
     {
         try
         {
-            return Find(reference, services, slices);
+            return Find(reference, services, slices, usesClusterIp);
         }
         catch (Exception e)
         {
@@ -24,7 +24,7 @@ internal sealed record ServiceLocation(IReadOnlyList<DnsEndPoint> Endpoints, Ava
         }
     }
 
-    private static ServiceLocation Find(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices)
+    private static ServiceLocation Find(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices, bool usesClusterIp)
     {
         (string ns, string name) = (reference.Namespace ?? "", reference.Name ?? "");
         int number = reference.Port ?? 0;
@@ -37,6 +37,10 @@ internal sealed record ServiceLocation(IReadOnlyList<DnsEndPoint> Endpoints, Ava
         if (!ReadyEndpoints.SlicesOf(slices, ns, name).Any())
             return None("EndpointsNotFound", $"cannot find endpointslices for service/{name} in \"{ns}\"");
         IReadOnlyList<DnsEndPoint> ready = ReadyEndpoints.Of(slices, ns, name, port.Name ?? "");
+        if (usesClusterIp && ready.Count > 0)
+            return service.ClusterIP is { Length: > 0 } address and not "None"
+                ? new ServiceLocation([new DnsEndPoint(address, number)], null)
+                : None("ServiceAccessError", "cannot route to service with ClusterIP \"None\"");
         return ready.Count > 0
             ? new ServiceLocation(ready, null)
             : None("MissingEndpoints", $"endpointslices for service/{name} in \"{ns}\" have no addresses with port name \"{port.Name}\"");

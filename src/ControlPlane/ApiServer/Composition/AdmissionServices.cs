@@ -30,6 +30,8 @@ public static class AdmissionServices
         (PodTopologyLabels.PluginName, _ => new PodTopologyLabels()),
         (DefaultStorageClass.PluginName, _ => new DefaultStorageClass()),
         (StorageObjectInUseProtection.PluginName, _ => new StorageObjectInUseProtection()),
+        (OwnerPermissions.PluginName,
+            s => new OwnerPermissions(s.GetRequiredService<IAuthorizer>(), s.GetRequiredService<ServedResources>().FindKindAsync)),
         (PersistentVolumeClaimResize.PluginName, _ => new PersistentVolumeClaimResize()),
         (PodSecurityPlugin.PluginName, s => new PodSecurityPlugin(
             s.GetRequiredService<AdmissionConfiguration>().PodSecurity, s.GetRequiredService<TimeProvider>(),
@@ -70,16 +72,30 @@ public static class AdmissionServices
     /// <summary>The plugins that are protections. Without those, they run only if they are enabled by name.</summary>
     private static readonly string[] OwnPlugins = [ServiceExternalIPs.PluginName, ProtectedFields.PluginName];
 
+    /// <summary>Plugins of Kubernetes that would have nothing to do here, so they may be enabled or disabled.</summary>
+    private static readonly string[] IdlePlugins =
+        ["AlwaysAdmit", "ClusterTrustBundleAttest", "JobValidation", "PodGroupProtection", "PodGroupWorkloadExists"];
+
+    /// <summary>Plugins of Kubernetes that this server lacks, so they may only be disabled.</summary>
+    private static readonly string[] MissingPlugins =
+    [
+        "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "EventRateLimit", "ExtendedResourceToleration", "ImagePolicyWebhook",
+        "LimitPodHardAntiAffinityTopology", "NamespaceAutoProvision", "NamespaceExists", "NodeDeclaredFeatureValidator", "PodNodeSelector",
+        "PodTolerationRestriction",
+    ];
+
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
     /// <exception cref="ConfigurationException">There is no plugin of that name, or it is both enabled and disabled.</exception>
     public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options, bool protections = true)
     {
         foreach (var (flag, names) in new[] { ("enable", options.Enabled), ("disable", options.Disabled) })
         {
-            if (names.FirstOrDefault(name => !Plugins.Any(p => p.Name == name)) is { } unknown)
+            if (names.Except(IdlePlugins).Except(MissingPlugins).FirstOrDefault(name => !Plugins.Any(p => p.Name == name)) is { } unknown)
                 throw new ConfigurationException($"{flag}-admission-plugins plugin \"{unknown}\" is unknown");
         }
 
+        if (options.Enabled.Intersect(MissingPlugins).FirstOrDefault() is { } missing)
+            throw new ConfigurationException($"enable-admission-plugins plugin \"{missing}\" is not supported");
         if (options.Enabled.Intersect(options.Disabled).ToList() is { Count: > 0 } both)
             throw new ConfigurationException(
                 $"[{string.Join(' ', both)}] in enable-admission-plugins and disable-admission-plugins overlapped");
@@ -87,6 +103,7 @@ public static class AdmissionServices
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
         foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
         {
+            if (name == OwnerPermissions.PluginName && !options.Enabled.Contains(name)) continue;
             if (protections) services.AddSingleton(s => Protect(make(s), s));
             else if (!OwnPlugins.Contains(name) || options.Enabled.Contains(name)) services.AddSingleton(make);
         }

@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Hosting.Tls;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -14,7 +13,7 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 internal static class AggregationServices
 {
     /// <exception cref="IOException">The client certificate cannot be read.</exception>
-    public static void AddAggregation(this IServiceCollection services, AggregationOptions options, CacheSet caches,
+    public static void AddAggregation(this IServiceCollection services, AggregationOptions options, StorageParts storage,
         Func<IPAddress, bool> allows)
     {
         ReloadingCertificate? own = options.ProxyClientCertFile.Length == 0
@@ -24,9 +23,13 @@ internal static class AggregationServices
         services.AddSingleton<AggregatedApis>();
         services.AddSingleton(s => new AggregatedRequests(s.GetRequiredService<AggregatedApis>(), s.GetRequiredService<IHttpForwarder>(),
             s.GetRequiredService<ServerLifetime>(), c => own?.Current.Equals(c) == true, s.GetRequiredService<TimeProvider>()));
-        services.AddSingleton(s => new AggregationLoop(s.GetRequiredService<AggregatedApis>(), caches,
+        services.AddSingleton(s => new AggregationLoop(s.GetRequiredService<AggregatedApis>(), storage.Caches,
             s.GetRequiredService<IObjectReader>(),
             s.GetRequiredService<IObjectWriter>(), identity, allows, s.GetRequiredService<TimeProvider>(),
-            s.GetRequiredService<ILoggerFactory>().CreateLogger("aggregation")));
+            s.GetRequiredService<ILoggerFactory>().CreateLogger("aggregation"))
+        {
+            BuiltIn = storage.BuiltIn,
+            UsesClusterIps = !options.RoutesToEndpoints,
+        });
     }
 }

@@ -34,6 +34,7 @@ public static class ApiServerHost
         CancellationToken cancellationToken)
     {
         options.Validate();
+        options = CertificateFolder.Apply(options);
         TimeProvider time = TimeProvider.System;
         using var storage = new StorageParts(options, time, logs);
         ILogger log = logs.CreateLogger("apiserver");
@@ -44,6 +45,7 @@ public static class ApiServerHost
         SlowReaders? readers = options.Protections ? new(time) : null;
         ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, readers, logs, embedding);
         ServerHealth.AddChecks(health, storage.Caches, lifetime);
+        embedding.AddChecks(health);
         ServerHealth.AddMetrics(metrics, storage.Caches);
         var custom = new CustomResourceLoops(storage.Served, storage.Caches, storage.Reader, services.GetRequiredService<IObjectWriter>(),
             services.GetRequiredService<WebhookClients>(), time, log);

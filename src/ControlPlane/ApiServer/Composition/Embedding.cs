@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -14,6 +15,16 @@ public sealed record Embedding
 
     /// <summary>Called when the server listens and its standard objects exist.</summary>
     public Action? Started { get; init; }
+
+    /// <summary>The server is not healthy or ready until this completes.</summary>
+    public Task? Ready { get; init; }
+
+    internal void AddChecks(HealthChecks health)
+    {
+        if (Ready is { } ready)
+            health.Add("embedded-components", HealthEndpoints.Healthz | HealthEndpoints.Readyz,
+                () => ready.IsCompletedSuccessfully ? null : "not ready yet");
+    }
 
     internal async Task ReportStartAsync(Task hooks, CancellationToken cancellationToken)
     {

@@ -79,6 +79,9 @@ public static class RequestParts
         return new FlowGate(configuration, dispatcher, time)
         {
             ShareRefusal = options.Protections ? UserLimits.Seats.Explain(ApiErrors.TooManyRequestsMessage) : null,
+            Replacement = options.EnablePriorityAndFairness
+                ? null
+                : new InFlightLimits(options.MaxRequestsInFlight, options.MaxMutatingRequestsInFlight, metrics),
         };
 
         Func<ObjectSnapshot?> Stored(string resource)

@@ -35,9 +35,9 @@ public static class ServerServices
         services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
         services.AddSingleton(_ => new KubeletClient(options, time, allows));
         services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns())); // as in Kubernetes
-        services.AddSingleton(new WebhookClients(storage.Reader, time, allows));
+        services.AddSingleton(new WebhookClients(storage.Reader, time, allows) { UsesClusterIps = !options.Aggregation.RoutesToEndpoints });
         services.AddHttpForwarder();
-        services.AddAggregation(options.Aggregation, storage.Caches, allows);
+        services.AddAggregation(options.Aggregation, storage, allows);
         services.AddSingleton(logs);
         services.AddSingleton(typeof(ILogger<>), typeof(NullLogger<>)); // the forwarder would log whole URLs
         var instruments = new Instruments(time, storage.Metrics, logs.CreateLogger("security"));

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Protections.Writes;
 using MiniKube.ControlPlane.ApiServer.Registry;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
@@ -24,7 +25,11 @@ public sealed class StorageParts : IDisposable
         Discovery = new MemberDiscovery(Connection, options.Store, time, log);
         Client = new StoreClient(Connection, options.Store);
         Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log);
-        Served = new ServedResources(Caches, ResourceTable.All);
+        var apis = ApiEnablement.Parse(options.RuntimeConfig);
+        if (apis.AsksForAll)
+            ApiLog.OnlyStableApis(log);
+        BuiltIn = [.. ResourceTable.All.Where(apis.IsEnabled)];
+        Served = new ServedResources(Caches, BuiltIn);
         Leases = new LeasePool(Client, time);
         Space = options.Protections ? new StoreSpace(Client, Caches, time) : null;
         Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time) { Extend = ExtendWrites, Guard = Space };
@@ -46,6 +51,9 @@ public sealed class StorageParts : IDisposable
     public StoreClient Client { get; }
 
     public CacheSet Caches { get; }
+
+    /// <summary>The built-in resources that are enabled. The others have caches too, because the server reads them itself.</summary>
+    public IReadOnlyList<ResourceDescriptor> BuiltIn { get; }
 
     public ServedResources Served { get; }
 

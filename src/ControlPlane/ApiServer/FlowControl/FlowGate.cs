@@ -13,11 +13,16 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
     /// <summary>The message for a request that is refused because of <see cref="SeatDispatcher.UserShare"/>.</summary>
     public string? ShareRefusal { get; init; }
 
+    /// <summary>If set, priority and fairness is disabled, and these limits apply instead.</summary>
+    public InFlightLimits? Replacement { get; init; }
+
     /// <summary>Returns when the request may be served. Its seats are in use until the result is disposed.</summary>
     /// <param name="extraWork">Work that the request causes after its response, such as events for watches.</param>
     /// <exception cref="StatusException">429.</exception>
     public async ValueTask<AdmittedRequest> EnterAsync(HttpContext http, FlowRequest request, int seats, TimeSpan extraWork = default)
     {
+        if (Replacement is { } limits)
+            return new AdmittedRequest(limits.Enter(request)) { IsSmall = seats <= 1 };
         CompiledSchema schema = Classify(http, request);
         FlowSeries series = schema.Series;
         Seat? seat = null;
@@ -34,6 +39,13 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         if (seat is not null)
             http.Features.Set(admitted);
         return admitted;
+    }
+
+    /// <summary>For a request that needs no seats: names its flow schema and priority level in the response.</summary>
+    internal void Label(HttpContext http, in FlowRequest request)
+    {
+        if (Replacement is null)
+            Classify(http, request);
     }
 
     /// <summary>Finds the flow schema of a request, and names it and its priority level in the response. Never waits.</summary>
@@ -81,9 +93,13 @@ public sealed class AdmittedRequest : IDisposable
 
     private readonly Seat? _seat;
     private FlowSeries? _series;
+    private Action? _leave;
     private TimeSpan _waitLeft = SeatsWhileWaiting;
 
     internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0) => (_seat, _series, Seats) = (seat, series, seats);
+
+    /// <summary>A request that has no seats, because priority and fairness is disabled.</summary>
+    internal AdmittedRequest(Action? leave) => _leave = leave;
 
     /// <summary>The estimated cost; zero if the request is exempt.</summary>
     public int Seats { get; }
@@ -157,6 +173,7 @@ public sealed class AdmittedRequest : IDisposable
     /// <summary>Makes the seats free again. A watch does this when its first events are sent.</summary>
     public void Dispose()
     {
+        Interlocked.Exchange(ref _leave, null)?.Invoke();
         if (Interlocked.Exchange(ref _series, null) is not { } series)
             return;
         _seat?.Dispose();

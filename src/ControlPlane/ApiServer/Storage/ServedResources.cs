@@ -45,6 +45,15 @@ public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescr
         return null;
     }
 
+    /// <summary>Finds the resource of a kind, also one that has been defined a moment ago.</summary>
+    public async ValueTask<ResourceDescriptor?> FindKindAsync(string apiVersion, string kind, CancellationToken cancellationToken)
+    {
+        ResourceDescriptor? Find() => Current.All.FirstOrDefault(r => r.Kind == kind && r.GroupVersion == apiVersion);
+        if (Find() is null)
+            await CatchUpAsync(cancellationToken);
+        return Find();
+    }
+
     /// <summary>
     /// Replaces some resources by others, in one step. To change a resource, remove its old descriptor and add the new one. Watches on what
     /// is removed end. Resources without verbs are only stored.

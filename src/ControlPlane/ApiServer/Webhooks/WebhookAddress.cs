@@ -24,6 +24,8 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
             $"https://{HostOf(service) ?? "service.invalid"}:{service.Port ?? DefaultPort}/{service.Path?.TrimStart('/')}"))
         : new Uri(config.Url ?? "");
 
+    public bool UsesClusterIp { get; init; }
+
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         if (config.Service is not { } reference)
@@ -40,6 +42,10 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
             return await ProxyableAddress.ConnectToAnyAsync([new DnsEndPoint(name, wanted)], Url.Host, allows, cancellationToken);
         ServicePort port = service.Spec?.Ports?.FirstOrDefault(p => p.Port == wanted)
             ?? throw ApiErrors.ServiceUnavailable($"no service port {wanted} found for service \"{reference.Name}\"");
+        if (UsesClusterIp)
+            return service.Spec?.ClusterIP is { Length: > 0 } address and not "None"
+                ? await ProxyableAddress.ConnectToAnyAsync([new DnsEndPoint(address, wanted)], Url.Host, allows, cancellationToken)
+                : throw ApiErrors.ServiceUnavailable("cannot route to service with ClusterIP \"None\"");
         var ready = await ReadyEndpoints.FindAsync(objects, reference.Namespace, reference.Name, port.Name, cancellationToken);
         return await ProxyableAddress.ConnectToAnyAsync(ready, Url.Host, allows, cancellationToken);
     }

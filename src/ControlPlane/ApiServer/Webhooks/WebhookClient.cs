@@ -22,11 +22,14 @@ namespace MiniKube.ControlPlane.ApiServer.Webhooks;
 public sealed class WebhookClients(
     IObjectReader objects, TimeProvider time, Func<IPAddress, bool> allows, WebhookCredentials? credentials = null)
 {
-    public WebhookClients With(WebhookCredentials users) => new(objects, time, allows, users);
+    /// <summary>Whether webhooks are reached at the cluster IP of their Service instead of its endpoints.</summary>
+    public bool UsesClusterIps { get; init; }
+
+    public WebhookClients With(WebhookCredentials users) => new(objects, time, allows, users) { UsesClusterIps = UsesClusterIps };
 
     public WebhookClient For(IWebhookClientConfig config)
     {
-        var address = new WebhookAddress(config, objects, allows);
+        var address = new WebhookAddress(config, objects, allows) { UsesClusterIp = UsesClusterIps };
         return new(config, address, (credentials ?? WebhookCredentials.None).For(address.Url), time);
     }
 }

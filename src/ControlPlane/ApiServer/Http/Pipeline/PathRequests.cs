@@ -50,7 +50,7 @@ public sealed class PathRequests(
             throw Refusals.Forbidden(attributes, decision.Reason);
         var request = new FlowRequest(user, attributes.Verb, "", "", "", attributes.Path);
         if (IsHealthOrVersion(http.Request))
-            flows.Classify(http, request);
+            flows.Label(http, request);
         if (await TryHealthOrVersionAsync(http))
             return;
         using AdmittedRequest admitted = await flows.EnterAsync(http, request, seats: 1);

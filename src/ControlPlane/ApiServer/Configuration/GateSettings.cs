@@ -1,0 +1,56 @@
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.ControlPlane.ApiServer.Configuration;
+
+/// <summary><c>--feature-gates</c>. Unlike Kubernetes, this server cannot switch features, so it only checks that each gate is set to the
+/// state that it has.</summary>
+internal static class GateSettings
+{
+    private const string Component = "kube";
+
+    /// <param name="settings">Each is <c>NAME=true</c> or <c>kube:NAME=false</c>. Of several for one gate, the last counts.</param>
+    /// <exception cref="FlagException">Names every gate that cannot be set.</exception>
+    public static void Check(IEnumerable<string> settings)
+    {
+        var wanted = new SortedDictionary<string, bool>(StringComparer.Ordinal);
+        foreach (var (name, isEnabled) in settings.Select(Parse))
+            wanted[name] = isEnabled;
+        if (wanted.Select(gate => Problem(gate.Key, gate.Value)).OfType<string>().ToList() is { Count: > 0 } problems)
+            throw Invalid(string.Join("; ", problems));
+    }
+
+    /// <summary>Reads a boolean as Go does. Null if the text is not one.</summary>
+    public static bool? ParseBool(string text) => text switch
+    {
+        "1" or "t" or "T" or "true" or "TRUE" or "True" => true,
+        "0" or "f" or "F" or "false" or "FALSE" or "False" => false,
+        _ => null,
+    };
+
+    private static (string Name, bool IsEnabled) Parse(string setting)
+    {
+        if (setting.Split(':', 2, StringSplitOptions.TrimEntries) is [var component, var rest])
+            setting = component is Component or "" ? rest : throw Invalid($"component not registered: {component}");
+        if (setting.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var value])
+            throw Invalid($"missing bool value for {setting}");
+        return (name, ParseBool(value)
+            ?? throw Invalid($"invalid value of {name}={value}, err: strconv.ParseBool: parsing \"{value}\": invalid syntax"));
+    }
+
+    private static string? Problem(string name, bool isEnabled)
+    {
+        string refusal = $"cannot set feature gate {name} to {(isEnabled ? "true" : "false")}";
+        return name switch
+        {
+            _ when KnownGates.LockedOn.Contains(name) => isEnabled ? null : $"{refusal}, feature is locked to true",
+            _ when KnownGates.LockedOff.Contains(name) => isEnabled ? $"{refusal}, feature is locked to false" : null,
+            _ when KnownGates.On.Contains(name) => isEnabled ? null : $"{refusal}, feature is always enabled in MiniKube",
+            _ when KnownGates.Off.Contains(name) => isEnabled ? $"{refusal}, feature is not supported by MiniKube" : null,
+            _ when KnownGates.Missing.Contains(name) || KnownGates.OfOthers.Contains(name) => null,
+            "AllBeta" => $"{refusal}, beta features cannot be switched in MiniKube",
+            _ => $"unrecognized feature gate: {name}",
+        };
+    }
+
+    private static FlagException Invalid(string why) => new($"--feature-gates: {why}");
+}

@@ -1,0 +1,90 @@
+using System.Collections.Frozen;
+
+namespace MiniKube.ControlPlane.ApiServer.Configuration;
+
+/// <summary>The feature gates of Kubernetes 1.36, by the values that this server accepts for them.</summary>
+internal static class KnownGates
+{
+    /// <summary>Kubernetes does not allow these to be disabled.</summary>
+    public static FrozenSet<string> LockedOn { get; } = Names("""
+        APIServerTracing AggregatedDiscoveryRemoveBetaType AnonymousAuthConfigurableEndpoints AnyVolumeDataSource
+        AuthorizeNodeWithSelectors AuthorizeWithSelectors BtreeWatchCache CPUManagerPolicyOptions CRDValidationRatcheting
+        CSIServiceAccountTokenSecrets ConsistentListFromCache CustomResourceFieldSelectors DRAAdminAccess DeclarativeValidation
+        DisableAllocatorDualWrite DisableNodeKubeProxyVersion DynamicResourceAllocation ExecProbeTimeout ExternalServiceAccountTokenSigner
+        ImageMaximumGCAge ImageVolume InOrderInformers InPlacePodVerticalScaling JobBackoffLimitPerIndex JobManagedBy
+        JobPodReplacementPolicy JobSuccessPolicy KubeletCgroupDriverFromCRI KubeletFineGrainedAuthz KubeletPSI
+        KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletTracing LogarithmicScaleDown MatchLabelKeysInPodAffinity
+        MultiCIDRServiceAllocator MutableCSINodeAllocatableCount NFTablesProxyMode NodeInclusionPolicyInPodTopologySpread NodeLogQuery
+        NodeSwap OrderedNamespaceDeletion PodLifecycleSleepAction PodLifecycleSleepActionAllowZero PodObservedGenerationTracking
+        PodSchedulingReadiness PreferSameTrafficDistribution ProcMountType RecoverVolumeExpansionFailure RecursiveReadOnlyMounts
+        RelaxedDNSSearchValidation RelaxedEnvironmentVariableValidation ResilientWatchCacheInitialization RetryGenerateName
+        SELinuxChangePolicy SELinuxMountReadWriteOncePod SchedulerQueueingHints SeparateTaintEvictionController ServiceAccountTokenJTI
+        ServiceAccountTokenNodeBinding ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo SidecarContainers
+        StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf StructuredAuthenticationConfiguration
+        SupplementalGroupsPolicy SystemdWatchdog TopologyManagerPolicyOptions UserNamespacesSupport VolumeAttributesClass WinDSR
+        WinOverlay
+        """);
+
+    /// <summary>Kubernetes does not allow these to be enabled.</summary>
+    public static FrozenSet<string> LockedOff { get; } = Names("""
+        AllowOverwriteTerminationGracePeriodSeconds GitRepoVolumeDriver SeparateCacheWatchRPC
+        """);
+
+    /// <summary>Features that are always enabled here. All but MaxUnavailableStatefulSet are enabled by default in Kubernetes.</summary>
+    public static FrozenSet<string> On { get; } = Names("""
+        APIResponseCompression AllowParsingUserUIDFromCertAuth AuthorizePodWebsocketUpgradeCreatePermission CRDObservedGenerationTracking
+        ClearingNominatedNodeNameAfterBinding ContainerRestartRules DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints
+        DRAExtendedResource DRAPartitionableDevices DRAPrioritizedList DRAResourceClaimDeviceStatus
+        DRAResourceClaimGranularStatusAuthorization DeclarativeValidationBeta DeploymentReplicaSetTerminatingReplicas EnvFiles
+        ExtendWebSocketsToKubelet HPAConfigurableTolerance HostnameOverride InPlacePodLevelResourcesVerticalScaling
+        InPlacePodVerticalScalingInitContainers KubeletServiceAccountTokenForCredentialProviders ListFromCacheSnapshot
+        MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge MaxUnavailableStatefulSet
+        MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NodeDeclaredFeatures
+        OpenAPIEnums PodDeletionCost PodLevelResources PodTopologyLabelsAdmission PortForwardWebsockets PreventStaticPodAPIReferences
+        RelaxedServiceNameValidation RemoteRequestHeaderUID ResourceHealthStatus ResourceHealthStatusMessage
+        RestartAllContainersOnContainerExits ServiceAccountNodeAudienceRestriction ServiceCIDRStatusFieldWiping SizeBasedListCostEstimate
+        StorageNamespaceIndex StorageVersionHash StrictIPCIDRValidation StructuredAuthenticationConfigurationEgressSelector
+        StructuredAuthenticationConfigurationJWKSMetrics TokenRequestServiceAccountUIDValidation TranslateStreamCloseWebsocketRequests
+        UnauthenticatedHTTP2DOSMitigation WatchCacheInitializationPostStartHook WatchList
+        """);
+
+    /// <summary>Features that are disabled by default in Kubernetes, and cannot be enabled here.</summary>
+    public static FrozenSet<string> Off { get; } = Names("""
+        APIServingWithRoutine AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowUnsafeMalformedObjectDeletion
+        CBORServingAndStorage ClusterTrustBundle ClusterTrustBundleProjection ConcurrentWatchObjectDecode ContainerStopSignals
+        CoordinatedLeaderElection CrossNamespaceVolumeDataSource DRADeviceTaintRules DRAListTypeAttributes DRANodeAllocatableResources
+        DRAResourcePoolStatus DRAWorkloadResourceClaims GenericWorkload HPAScaleToZero ImageVolumeWithDigest KMSv1 LoggingAlphaOptions
+        ManifestBasedAdmissionControlConfig MutablePVNodeAffinity NativeHistograms PodCertificateRequest PodLogsQuerySplitStreams
+        SELinuxMount ShardedListAndWatch StorageVersionAPI StorageVersionMigrator TaintTolerationComparisonOperators
+        TopologyAwareWorkloadScheduling UserNamespacesHostNetworkSupport VolumeLimitScaling WorkloadAwarePreemption WorkloadWithJob
+        """);
+
+    /// <summary>Features that are enabled by default in Kubernetes, but that this server lacks. Both the default and the actual
+    /// state are accepted.</summary>
+    public static FrozenSet<string> Missing { get; } = Names("""
+        APIServerIdentity ComponentFlagz ComponentStatusz ConstrainedImpersonation ContextualLogging DetectCacheInconsistency
+        LoggingBetaOptions UnknownVersionInteroperabilityProxy
+        """);
+
+    /// <summary>Gates of other components and of clients. kube-apiserver accepts either value, which has no effect on its API.</summary>
+    public static FrozenSet<string> OfOthers { get; } = Names("""
+        AllowDNSOnlyNodeCSR AllowServiceExternalIPs AtomicFIFO CPUManagerPolicyAlphaOptions CPUManagerPolicyBetaOptions CRIListStreaming
+        CSIVolumeHealth ChangeContainerStatusOnKubeletRestart ClientsAllowCARotation ClientsAllowCBOR ClientsAllowTLSCacheGC
+        ClientsPreferCBOR CloudControllerManagerWatchBasedRoutesReconciliation CloudControllerManagerWebhook ContainerCheckpoint
+        CustomCPUCFSQuotaPeriod DRASchedulerFilterTimeout DeclarativeValidationTakeover DisableCPUQuotaWithExclusiveCPUs EventedPLEG
+        GangScheduling GracefulNodeShutdown GracefulNodeShutdownBasedOnPodPriority InOrderInformersBatchProcess
+        InPlacePodVerticalScalingExclusiveCPUs InPlacePodVerticalScalingExclusiveMemory InformerResourceVersion KubeletCrashLoopBackOffMax
+        KubeletEnsureSecretPulledImages KubeletInUserNamespace KubeletPodResourcesListUseActivePods KubeletRegistrationGetOnExistsOnly
+        KubeletSeparateDiskGC LocalStorageCapacityIsolationFSQuotaMonitoring MemoryQoS NominatedNodeNameForExpectation
+        OpportunisticBatching PLEGOnDemandRelist PersistentVolumeClaimUnusedSinceTime PodAndContainerStatsFromCRI PodLevelResourceManagers
+        PodReadyToStartContainersCondition PodsAPI QOSReserved ReduceDefaultCrashLoopBackOffDecay ReloadKubeletClientCAFile
+        ReloadKubeletServerCertificateFile RotateKubeletServerCertificate RuntimeClassInImageCriApi SchedulerAsyncAPICalls
+        SchedulerAsyncPreemption SchedulerPopFromBackoffQ StaleControllerConsistencyDaemonSet StaleControllerConsistencyJob
+        StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet StatefulSetSemanticRevisionComparison
+        StorageCapacityScoring TopologyManagerPolicyAlphaOptions TopologyManagerPolicyBetaOptions UnlockWhileProcessingFIFO
+        WatchListClient WindowsCPUAndMemoryAffinity WindowsGracefulNodeShutdown WindowsHostNetwork
+        """);
+
+    private static FrozenSet<string> Names(string text) =>
+        text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).ToFrozenSet(StringComparer.Ordinal);
+}
