@@ -1,8 +1,12 @@
+using MiniKube.Testing.Host.Envtest;
 using MiniKube.Testing.Host.Serving;
 
 return args switch
 {
     ["serve", .. var flags] => await ServeCommand.RunAsync(flags),
+    ["envtest", .. var flags] => EnvtestCommand.Run(flags),
+    ["etcd", .. var flags] => EnvtestPrograms.RunStore(flags),
+    ["kube-apiserver", .. var flags] => await EnvtestPrograms.RunApiServerAsync(flags),
     _ => Usage(),
 };
 
@@ -16,6 +20,9 @@ int Usage()
 
         Commands:
           serve            Start and stop clusters for the package MiniKube.Testing, until standard input is closed
+          envtest DIR      Make a folder for KUBEBUILDER_ASSETS, whose programs run the next two commands
+          etcd             Run a store, with the flags of etcd
+          kube-apiserver   Run an API server, with the flags of kube-apiserver
         """);
     return isAsked ? 0 : 1;
 }

@@ -22,6 +22,7 @@ public static class CommandTree
             KubeconfigCommand.Build(time),
             UpgradeCommand.Build(time),
             UpgradeCommand.Prepare(time),
+            EnvtestCommand.Build(),
             StatusCommand.Build(time),
             DoctorCommand.Build(time),
             DrillCommand.Build(time),

@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.Store;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting;
+using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Serving;
+
+namespace MiniKube.Testing.Host.Envtest;
+
+/// <summary>The two programs that envtest starts. Like the originals, they run until they get SIGTERM.</summary>
+internal static class EnvtestPrograms
+{
+    /// <summary>This is <c>mk-store</c>, whose executable the package for tests does not have.</summary>
+    public static int RunStore(string[] args) => (int)typeof(StoreOptions).Assembly.EntryPoint!.Invoke(null, [args])!;
+
+    public static async Task<int> RunApiServerAsync(string[] args)
+    {
+        var flags = EnvtestOptions.Bind(args, Environment.GetEnvironmentVariable);
+        if (flags.Options is not { } options) return flags.Report();
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddComponent((logs, stop) => ServeAsync(options, logs, stop));
+        return await builder.RunAsProcessAsync("kube-apiserver", options.Server.Logging);
+    }
+
+    /// <summary>The server is healthy only when the workers are ready, because envtest starts the tests as soon as it is.</summary>
+    private static async Task ServeAsync(EnvtestOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
+    {
+        options.Server.Validate();
+        using var folder = HostFolder.Create(Path.GetTempPath());
+        var paths = new ClusterPaths(folder.Path);
+        var server = EnvtestCredentials.Create(options, paths);
+        await using var components = new RunningComponents(logs);
+        await using var admin = KubeClient.FromKubeConfig(paths.AdminKubeconfig, new KubeClientOptions { UserAgent = "mk-testing-host" });
+        var parts = new ClusterParts(paths, admin, logs);
+        var workers = options.Nodes is { } nodes ? Workers(nodes, server, parts) : null;
+
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously), ready = new();
+        await components.StartAsync(services => services.AddApiServer(server, parts.Embedding(started.SetResult) with { Ready = ready.Task }));
+        await components.UntilAsync(started.Task.WaitAsync, cancellationToken);
+        if (workers is not null)
+        {
+            await components.StartAsync(workers.AddTo);
+            await components.UntilAsync(workers.ReadyAsync, cancellationToken);
+        }
+
+        ready.SetResult();
+        await components.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await components.StopAsync();
+    }
+
+    private static ClusterWorkers Workers(int nodes, ApiServerOptions server, ClusterParts parts)
+    {
+        var settings = new ClusterSettings
+        {
+            Nodes = nodes,
+            ControllerManagerFlags =
+            [
+                $"--cluster-signing-cert-file={EnvtestCredentials.Signer(parts.Paths)}",
+                $"--service-cluster-ip-range={server.ServiceClusterIpRange.Split(',')[0]}",
+            ],
+        };
+        return new ClusterWorkers(settings, new ClusterFlags(settings, parts.Paths, new ClusterPorts(server.SecurePort, 0, 0)), parts);
+    }
+}
