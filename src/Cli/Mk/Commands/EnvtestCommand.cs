@@ -16,7 +16,10 @@ internal static class EnvtestCommand
             HelpName = "FORMAT",
             DefaultValueFactory = _ => "env",
         }.AcceptOnlyFromAmong("env", "path");
-        var command = new Command("envtest", "Make a folder for KUBEBUILDER_ASSETS, so that Go test suites run on MiniKube") { folder, print };
+        var command = new Command("envtest", "Make a folder for KUBEBUILDER_ASSETS, so that Go test suites run on MiniKube")
+        {
+            folder, print,
+        };
         command.SetAction((result, _) =>
         {
             var path = result.GetValue(folder) is { Length: > 0 } given ? Path.GetFullPath(given)

@@ -14,4 +14,12 @@ public sealed record AdmissionOptions
     [Flag("admission-control-config-file",
         "File with the admission control configuration: the settings of PodSecurity and ResourceQuota, and credentials for webhooks.")]
     public string ConfigFile { get; init; } = "";
+
+    [Flag("default-not-ready-toleration-seconds",
+        "The tolerationSeconds of the toleration for notReady:NoExecute that is added to every pod that does not have one.")]
+    public long NotReadyTolerationSeconds { get; init; } = DefaultTolerationSeconds.Seconds;
+
+    [Flag("default-unreachable-toleration-seconds",
+        "The tolerationSeconds of the toleration for unreachable:NoExecute that is added to every pod that does not have one.")]
+    public long UnreachableTolerationSeconds { get; init; } = DefaultTolerationSeconds.Seconds;
 }

@@ -4,11 +4,12 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-/// <summary>Lets every pod stay for five minutes on a node that became not ready or unreachable, unless the pod says otherwise.</summary>
-public sealed class DefaultTolerationSeconds : IMutatingAdmission
+/// <summary>Lets every pod stay for a while on a node that became not ready or unreachable, unless the pod says otherwise.</summary>
+public sealed class DefaultTolerationSeconds(
+    long notReady = DefaultTolerationSeconds.Seconds, long unreachable = DefaultTolerationSeconds.Seconds) : IMutatingAdmission
 {
     public const string PluginName = "DefaultTolerationSeconds";
-    private const int Seconds = 300;
+    internal const int Seconds = 300;
     private static readonly string[] Tolerated = [Taints.NotReady, Taints.Unreachable];
 
     public string Name => PluginName;
@@ -27,7 +28,7 @@ public sealed class DefaultTolerationSeconds : IMutatingAdmission
                     Key = taint,
                     Operator = "Exists",
                     Effect = Taints.NoExecute,
-                    TolerationSeconds = Seconds,
+                    TolerationSeconds = taint == Taints.NotReady ? notReady : unreachable,
                 }),
         ];
         if (missing.Length > 0) attributes.Object.Set(pod with { Spec = spec with { Tolerations = [.. given, .. missing] } });

@@ -25,7 +25,9 @@ public static class AdmissionServices
         (NodeRestriction.PluginName, s => new NodeRestriction(s.GetRequiredService<IAuthorizer>())),
         (TaintNodesByCondition.PluginName, _ => new TaintNodesByCondition()),
         (PriorityPlugin.PluginName, _ => new PriorityPlugin()),
-        (DefaultTolerationSeconds.PluginName, _ => new DefaultTolerationSeconds()),
+        (DefaultTolerationSeconds.PluginName, s => new DefaultTolerationSeconds(
+            s.GetRequiredService<AdmissionOptions>().NotReadyTolerationSeconds,
+            s.GetRequiredService<AdmissionOptions>().UnreachableTolerationSeconds)),
         (RuntimeClassPlugin.PluginName, _ => new RuntimeClassPlugin()),
         (PodTopologyLabels.PluginName, _ => new PodTopologyLabels()),
         (DefaultStorageClass.PluginName, _ => new DefaultStorageClass()),
@@ -100,6 +102,7 @@ public static class AdmissionServices
             throw new ConfigurationException(
                 $"[{string.Join(' ', both)}] in enable-admission-plugins and disable-admission-plugins overlapped");
 
+        services.AddSingleton(options);
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
         foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
         {

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Text;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Testing.Host.Envtest;
 
@@ -48,8 +49,9 @@ internal sealed class AssetsFolder(string folder, IReadOnlyList<string> host)
             + "Most suites never call it.";
     }
 
+    /// <summary>A link to mk does not count, nor does the script of another folder.</summary>
     private static bool IsKubectl(string file) => File.Exists(file)
-        && new FileInfo(file) is var link && (link.ResolveLinkTarget(returnFinalTarget: true) ?? link) is { Exists: true, Name: not "mk" } target
+        && (File.ResolveLinkTarget(file, returnFinalTarget: true) ?? new FileInfo(file)) is { Exists: true, Name: not "mk" } target
         && target.UnixFileMode.HasFlag(UnixFileMode.UserExecute) && !HasHeader(file);
 
     private string FileOf(string name) => Path.Combine(folder, name);
@@ -82,7 +84,7 @@ internal sealed class AssetsFolder(string folder, IReadOnlyList<string> host)
         var temporary = FileOf($".{name}.{Guid.NewGuid():N}");
         try
         {
-            var creation = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Executable };
+            var creation = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write }.WithMode(Executable);
             using (var file = new FileStream(temporary, creation)) file.Write(Encoding.UTF8.GetBytes(Header + body));
             File.Move(temporary, FileOf(name), overwrite: true);
         }

@@ -24,7 +24,7 @@ internal static class EnvtestCredentials
         var clients = paths.PkiFile("clients.crt");
         WriteBundle(clients, options.Authentication.ClientCaFile, Signer(paths));
         WriteBundle(paths.PkiFile("ca.crt"), Signer(paths), options.TlsCertFile);
-        ClusterCredentials.Ensure(paths, envtest.Url);
+        PemFiles.WithoutSyncing(() => ClusterCredentials.Ensure(paths, envtest.Url));
         return options with { Authentication = options.Authentication with { ClientCaFile = clients } };
     }
 

@@ -37,7 +37,8 @@ internal static class EnvtestPrograms
         var workers = options.Nodes is { } nodes ? Workers(nodes, server, parts) : null;
 
         TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously), ready = new();
-        await components.StartAsync(services => services.AddApiServer(server, parts.Embedding(started.SetResult) with { Ready = ready.Task }));
+        var embedding = parts.Embedding(started.SetResult) with { Ready = ready.Task };
+        await components.StartAsync(services => services.AddApiServer(server, embedding));
         await components.UntilAsync(started.Task.WaitAsync, cancellationToken);
         if (workers is not null)
         {
