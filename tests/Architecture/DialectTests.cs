@@ -13,7 +13,7 @@ public sealed partial class DialectTests
     [Fact]
     public void Executables_do_not_use_ConfigureAwait_false() => Assert.Empty(Repository.SourceFiles()
         .Where(f => File.ReadAllText(f).Contains("ConfigureAwait(false)", StringComparison.Ordinal))
-        .Where(f => !Repository.Relative(f).StartsWith("src/Machinery/", StringComparison.Ordinal))
+        .Where(f => !Repository.Relative(f).StartsWith("src/Machinery/", StringComparison.Ordinal) && !IsOfPackage(f))
         .Select(Repository.Relative));
 
     [Fact]
@@ -21,10 +21,10 @@ public sealed partial class DialectTests
         Assert.Single(Repository.SourceFiles(), f => File.ReadAllText(f).Contains("\"containerd-namespace\"", StringComparison.Ordinal));
 
     /// <summary>Otherwise a server that resets a new connection causes a bare <c>SocketException</c>, which callers do not expect. The API
-    /// client and the gRPC client cannot use Hosting, and convert that exception themselves.</summary>
+    /// client, the gRPC client and the package for tests cannot use Hosting, and convert that exception themselves.</summary>
     [Fact]
     public void HTTP_clients_do_not_use_the_default_way_to_connect() => Assert.Empty(Repository.SourceFiles()
-        .Where(f => Path.GetFileName(f) is not ("KubeTransport.cs" or "GrpcChannels.cs"))
+        .Where(f => Path.GetFileName(f) is not ("KubeTransport.cs" or "GrpcChannels.cs" or "ApiConnection.cs"))
         .Where(f => File.ReadAllText(f) is var text && NewHttpHandler().Count(text) > SafeConnect().Count(text))
         .Select(Repository.Relative));
 
@@ -34,10 +34,10 @@ public sealed partial class DialectTests
     [GeneratedRegex(@"HttpConnections\.ConnectAsync|\.WithLimitedHandshakes\(")]
     private static partial Regex SafeConnect();
 
-    /// <summary>.NET would look for them in the current folder first.</summary>
+    /// <summary>.NET would look for them in the current folder first. The package for tests cannot use Hosting.</summary>
     [Fact]
-    public void Programs_are_started_in_one_place() => Assert.Equal(["src/Machinery/Hosting/Files/Programs.cs"],
-        Repository.SourceFiles().Where(f => ProcessStart().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
+    public void Programs_are_started_in_one_place() => Assert.Equal(["src/Machinery/Hosting/Files/Programs.cs"], Repository.SourceFiles()
+        .Where(f => !IsOfPackage(f) && ProcessStart().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
 
     /// <summary>.NET ignores the errors of fsync.</summary>
     [Fact]
@@ -48,6 +48,8 @@ public sealed partial class DialectTests
     [Fact]
     public void Files_are_locked_through_FileLock() =>
         Assert.DoesNotContain(Repository.SourceFiles(), f => File.ReadAllText(f).Contains("FileShare.None", StringComparison.Ordinal));
+
+    private static bool IsOfPackage(string file) => Repository.Relative(file).StartsWith("src/Testing/Library/", StringComparison.Ordinal);
 
     [GeneratedRegex(@"[Ff]lushToDisk|\.Flush\(true\)")]
     private static partial Regex FlushToDisk();

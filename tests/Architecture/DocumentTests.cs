@@ -23,6 +23,9 @@ public sealed partial class DocumentTests
 
         // Nor has the beta version of a definition.
         "src/ControlPlane/ApiServer/Storage/BetaDefinition.cs",
+
+        // The package for tests has no records.
+        "src/Testing/Library/",
     ];
 
     /// <summary>Objects whose kind has a record are read through it. Only code for objects of any kind works on documents.</summary>

@@ -8,7 +8,7 @@ namespace MiniKube.Architecture.Tests;
 public sealed partial class HostedServiceTests
 {
     private static readonly string[] NotComponents =
-        ["mk", "MiniKube.Machinery.Cluster", "MiniKube.Machinery.Histories", "MiniKube.Machinery.Protos"];
+        ["mk", "MiniKube.Machinery.Cluster", "MiniKube.Machinery.Histories", "MiniKube.Machinery.Protos", "MiniKube.Testing"];
 
     /// <summary>The types whose static state is harmless when components share it, and why.</summary>
     private static readonly Dictionary<string, string> SharedState = new()

@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Cluster.Manifests;
 
 namespace MiniKube.Mk.Tests;
 

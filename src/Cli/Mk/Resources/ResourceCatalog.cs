@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Client.Discovery;
+using MiniKube.Machinery.Cluster.Manifests;
 
 namespace MiniKube.Cli.Mk.Resources;
 

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
 
 namespace MiniKube.Testing.Host.Clusters;
@@ -28,5 +29,8 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
     {
         ObservationRoutes.AddTo(api, JournalRoutes.AddTo(api));
         KubeconfigRoute.AddTo(api, Paths, Admin);
+        ServerCertificateRoute.AddTo(api, Paths);
+        ManifestRoute.AddTo(api);
+        ResourceRoutes.AddTo(api, Admin);
     }
 }

@@ -92,7 +92,7 @@ internal sealed class ControlServer : IAsyncDisposable
     {
         var paths = served.Cluster.Paths;
         using var authority = CertificateAuthority.Load(paths.PkiFile("ca.crt"), paths.PkiFile("ca.key"));
-        var admin = authority.Issue(new CertificateSpec { CommonName = "kubernetes-admin", Organizations = ["system:masters"] });
+        var admin = authority.Issue(new CertificateSpec { CommonName = "mk-testing", Organizations = ["system:masters"] });
         return new(served.Id, served.Cluster.Admin.Server.GetLeftPart(UriPartial.Authority), paths.Root, paths.AdminKubeconfig,
             File.ReadAllText(paths.PkiFile("ca.crt")), admin.CertificatePem, admin.PrivateKeyPem);
     }

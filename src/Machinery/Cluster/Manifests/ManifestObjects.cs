@@ -2,10 +2,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 
-namespace MiniKube.Cli.Mk.Resources.Reading;
+namespace MiniKube.Machinery.Cluster.Manifests;
 
 /// <summary>The objects in a document, and kubectl's checks of their kind and metadata.</summary>
-internal static class ManifestObjects
+public static class ManifestObjects
 {
     private static readonly string[] TypeFields = ["apiVersion", "kind"];
     private static readonly string[] TextFields = ["name", "generateName", "namespace", "resourceVersion", "uid"];

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Schema.Yaml;
 
-namespace MiniKube.Cli.Mk.Resources.Reading;
+namespace MiniKube.Machinery.Cluster.Manifests;
 
 /// <summary>The documents of a file, as kubectl finds them: JSON values in a row, or YAML between lines of <c>---</c>.</summary>
 public static partial class ManifestDocuments

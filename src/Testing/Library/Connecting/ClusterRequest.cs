@@ -1,0 +1,32 @@
+using System.Text.Json.Nodes;
+
+namespace MiniKube.Testing.Connecting;
+
+/// <summary>Turns options into the body of the host's <c>POST /clusters</c>. The host checks the names of controllers and flags.</summary>
+internal static class ClusterRequest
+{
+    public static JsonObject For(TestClusterOptions options)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(options.Nodes);
+        if (options.WaitTimeout != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
+        if (options.ControllerManagerFlags.Any(flag => flag?.Split('=')[0] == "--controllers"))
+            throw new ArgumentException("Use Controllers and DisabledControllers instead of the flag --controllers.", nameof(options));
+        return new JsonObject
+        {
+            ["nodes"] = options.Nodes,
+            ["controllers"] = Texts(Controllers(options)),
+            ["scheduler"] = options.Scheduler,
+            ["apiServerFlags"] = Texts(options.ApiServerFlags),
+            ["schedulerFlags"] = Texts(options.SchedulerFlags),
+            ["controllerManagerFlags"] = Texts(options.ControllerManagerFlags),
+        };
+    }
+
+    public static bool Runs(TestClusterOptions options, string controller) => Controllers(options) is var list
+        && (list.Contains(controller) || (list.Contains("*") && !list.Contains($"-{controller}")));
+
+    private static List<string> Controllers(TestClusterOptions options) =>
+        [.. options.Controllers.Except(options.DisabledControllers), .. options.DisabledControllers.Select(name => $"-{name}")];
+
+    private static JsonArray Texts(IEnumerable<string?> texts) => [.. texts.Select(text => JsonValue.Create(text ?? ""))];
+}

@@ -1,0 +1,128 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MiniKube.Testing.Connecting;
+
+/// <summary>A running host. It ends when its standard input is closed, which the system does however this process ends.</summary>
+internal sealed class HostProcess
+{
+    private const int MaxErrorLines = 40, PermissionDenied = 13;
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5), ExitDelay = TimeSpan.FromSeconds(2);
+    private static readonly object Gate = new();
+    private static Task<HostProcess>? _shared;
+
+    private readonly Process _process;
+    private readonly Queue<string> _errors = new();
+
+    private HostProcess(string program)
+    {
+        _process = Process.Start(HostProgram.Command(program))!;
+        _process.ErrorDataReceived += (_, line) => Remember(line.Data);
+        _process.BeginErrorReadLine();
+    }
+
+    /// <summary>Starts and stops clusters.</summary>
+    public ApiConnection Control { get; private set; } = null!;
+
+    public int Id => _process.Id;
+
+    public bool HasExited => _process.HasExited;
+
+    /// <summary>The host of all clusters of this process. If it has ended or could not be started, another one is started.</summary>
+    public static Task<HostProcess> SharedAsync()
+    {
+        lock (Gate) return _shared = _shared is { IsCompleted: false } starting ? starting : KeepOrStartAsync(_shared);
+    }
+
+    public static async Task<HostProcess> StartAsync(string program)
+    {
+        try
+        {
+            try
+            {
+                return await new HostProcess(program).ConnectAsync(program).ConfigureAwait(false);
+            }
+            catch (Win32Exception e) when (e.NativeErrorCode == PermissionDenied && !OperatingSystem.IsWindows())
+            {
+                var folder = Directory.CreateTempSubdirectory("mk-launcher-");
+                try
+                {
+                    return await new HostProcess(HostProgram.CopyExecutable(program, folder.FullName)).ConnectAsync(program)
+                        .ConfigureAwait(false);
+                }
+                finally
+                {
+                    folder.Delete(recursive: true);
+                }
+            }
+        }
+        catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
+        {
+            throw new TestClusterException($"The host {program} could not be started: {e.Message}{HostProgram.Hint(program)}", e);
+        }
+    }
+
+    /// <summary>Whether the host still runs, and the end of its standard error.</summary>
+    public async Task<string> ExplainAsync()
+    {
+        // Its sockets close a moment before it has exited.
+        await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(ExitDelay)).ConfigureAwait(false);
+        var state = HasExited ? $"The host has exited with code {_process.ExitCode}." : $"The host is running as process {Id}.";
+        lock (_errors) return string.Join('\n', _errors.Prepend(state));
+    }
+
+    private static async Task<HostProcess> KeepOrStartAsync(Task<HostProcess>? last)
+    {
+        if (last is { IsCompletedSuccessfully: true } && await last.ConfigureAwait(false) is { HasExited: false } running) return running;
+        return await Task.Run(() => StartAsync(HostProgram.Find())).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the first line of the host's output, which has its address.</summary>
+    private async Task<HostProcess> ConnectAsync(string program)
+    {
+        var greeting = new TaskCompletionSource<JsonNode?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _process.OutputDataReceived += (_, line) =>
+        {
+            if (line.Data is null) greeting.TrySetResult(null);
+            else if (Greeting(line.Data) is not { } found || !greeting.TrySetResult(found)) Remember(line.Data);
+        };
+        _process.BeginOutputReadLine();
+        using var timeout = new CancellationTokenSource(StartTimeout);
+        using var giveUp = timeout.Token.Register(() => greeting.TrySetResult(null));
+        if (await greeting.Task.ConfigureAwait(false) is { } access)
+        {
+            Control = ApiConnection.WithToken(new Uri(access.Text("address")), access.Text("token"), ExplainAsync);
+            return this;
+        }
+
+        var reason = await ExplainAsync().ConfigureAwait(false);
+        _process.Kill();
+        _process.Dispose();
+        throw new TestClusterException($"The host {program} did not start. {reason}{HostProgram.Hint(program)}");
+    }
+
+    private static JsonNode? Greeting(string line)
+    {
+        try
+        {
+            return Json.Parse(line) is var json && json.At("token") is not null ? json : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private void Remember(string? line)
+    {
+        if (line is null) return;
+        lock (_errors)
+        {
+            if (_errors.Count == MaxErrorLines) _errors.Dequeue();
+            _errors.Enqueue(line);
+        }
+    }
+}

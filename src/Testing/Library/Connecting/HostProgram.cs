@@ -1,0 +1,83 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+
+namespace MiniKube.Testing.Connecting;
+
+/// <summary>Finds the host for this machine, and says how to start it.</summary>
+internal static class HostProgram
+{
+    private const string Name = "mk-testing-host", Variable = "MK_TESTING_HOST";
+
+    /// <summary>The setting in which MiniKube.Testing.targets records the package's folder of hosts, and the name of their copy.</summary>
+    private const string Hosts = "MiniKube.Testing.Hosts";
+
+    /// <summary>Settings of profilers, coverage tools and web servers, which are meant for the test and not for the host.</summary>
+    private static readonly string[] ForeignVariables = ["DOTNET_STARTUP_HOOKS", "DOTNET_ADDITIONAL_DEPS", "CORECLR_", "ASPNETCORE_"];
+
+    private static string Executable => OperatingSystem.IsWindows() ? $"{Name}.exe" : Name;
+
+    /// <summary>Windows on Arm emulates x64.</summary>
+    private static string Runtime =>
+        OperatingSystem.IsWindows() ? "win-x64" : $"{Platform}-{RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant()}";
+
+    private static string Platform => OperatingSystem.IsMacOS() ? "osx"
+        : !OperatingSystem.IsLinux() ? "unix"
+        : RuntimeInformation.RuntimeIdentifier.Split('-', '.').Any(part => part is "musl" or "alpine") ? "linux-musl"
+        : "linux";
+
+    /// <summary>The installation of .NET that runs the test.</summary>
+    private static string DotnetRoot => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
+
+    /// <summary>The full path of an executable, or of an assembly that needs an installed .NET.</summary>
+    public static string Find()
+    {
+        if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } chosen)
+            return File.Exists(chosen) ? Path.GetFullPath(chosen) : throw new TestClusterException($"{Variable}: {chosen} is not a file.");
+        var beside = Path.GetDirectoryName(typeof(HostProgram).Assembly.Location) is { Length: > 0 } own ? own : AppContext.BaseDirectory;
+        string[] folders = [Path.Combine(beside, Hosts), AppContext.GetData(Hosts) as string ?? Path.Combine(beside, "..", "..", "hosts")];
+        string[] candidates =
+        [
+            Path.Combine(beside, Executable),
+            .. folders.Select(folder => Path.Combine(folder, Runtime, Executable)),
+            .. folders.Select(folder => Path.Combine(folder, "portable", $"{Name}.dll")),
+        ];
+        return candidates.Select(Path.GetFullPath).FirstOrDefault(File.Exists) ?? throw new TestClusterException(
+            $"There is no {Name} for {Runtime} in {string.Join(" or ", folders.Select(Path.GetFullPath))}. If the tests were built on "
+            + $"another machine, build them with -p:MiniKubeCopyHosts={Runtime}. Otherwise restore the package again, or set {Variable}.");
+    }
+
+    public static ProcessStartInfo Command(string program)
+    {
+        var dotnet = Path.Combine(DotnetRoot, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
+        var command = IsAssembly(program) ? new ProcessStartInfo(dotnet, [program, "serve"]) : new ProcessStartInfo(program, ["serve"]);
+        command.RedirectStandardInput = command.RedirectStandardOutput = command.RedirectStandardError = command.CreateNoWindow = true;
+        foreach (var name in command.Environment.Keys.Where(IsForeign).ToList()) command.Environment.Remove(name);
+        // The sockets for debuggers would be left behind if the host were killed.
+        command.Environment.TryAdd("DOTNET_EnableDiagnostics", "0");
+        command.Environment.TryAdd("DOTNET_ROOT", DotnetRoot);
+        return command;
+    }
+
+    /// <summary>What the user can do if a host of this kind does not start.</summary>
+    public static string Hint(string program) =>
+        IsAssembly(program) ? $"\nOn {Runtime}, the host needs the ASP.NET Core 10 runtime in {DotnetRoot}." : "";
+
+    /// <summary>NuGet may leave a file without the permission to execute it, in a folder that cannot be changed. This copies the small
+    /// executable to another folder, beside a link to the assembly, which leads it to all other files.</summary>
+    /// <returns>The copy. It can be deleted as soon as it runs.</returns>
+    [UnsupportedOSPlatform("windows")]
+    public static string CopyExecutable(string program, string folder)
+    {
+        var copy = Path.Combine(folder, Path.GetFileName(program));
+        // The copy is written by another process. If this one had it open, a child that another thread starts would keep it busy.
+        using (var writer = Process.Start("/bin/sh", ["-c", "cat \"$0\" >\"$1\"", program, copy])) writer.WaitForExit();
+        File.SetUnixFileMode(copy, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        File.CreateSymbolicLink($"{copy}.dll", $"{program}.dll");
+        return copy;
+    }
+
+    private static bool IsAssembly(string program) => program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsForeign(string name) => ForeignVariables.Any(start => name.StartsWith(start, StringComparison.OrdinalIgnoreCase));
+}

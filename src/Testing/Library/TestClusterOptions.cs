@@ -1,0 +1,30 @@
+namespace MiniKube.Testing;
+
+/// <summary>What a <see cref="TestCluster"/> consists of. By default, it has the scheduler, all controllers and one node.</summary>
+public sealed record TestClusterOptions
+{
+    /// <summary>The number of simulated nodes. The default is 1.</summary>
+    public int Nodes { get; init; } = 1;
+
+    /// <summary>The controllers that run, by their names in kube-controller-manager, such as <c>garbage-collector-controller</c>.
+    /// The default, <c>*</c>, stands for all. If the list is empty, none runs.</summary>
+    public IReadOnlyList<string> Controllers { get; init; } = ["*"];
+
+    /// <summary>The controllers that do not run, such as <c>deployment-controller</c>.</summary>
+    public IReadOnlyList<string> DisabledControllers { get; init; } = [];
+
+    /// <summary>Whether the scheduler runs. Without it, only pods with a <c>nodeName</c> start.</summary>
+    public bool Scheduler { get; init; } = true;
+
+    /// <summary>Further flags of the API server, each as <c>--name=value</c>.</summary>
+    public IReadOnlyList<string> ApiServerFlags { get; init; } = [];
+
+    /// <summary>Further flags of the scheduler, each as <c>--name=value</c>.</summary>
+    public IReadOnlyList<string> SchedulerFlags { get; init; } = [];
+
+    /// <summary>Further flags of the controller manager, each as <c>--name=value</c>.</summary>
+    public IReadOnlyList<string> ControllerManagerFlags { get; init; } = [];
+
+    /// <summary>How long a wait takes to fail, unless it is given a timeout. The default is one minute, for busy CI machines.</summary>
+    public TimeSpan WaitTimeout { get; init; } = TimeSpan.FromMinutes(1);
+}
