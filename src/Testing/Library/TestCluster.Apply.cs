@@ -32,6 +32,8 @@ public sealed partial class TestCluster
             try
             {
                 applied.Add(await ApplyObjectAsync(manifest, namespaceName, cancellationToken).ConfigureAwait(false));
+                var text = Json.Write(manifest);
+                _steps.Enqueue((copy, token) => copy.ApplyObjectAsync(Json.Parse(text), namespaceName, token));
             }
             catch (TestClusterException e) when (e.StatusCode is not null || e.Reason is not null)
             {

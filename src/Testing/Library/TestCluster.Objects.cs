@@ -65,7 +65,9 @@ public sealed partial class TestCluster
         var target = await Selection.OfObjectAsync(Api, name, namespaceName, cancellationToken).ConfigureAwait(false);
         var path = $"{target.ObjectPath}{(subresource is null ? "" : $"/{Selection.Escape(subresource)}")}?fieldValidation=Strict";
         var mediaType = body is JsonArray ? "application/json-patch+json" : "application/merge-patch+json";
-        return await WriteAsync(HttpMethod.Patch, path, body, mediaType, cancellationToken).ConfigureAwait(false);
+        var patched = await WriteAsync(HttpMethod.Patch, path, body, mediaType, cancellationToken).ConfigureAwait(false);
+        _steps.Enqueue((copy, token) => copy.PatchAsync(name, patch, namespaceName, subresource, token));
+        return patched;
     }
 
     /// <summary>Deletes an object, and its dependents in the background. An object with finalizers or a grace period stays for a while:
@@ -76,6 +78,7 @@ public sealed partial class TestCluster
         var target = await Selection.OfObjectAsync(Api, name, namespaceName, cancellationToken).ConfigureAwait(false);
         var options = new JsonObject { ["propagationPolicy"] = "Background" };
         await WriteAsync(HttpMethod.Delete, target.ObjectPath, options, "application/json", cancellationToken).ConfigureAwait(false);
+        _steps.Enqueue((copy, token) => copy.DeleteAsync(name, namespaceName, token));
     }
 
     private static JsonNode ParsePatch(string patch)

@@ -14,8 +14,12 @@ public sealed partial class TestCluster
     /// <param name="groups">The groups of the user. Members of <c>system:masters</c> may do everything.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<TestUser> CreateUserAsync(string name, IEnumerable<string>? groups = null,
-        CancellationToken cancellationToken = default) =>
-        SaveUser(name, await KubeconfigAsync(name, groups ?? [], cancellationToken).ConfigureAwait(false));
+        CancellationToken cancellationToken = default)
+    {
+        List<string> own = [.. groups ?? []];
+        var kubeconfig = await KubeconfigAsync(name, own, cancellationToken).ConfigureAwait(false);
+        return new TestUser(name, Save(kubeconfig), (other, token) => other.CreateUserAsync(name, own, token));
+    }
 
     /// <summary>Makes a kubeconfig with a token of a service account, and creates the account if it does not exist.</summary>
     /// <param name="name">The name of the service account.</param>
@@ -26,22 +30,15 @@ public sealed partial class TestCluster
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var account = await Selection.OfObjectAsync(Api, $"serviceaccounts/{name}", namespaceName, cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var body = new JsonObject { ["metadata"] = new JsonObject { ["name"] = name } };
-            await WriteAsync(HttpMethod.Post, account.CollectionPath, body, "application/json", cancellationToken).ConfigureAwait(false);
-        }
-        catch (TestClusterException e) when (e.StatusCode == HttpStatusCode.Conflict)
-        {
-            // It exists.
-        }
-
+        await EnsureAccountAsync(account, cancellationToken).ConfigureAwait(false);
+        _steps.Enqueue((copy, token) => copy.EnsureAccountAsync(account, token));
         var request = new JsonObject { ["spec"] = new JsonObject { ["expirationSeconds"] = TokenSeconds } };
         var issued = await Api.SendAsync(HttpMethod.Post, $"{account.ObjectPath}/token", request, cancellationToken).ConfigureAwait(false);
         var kubeconfig = await KubeconfigAsync(name, [], cancellationToken).ConfigureAwait(false);
         kubeconfig["users"]![0]!["user"] = new JsonObject { ["token"] = issued.Text("status", "token") };
         kubeconfig["contexts"]![0]!["context"]!["namespace"] = account.Namespace;
-        return SaveUser($"system:serviceaccount:{account.Namespace}:{name}", kubeconfig);
+        return new TestUser($"system:serviceaccount:{account.Namespace}:{name}", Save(kubeconfig),
+            (other, token) => other.CreateServiceAccountAsync(name, namespaceName, token));
     }
 
     private static void WritePrivate(string path, string text)
@@ -58,10 +55,23 @@ public sealed partial class TestCluster
         return Api.SendAsync(HttpMethod.Post, "/testing/kubeconfigs", request, cancellationToken);
     }
 
-    private TestUser SaveUser(string name, JsonNode kubeconfig)
+    private async Task EnsureAccountAsync(Selection account, CancellationToken cancellationToken)
     {
-        var user = new TestUser(name, NewPath("user.kubeconfig"));
-        WritePrivate(user.KubeconfigPath, Json.Write(kubeconfig));
-        return user;
+        try
+        {
+            var body = new JsonObject { ["metadata"] = new JsonObject { ["name"] = account.Name } };
+            await WriteAsync(HttpMethod.Post, account.CollectionPath, body, "application/json", cancellationToken).ConfigureAwait(false);
+        }
+        catch (TestClusterException e) when (e.StatusCode == HttpStatusCode.Conflict)
+        {
+            // It exists.
+        }
+    }
+
+    private string Save(JsonNode kubeconfig)
+    {
+        var path = NewPath("user.kubeconfig");
+        WritePrivate(path, Json.Write(kubeconfig));
+        return path;
     }
 }

@@ -12,16 +12,14 @@ namespace MiniKube.Testing.Connecting;
 /// <summary>Exchanges JSON with an API server or with the host. Every failure is a <see cref="TestClusterException"/>.</summary>
 internal sealed class ApiConnection : IDisposable
 {
-    /// <summary>Only for a host that hangs: the API server ends a request much earlier.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-
     private readonly HttpClient _http;
     private readonly Func<Task<string>> _explain;
     private volatile bool _isDisposed;
 
     private ApiConnection(Uri server, SslClientAuthenticationOptions tls, Func<Task<string>> explain)
     {
-        _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = tls }) { BaseAddress = server, Timeout = Patience };
+        _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = tls }) { BaseAddress = server };
+        _http.Timeout = Timeout.InfiniteTimeSpan; // the server limits its requests, and some wait on purpose
         _http.DefaultRequestHeaders.UserAgent.ParseAdd("mk-testing");
         _http.DefaultRequestHeaders.Accept.ParseAdd("application/json");
         _explain = explain;

@@ -23,6 +23,7 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
         {
             await AddObjectsAsync(cancellationToken).ConfigureAwait(false);
             await AddEventsAsync(cancellationToken).ConfigureAwait(false);
+            await AddWritesAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (TestClusterException e)
         {
@@ -45,6 +46,17 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
             + $"{subject.Text("kind").ToLowerInvariant()}/{subject.Text("name")}, from {author}: {happening.Text("message")}";
     }
 
+    private static string RequestLine(JsonNode request)
+    {
+        var time = request["time"]!.GetValue<DateTimeOffset>().UtcDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
+        var target = $"{request.Text("resource")}/{request.Text("subresource")}".TrimEnd('/') + $" {NameOf(request)}".TrimEnd('/', ' ');
+        var agent = request.Text("userAgent") is { Length: > 0 } own && own != request.Text("user") ? $" ({own})" : "";
+        var outcome = request.At("reason") is not null || (int)request["code"]! >= 400
+            ? $": {request.Text("code")} {request.Text("reason")}: {request.Text("message")}".TrimEnd(':', ' ')
+            : request.Text("changed") == "true" ? "" : ": no change";
+        return $"{time} {request.Text("verb")} {target} by {request.Text("user")}{agent}{outcome}";
+    }
+
     private async Task AddObjectsAsync(CancellationToken cancellationToken)
     {
         foreach (var item in wait.Objects.Take(MaxObjects)) Add($"{Selection.Kind} {NameOf(item["metadata"])}", ObjectText.Lines(item));
@@ -63,6 +75,21 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
         var events = all.OrderBy(TimeOf, StringComparer.Ordinal).ToLookup(happening => IsSelected(happening.At("involvedObject")));
         AddLast("Events", events[true].Select(EventLine).DefaultIfEmpty("none"));
         AddLast("Warnings about other objects", events[false].Where(happening => happening.Text("type") == "Warning").Select(EventLine));
+    }
+
+    /// <summary>An operator that does nothing has often been refused, by RBAC, validation or a webhook.</summary>
+    private async Task AddWritesAsync(CancellationToken cancellationToken)
+    {
+        var resource = $"{Selection.Type.Text("plural")}.{Selection.Type.Text("group")}".TrimEnd('.');
+        var query = Parameter("resource", resource) + Parameter("namespace", Selection.Namespace) + Parameter("name", Selection.Name);
+        var writes = await GetAsync($"/testing/writes?limit={MaxLines + 1}{query}", cancellationToken).ConfigureAwait(false);
+        AddLast("Writes", writes.Select(RequestLine).DefaultIfEmpty("none"));
+        var refused = await GetAsync("/testing/writes?refused=true", cancellationToken).ConfigureAwait(false);
+        AddLast("Refused requests", refused.Where(request => request.Text("code") is not ("404" or "409")).Reverse()
+            .DistinctBy(request => (request.Text("user"), request.Text("verb"), request.Text("resource"), request.Text("code"))).Reverse()
+            .Select(RequestLine));
+
+        static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
     }
 
     private bool IsSelected(JsonNode? subject) => subject.Text("kind") == Selection.Kind && (Selection.Name is null

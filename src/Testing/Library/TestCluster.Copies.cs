@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using System.Net;
+
+namespace MiniKube.Testing;
+
+public sealed partial class TestCluster
+{
+    /// <summary>The writes that were made through this object, as steps that repeat them in another cluster.</summary>
+    private readonly ConcurrentQueue<Func<TestCluster, CancellationToken, Task>> _steps = new();
+
+    /// <summary>Starts a cluster with the same options, and repeats what has been applied, patched and deleted through this object. Its
+    /// webhooks are served by the same servers. The writes of other clients are not repeated.</summary>
+    internal async Task<TestCluster> CopyAsync(CancellationToken cancellationToken)
+    {
+        var copy = await StartAsync(Options, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            foreach (var redirect in _redirects.Reverse()) copy._redirects.Push(redirect);
+            foreach (var step in _steps) await RepeatAsync(step, copy, cancellationToken).ConfigureAwait(false);
+            return copy;
+        }
+        catch
+        {
+            await copy.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Makes the same user as one of another cluster.</summary>
+    internal Task<TestUser> CopyUserAsync(TestUser user, CancellationToken cancellationToken) => user.CreateIn(this, cancellationToken);
+
+    private static async Task RepeatAsync(Func<TestCluster, CancellationToken, Task> step, TestCluster copy,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            await step(copy, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TestClusterException e) when (e.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
+        {
+            throw new TestClusterException(
+                $"A write of the test cannot be repeated in a fresh cluster, because it depends on another client: {e.Message}", e);
+        }
+    }
+}
