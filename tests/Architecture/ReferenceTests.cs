@@ -37,7 +37,7 @@ public sealed class ReferenceTests
         ["mk-gateway"] = ["Controllers", "Client", "Api", "Hosting", "Limits"],
         ["mk-console"] = ["Client", "Api", "Hosting", "Limits"],
         ["mk-kubelet"] = ["Client", "Api", "Protos", "Grpc", "Hosting", "Limits"],
-        ["mk-simulator"] = ["Client", "Api", "Hosting", "Limits"],
+        ["mk-simulator"] = ["Controllers", "Client", "Api", "Hosting", "Limits"],
         ["mk-testing-host"] =
         [
             "mk-store", "mk-apiserver", "mk-scheduler", "mk-controller-manager", "mk-simulator",
