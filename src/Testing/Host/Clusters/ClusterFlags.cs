@@ -6,6 +6,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Testing.Host.Simulation;
 using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Clusters;
@@ -43,7 +44,10 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     }
 
     public ApiServerOptions ApiServer() => WithPatience(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),
-        ["--bind-address=127.0.0.1", $"--secure-port={ports.Api}", $"--etcd-servers={StoreUrl}", "--protections=false"],
+        [
+            "--bind-address=127.0.0.1", $"--secure-port={ports.Api}", $"--etcd-servers={StoreUrl}", "--protections=false",
+            .. SimulationFlags.OfApiServer(settings),
+        ],
         settings.ApiServerFlags));
 
     public SchedulerOptions Scheduler() =>
@@ -52,6 +56,7 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     public ControllerManagerOptions ControllerManager() => Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Spec, paths),
         [
             "--leader-elect=false", "--secure-port=0", "--protections=false",
+            .. SimulationFlags.OfControllerManager(settings),
             // The add-on that this controller starts needs real nodes, and Kubernetes does not have it.
             $"--controllers={string.Join(',', settings.Controllers.Append("-gateway-addon-controller"))}",
         ],

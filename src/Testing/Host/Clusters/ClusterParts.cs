@@ -6,6 +6,7 @@ using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
+using MiniKube.Testing.Host.Simulation;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -14,6 +15,8 @@ namespace MiniKube.Testing.Host.Clusters;
 /// <param name="Admin">The administrator's client.</param>
 internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILoggerFactory Logs)
 {
+    public ClusterSimulation Simulation { get; } = new();
+
     public Embedding Embedding(Action started) => new()
     {
         Started = started,
@@ -32,5 +35,6 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
         ServerCertificateRoute.AddTo(api, Paths);
         ManifestRoute.AddTo(api);
         ResourceRoutes.AddTo(api, Admin);
+        Simulation.AddTo(api, Admin);
     }
 }

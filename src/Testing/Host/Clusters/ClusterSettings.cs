@@ -9,6 +9,9 @@ internal sealed record ClusterSettings
     /// <summary>The number of simulated nodes.</summary>
     public int Nodes { get; init; } = 1;
 
+    /// <summary>Whether the pods of a dead node are evicted after seconds instead of minutes.</summary>
+    public bool QuickEviction { get; init; }
+
     /// <summary>As <c>--controllers</c> of the controller manager. If the list is empty, no controller manager runs.</summary>
     public IReadOnlyList<string> Controllers { get; init; } = ["*"];
 

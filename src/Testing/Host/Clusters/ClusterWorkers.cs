@@ -4,6 +4,8 @@ using MiniKube.ControlPlane.Scheduler;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Simulator;
+using MiniKube.Testing.Host.Simulation;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -14,6 +16,7 @@ internal sealed class ClusterWorkers
     private readonly ClusterParts _parts;
     private readonly SchedulerOptions? _scheduler;
     private readonly ControllerManagerOptions? _controllers;
+    private readonly SimulatorOptions? _simulator;
 
     /// <exception cref="FlagException">The settings are not valid.</exception>
     public ClusterWorkers(ClusterSettings settings, ClusterFlags flags, ClusterParts parts)
@@ -22,10 +25,14 @@ internal sealed class ClusterWorkers
         _scheduler = settings.Scheduler ? flags.Scheduler() : null;
         _controllers = settings.Controllers.Count > 0 ? flags.ControllerManager() : null;
         if (_controllers?.Validate() is { } problem) throw new FlagException(problem);
+        if (settings.Nodes == 0 && _scheduler is null && _controllers is null) return;
+        _simulator = ClusterSimulation.Options(settings.Nodes, parts.Paths, _controllers);
+        if (_simulator.Validate() is { } invalid) throw new FlagException(invalid);
     }
 
     public void AddTo(IServiceCollection services)
     {
+        if (_simulator is not null) _parts.Simulation.AddTo(services, _simulator);
         if (_controllers is not null) services.AddControllerManager(_controllers);
         if (_scheduler is not null) services.AddScheduler(_scheduler);
     }
@@ -34,6 +41,7 @@ internal sealed class ClusterWorkers
     public async Task ReadyAsync(CancellationToken cancellationToken)
     {
         if (IsEnabled("serviceaccount-controller")) await DefaultAccountAsync(cancellationToken);
+        if (_simulator is not null) await _parts.Simulation.Control.Ready.WaitAsync(cancellationToken);
     }
 
     private bool IsEnabled(string controller) => _controllers?.Process.IsEnabled(controller) == true;

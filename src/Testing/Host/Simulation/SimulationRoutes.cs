@@ -1,0 +1,75 @@
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Testing.Host.Api;
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
+
+namespace MiniKube.Testing.Host.Simulation;
+
+internal sealed record NewNodeRequest(string Name, IReadOnlyDictionary<string, string>? Labels = null);
+
+internal sealed record NodeStateRequest(bool Dead);
+
+/// <summary><c>POST</c> and <c>GET /testing/pod-rules</c>, and <c>DELETE /testing/pod-rules/ID</c>. <c>POST /testing/nodes</c> adds a node,
+/// and <c>PUT /testing/nodes/NAME</c> kills or revives one. The last two return when the simulator has acted.</summary>
+internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient admin)
+{
+    private SimulatorControl Control => simulation.IsRunning
+        ? simulation.Control
+        : throw ApiErrors.BadRequest("this cluster was started without simulated nodes, controllers and scheduler");
+
+    public void AddTo(TestingApi api)
+    {
+        api.Map("POST", "pod-rules", AddRuleAsync);
+        api.Map("GET", "pod-rules", (_, id) => id.Length > 0
+            ? throw ApiErrors.MethodNotAllowed()
+            : Task.FromResult<object>(new { Items = Control.Rules.All }));
+        api.Map("DELETE", "pod-rules", (_, id) =>
+            Task.FromResult<object>(Control.Rules.Remove(id) ?? throw ApiErrors.NotFound(new GroupResource("", "pod-rules"), id)));
+        api.Map("POST", "nodes", AddNodeAsync);
+        api.Map("PUT", "nodes", SetStateAsync);
+    }
+
+    private async Task<object> AddRuleAsync(Exchange exchange, string rest)
+    {
+        var spec = await TestingApi.ReadAsync<PodRuleSpec>(exchange.Http);
+        try
+        {
+            return Control.Rules.Add(spec);
+        }
+        catch (FormatException e)
+        {
+            throw ApiErrors.BadRequest(e.Message, e);
+        }
+    }
+
+    private async Task<object> AddNodeAsync(Exchange exchange, string rest)
+    {
+        var (control, aborted) = (Control, exchange.Http.RequestAborted);
+        var (name, given) = await TestingApi.ReadAsync<NewNodeRequest>(exchange.Http);
+        var labels = given?.ToDictionary(StringComparer.Ordinal) ?? new(StringComparer.Ordinal);
+        if (!labels.TryAdd(SimulatorKeys.Pool, ClusterSimulation.Pool))
+            throw ApiErrors.BadRequest($"the label {SimulatorKeys.Pool} is reserved");
+        var nodes = admin.Resource<KubeNode>();
+        await nodes.CreateAsync(new KubeNode { Metadata = new ObjectMeta { Name = name, Labels = labels } }, aborted);
+        await control.WaitForNodeAsync(name, isAlive: true, aborted);
+        return ApiJson.ToDocument(await nodes.GetAsync(null, name, aborted));
+    }
+
+    private async Task<object> SetStateAsync(Exchange exchange, string name)
+    {
+        var (control, aborted) = (Control, exchange.Http.RequestAborted);
+        var state = await TestingApi.ReadAsync<NodeStateRequest>(exchange.Http);
+        if (!control.Simulates(name)) throw ApiErrors.NotFound(new GroupResource("", "simulated node"), name);
+        var annotations = new JsonObject { [SimulatorKeys.Dead] = state.Dead ? "true" : null };
+        var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } };
+        await admin.Resource<KubeNode>().PatchAsync(null, name, PatchKind.Merge, patch, null, aborted);
+        await control.WaitForNodeAsync(name, !state.Dead, aborted);
+        return state;
+    }
+}
