@@ -19,10 +19,10 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
     private const int DefaultPort = 443;
 
     /// <summary>The certificate of a Service has to contain the name in this URL.</summary>
-    public Uri Url { get; } = config.Service is { } service
+    public Uri Url { get; } = WithCleanPath(config.Service is { } service
         ? new Uri(string.Create(CultureInfo.InvariantCulture,
             $"https://{HostOf(service) ?? "service.invalid"}:{service.Port ?? DefaultPort}/{service.Path?.TrimStart('/')}"))
-        : new Uri(config.Url ?? "");
+        : new Uri(config.Url ?? ""));
 
     public bool UsesClusterIp { get; init; }
 
@@ -49,6 +49,10 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
         var ready = await ReadyEndpoints.FindAsync(objects, reference.Namespace, reference.Name, port.Name, cancellationToken);
         return await ProxyableAddress.ConnectToAnyAsync(ready, Url.Host, allows, cancellationToken);
     }
+
+    /// <summary>As in Kubernetes, empty segments are dropped. envtest relies on this: its URLs have two slashes after the port.</summary>
+    private static Uri WithCleanPath(Uri url) => new(
+        $"{url.GetLeftPart(UriPartial.Authority)}/{string.Join('/', url.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries))}");
 
     /// <summary>Null if no Service can have this name, as with a placeholder.</summary>
     private static string? HostOf(IWebhookService service) =>

@@ -22,6 +22,7 @@ public static class TlsTrust
     public static bool IsIssuedBy(X509Certificate2 certificate, X509Certificate2Collection authorities, CertificateUsage usage,
         X509Certificate2Collection? sent = null, DateTimeOffset? now = null) =>
         HasChain(certificate, authorities, usage, sent ?? VerifiedIntermediates(certificate, authorities, usage, now), now)
+        || TrustAnchors.Include(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow())
         || TrustAnchors.HaveSigned(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow());
 
     /// <summary>Verifies from the top down, so that a chain of forged authorities with slow keys is not followed in every

@@ -7,7 +7,8 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// <summary>
 /// Verifies the certificates that Kubernetes accepts and <see cref="X509Chain"/> does not. In Go, each certificate of a bundle
 /// is a trust anchor. OpenSSL requires a self-signed one, and takes any certificate with the name of its issuer for self-signed.
-/// Only certificates that an anchor has signed directly are accepted here, and only without constraints that are not checked here.
+/// Only anchors and the certificates that they have signed directly are accepted here, and only without constraints that are
+/// not checked here.
 /// </summary>
 internal static class TrustAnchors
 {
@@ -17,6 +18,19 @@ internal static class TrustAnchors
     public static bool HaveSigned(X509Certificate2Collection anchors, X509Certificate2 peer, CertificateUsage usage, DateTimeOffset now) =>
         anchors.Any(anchor => (!IsNamedAsIssuer(anchor, anchor) || IsNamedAsIssuer(peer, peer)) && IsNamedAsIssuer(anchor, peer)
             && HasSigned(anchor, peer, usage, now));
+
+    /// <summary>Whether the peer's own certificate is an anchor, as in the bundles that envtest gives to webhooks.</summary>
+    public static bool Include(X509Certificate2Collection anchors, X509Certificate2 peer, CertificateUsage usage, DateTimeOffset now)
+    {
+        try
+        {
+            return anchors.Any(anchor => anchor.RawDataMemory.Span.SequenceEqual(peer.RawDataMemory.Span)) && IsValid(peer, usage, now);
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
+    }
 
     private static bool IsNamedAsIssuer(X509Certificate2 issuer, X509Certificate2 certificate) =>
         issuer.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
