@@ -65,10 +65,14 @@ public sealed record ClusterPaths(string Root)
     public ClusterPaths Of(string container) =>
         Path.Combine(Root, "containers", container) is var own && Directory.Exists(own) ? this with { Root = own } : this;
 
-    /// <summary>The folder given by <c>--state</c>, else by <c>MK_STATE</c>, else <see cref="DefaultRoot"/>, as an absolute path.</summary>
+    /// <summary>The folder given by <c>--state</c>, else by <c>MK_STATE</c>, else <see cref="DefaultFolders.Chosen"/>.</summary>
     /// <exception cref="ClusterException">The option is empty.</exception>
-    public static ClusterPaths From(string? option) => option is "" ? throw new ClusterException("--state must not be empty")
-        : new(Path.GetFullPath(option ?? (Environment.GetEnvironmentVariable("MK_STATE") is { Length: > 0 } set ? set : DefaultRoot)));
+    public static ClusterPaths From(string? option) => Named(option) ?? DefaultFolders.Current().Chosen;
+
+    /// <summary>The folder given by <c>--state</c>, else by <c>MK_STATE</c>, as an absolute path; null if there is none.</summary>
+    /// <exception cref="ClusterException">The option is empty.</exception>
+    public static ClusterPaths? Named(string? option) => option is "" ? throw new ClusterException("--state must not be empty")
+        : (option ?? Environment.GetEnvironmentVariable("MK_STATE")) is { Length: > 0 } folder ? new(Path.GetFullPath(folder)) : null;
 
     /// <summary>Creates the folders. Logs and lock files are private, because any user who can read a file can also lock it.</summary>
     public void CreateFolders()

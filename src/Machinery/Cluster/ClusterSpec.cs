@@ -75,6 +75,10 @@ public sealed record ClusterSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MachineSpec? Machine { get; init; }
 
+    /// <summary>Null unless this is a cluster of <c>mk up --simulated</c>. Its layout is then <c>simulated</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SimulationSpec? Simulation { get; init; }
+
     [JsonIgnore]
     public bool HasContainers => ContainerNetwork is not null;
 
@@ -135,7 +139,7 @@ public sealed record ClusterSpec
     /// <exception cref="ClusterException">A value is out of range.</exception>
     public void Validate()
     {
-        if (Layout is not ("processes" or "kubeadm"))
+        if (Simulation is null ? Layout is not ("processes" or "kubeadm") : Layout != SimulationSpec.Layout)
             throw new ClusterException($"the layout must be processes or kubeadm, not \"{Layout}\"");
         if (ProxyMode is not ("iptables" or "nftables"))
             throw new ClusterException($"the proxy mode must be iptables or nftables, not \"{ProxyMode}\"");
@@ -148,13 +152,14 @@ public sealed record ClusterSpec
                 $"the number of stores must be 1, 3 or 5, not {Stores}: an even number tolerates no more failures than one member fewer");
         if (ConsolePort is < 0 or > ushort.MaxValue)
             throw new ClusterException($"the port of the console must be between 0 and {ushort.MaxValue}, not {ConsolePort}");
-        Require("nodes", Nodes, MaxNodes);
+        if (Simulation is null) Require("nodes", Nodes, MaxNodes);
+        else Require("simulated nodes", Nodes, SimulationSpec.MaxNodes, least: 0);
         var least = Machine is null ? 1 : 0;
         Require("API servers", ApiServers, MaxReplicas, least);
         Require("schedulers", Schedulers, MaxReplicas, least);
         Require("controller managers", ControllerManagers, MaxReplicas, least);
         Require("cloud controller managers", CloudControllerManagers, MaxReplicas, least: 0);
-        ClusterRanges.Validate(this);
+        if (Simulation is null) ClusterRanges.Validate(this);
         Machine?.Validate(this);
         foreach (var mirror in RegistryMirrors ?? []) _ = RegistryMirror.Parse(mirror);
     }

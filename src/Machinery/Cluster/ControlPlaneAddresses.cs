@@ -25,9 +25,10 @@ public sealed class ControlPlaneAddresses(ClusterSpec spec)
     /// <param name="usual">The port of the first process of the kind.</param>
     public int Port(int usual, int n) => spec.HasStaticPods ? usual : SharedPort(usual, n);
 
-    public string Store(int n) => $"https://{spec.Machine?.Address ?? Host(n)}:{Port(StoreClientPort, n)}";
+    public string Store(int n) => $"https://{spec.Machine?.Address ?? Host(n)}:{spec.Simulation?.StorePort ?? Port(StoreClientPort, n)}";
 
-    public string StorePeer(int n) => $"https://{spec.Machine?.Address ?? Host(n)}:{Port(StorePeerPort, n)}";
+    public string StorePeer(int n) =>
+        $"https://{spec.Machine?.Address ?? Host(n)}:{spec.Simulation?.StorePeerPort ?? Port(StorePeerPort, n)}";
 
     public string StoreMetrics(int n) => $"http://{Host(n)}:{Port(StoreMetricsPort, n)}";
 

@@ -5,23 +5,31 @@ namespace MiniKube.Machinery.Cluster;
 /// <summary>Commands and paths for hints, as the user can type them in the current folder. All are quoted for a shell.</summary>
 public static class Installation
 {
+    private static readonly AsyncLocal<bool> IsWithoutRoot = new();
+
     /// <summary><c>mk</c> if that is this program on the <c>PATH</c>, else a path such as <c>./mk</c>.</summary>
     public static string Command => Invocation.Current().Command;
 
     /// <summary>For commands that need root: starts with <c>sudo</c>, unless the user is logged in as root.</summary>
-    public static string RootCommand => Invocation.Current().RootCommand;
+    public static string RootCommand => Current().RootCommand;
 
     /// <summary>The folder with the examples.</summary>
     public static string Examples => Invocation.Current().Examples;
 
     /// <summary>Replaces <c>mk</c> in the commands of a message by <see cref="Command"/> or <see cref="RootCommand"/>. A command starts
     /// the text, or follows a backtick, a colon, a semicolon or <c>&amp;&amp;</c>. Text in quotes is left alone.</summary>
-    public static string Hint(string text) => text.Contains("mk ", StringComparison.Ordinal) ? Invocation.Current().Hint(text) : text;
+    public static string Hint(string text) => text.Contains("mk ", StringComparison.Ordinal) ? Current().Hint(text) : text;
 
     /// <param name="command">The words after <c>mk</c>, such as <c>drill run</c>.</param>
     public static bool NeedsRoot(string command) => Invocation.NeedsRoot(command);
 
     public static string Quote(string word) => Invocation.Quote(word);
+
+    /// <summary>From here on in this flow of control, hints are about a cluster that needs no root, and never start with <c>sudo</c>.
+    /// </summary>
+    public static void OmitSudo() => IsWithoutRoot.Value = true;
+
+    private static Invocation Current() => IsWithoutRoot.Value ? Invocation.Current() with { NeedsSudo = false } : Invocation.Current();
 }
 
 /// <summary>How this program was started.</summary>
@@ -112,7 +120,8 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     private static partial Regex PlainWord();
 
     /// <summary>The script <c>mk</c> of the source tree has the same list of the commands that always need root.</summary>
-    [GeneratedRegex(@"(?<quoted> (?:'[^']*'|\\')+|""[^""]*"")|(?<=^|`|[:;] |&& )mk(?= (?:(?<root>up|down|start|stop|kill|pause|resume"
-        + @"|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew|init|join|leave|upgrade|token create)\b|[a-z]))")]
+    [GeneratedRegex(@"(?<quoted> (?:'[^']*'|\\')+|""[^""]*"")|(?<=^|`|[:;] |&& )mk(?= (?:(?<root>up(?! --simulated(?!=))|down|start"
+        + @"|stop|kill|pause|resume|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew|init|join|leave|upgrade"
+        + @"|token create)\b|[a-z]))")]
     private static partial Regex CommandInText();
 }

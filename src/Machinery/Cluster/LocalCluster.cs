@@ -4,6 +4,7 @@ using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster;
@@ -102,18 +103,24 @@ public sealed class LocalCluster
     public KubeClient ConnectAsNode(KubeClientOptions? options = null) =>
         KubeClient.FromKubeConfig(Paths.Kubeconfig($"kubelet-{Spec.NodeName(1)}"), options);
 
-    /// <summary>Starts whatever is not running, and returns when every node is Ready or locked out. Needs root.</summary>
+    /// <summary>Starts whatever is not running, and returns when every node is Ready or locked out. Needs root, unless the
+    /// cluster is simulated.</summary>
     /// <exception cref="ClusterException">A step failed, or the cluster did not become ready.</exception>
     public Task StartAsync(Progress progress, CancellationToken cancellationToken) =>
-        Spec.Machine is null ? new ClusterStarter(this, progress, _time).RunAsync(cancellationToken)
+        Spec.Simulation is not null ? new SimulatedStarter(this, progress, _time).StartAsync(cancellationToken)
+        : Spec.Machine is null ? new ClusterStarter(this, progress, _time).RunAsync(cancellationToken)
         : new MachineStarter(this, progress, _time).RunAsync(cancellationToken);
 
-    /// <summary>The status of every process, in the order of <see cref="Processes"/>.</summary>
+    /// <summary>The status of every process, in the order of <see cref="Processes"/>, and then of every simulated node.</summary>
     /// <param name="sample">How long to measure the CPU usage; zero to leave it out.</param>
     public async Task<IReadOnlyList<ProcessStatus>> ReadStatusAsync(TimeSpan sample, CancellationToken cancellationToken)
     {
         using var reader = new StatusReader(this, _time);
-        return await reader.ReadAsync(sample, cancellationToken).ConfigureAwait(false);
+        var processes = await reader.ReadAsync(sample, cancellationToken).ConfigureAwait(false);
+        if (Spec.Simulation is null || !processes[0].IsHealthy) return processes;
+        await using var client = Connect();
+        var nodes = await new SimulatedNodes(client).ListAsync(cancellationToken).ConfigureAwait(false);
+        return [.. processes, .. nodes.Select(node => SimulatedNodes.StatusOf(node, hostResponds: true))];
     }
 
     /// <summary>The store member, scheduler or controller manager that leads. Null if there is none, or if nobody says so within two
@@ -130,5 +137,6 @@ public sealed class LocalCluster
     /// Stops every process, and removes everything outside the state folder: pods, mounts, cgroups and networks. The data stays.
     /// </summary>
     public Task StopAsync(PodRemover removePods, Progress progress, CancellationToken cancellationToken) =>
-        new ClusterStopper(this, removePods, progress).RunAsync(cancellationToken);
+        Spec.Simulation is not null ? new SimulatedStarter(this, progress, _time).StopAsync(cancellationToken)
+        : new ClusterStopper(this, removePods, progress).RunAsync(cancellationToken);
 }

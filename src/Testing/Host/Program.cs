@@ -1,5 +1,6 @@
 using MiniKube.Testing.Host.Envtest;
 using MiniKube.Testing.Host.Serving;
+using MiniKube.Testing.Host.Standalone;
 
 return args switch
 {
@@ -7,6 +8,7 @@ return args switch
     ["envtest", .. var flags] => EnvtestCommand.Run(flags),
     ["etcd", .. var flags] => EnvtestPrograms.RunStore(flags),
     ["kube-apiserver", .. var flags] => await EnvtestPrograms.RunApiServerAsync(flags),
+    ["up", .. var flags] => await UpCommand.RunAsync(flags),
     _ => Usage(),
 };
 
@@ -23,6 +25,7 @@ int Usage()
           envtest DIR      Make a folder for KUBEBUILDER_ASSETS, whose programs run the next two commands
           etcd             Run a store, with the flags of etcd
           kube-apiserver   Run an API server, with the flags of kube-apiserver
+          up               Run the cluster of `mk up --simulated`
         """);
     return isAsked ? 0 : 1;
 }

@@ -7,6 +7,7 @@ public static class ClusterLayout
 {
     public static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec, ClusterPaths paths) =>
         spec.Machine is { } machine ? [.. new MachineLayout(machine, spec, paths).Processes]
+        : spec.Simulation is { } simulation ? [.. SimulatedLayout.Processes(simulation, spec, paths)]
         : [.. Processes(spec, paths).Select(p => spec.HasContainers ? p with { Container = ContainerOf(p) } : p)];
 
     /// <summary>A node is one container, and every other process has its own.</summary>

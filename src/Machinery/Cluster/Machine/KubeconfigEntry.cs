@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Cluster.Machine;
 /// <summary>Adds the cluster, user and context of a local cluster to a kubeconfig, and removes them. All three have one name. The context
 /// has an extension with the state folder, by which it is found again, and with the context that was current before. Pure.</summary>
 /// <param name="state">The state folder of the cluster.</param>
-internal sealed class KubeconfigEntry(JsonObject config, string state)
+internal sealed class KubeconfigEntry(JsonObject config, string state, string preferredName = "mk")
 {
     private const string Extension = "mk.dev/cluster", Current = "current-context";
 
@@ -45,7 +45,8 @@ internal sealed class KubeconfigEntry(JsonObject config, string state)
     private string AddContext()
     {
         var taken = Lists.SelectMany(Items).Select(item => (string?)item["name"]).ToHashSet();
-        var name = Enumerable.Range(1, taken.Count + 1).Select(n => n == 1 ? "mk" : $"mk-{n}").First(n => !taken.Contains(n));
+        var name = Enumerable.Range(1, taken.Count + 1).Select(n => n == 1 ? preferredName : $"{preferredName}-{n}")
+            .First(n => !taken.Contains(n));
         var note = new JsonObject { ["state"] = state, ["previous-context"] = (string?)config[Current] ?? "" };
         var extensions = new JsonArray(new JsonObject { ["name"] = Extension, ["extension"] = note });
         AddItem("contexts", new JsonObject

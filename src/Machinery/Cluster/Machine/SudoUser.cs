@@ -6,6 +6,10 @@ namespace MiniKube.Machinery.Cluster.Machine;
 /// <summary>The user who has run this program through sudo.</summary>
 public sealed record SudoUser(string Name, uint Id, uint Group, string Home)
 {
+    /// <summary>The user of this program, whoever that is. Only the name and the home folder are known.</summary>
+    public static SudoUser Self => new(Environment.UserName, uint.MaxValue, uint.MaxValue,
+        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify));
+
     /// <summary>Null if root has logged in, or if this program does not run as root.</summary>
     public static async Task<SudoUser?> FindAsync(CancellationToken cancellationToken)
     {
@@ -33,6 +37,7 @@ public sealed record SudoUser(string Name, uint Id, uint Group, string Home)
 
     /// <summary>Runs a shell script as the user, who may have a home folder that root cannot write to.</summary>
     internal Task<ToolResult> RunAsync(string script, string argument, string? input, CancellationToken cancellationToken) =>
-        Tool.RunAsync("setpriv", [$"--reuid={Id}", $"--regid={Group}", "--init-groups", "sh", "-ec", script, "sh", argument], input,
+        Id == uint.MaxValue ? Tool.RunAsync("sh", ["-ec", script, "sh", argument], input, cancellationToken: cancellationToken)
+        : Tool.RunAsync("setpriv", [$"--reuid={Id}", $"--regid={Group}", "--init-groups", "sh", "-ec", script, "sh", argument], input,
             cancellationToken: cancellationToken);
 }

@@ -18,6 +18,9 @@ public sealed class UserKubeconfig(SudoUser user, ClusterPaths paths, Progress p
 
     private readonly string _file = Path.Combine(user.Home, ".kube", "config");
 
+    /// <summary>The name of a new context. A number is added if it is taken.</summary>
+    public string ContextName { get; init; } = "mk";
+
     /// <summary>Adds the context, or renews its certificate.</summary>
     /// <returns>Its name, and whether it is the current one; null if it could not be added.</returns>
     public async Task<(string Name, bool IsCurrent)?> AddAsync(CancellationToken cancellationToken)
@@ -34,8 +37,9 @@ public sealed class UserKubeconfig(SudoUser user, ClusterPaths paths, Progress p
     {
         try
         {
+            if (!Path.IsPathRooted(_file)) throw new ClusterException("the user has no home folder");
             var config = Parse(await RunAsync(Read, null, cancellationToken).ConfigureAwait(false));
-            var (before, entry) = (config.DeepClone(), new KubeconfigEntry(config, paths.Root));
+            var (before, entry) = (config.DeepClone(), new KubeconfigEntry(config, paths.Root, ContextName));
             change(entry);
             if (AreEqual(before, config)) return true;
             var text = entry.IsEmpty ? null : YamlText.From(JsonSerializer.SerializeToUtf8Bytes(config));

@@ -1,4 +1,8 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Loops;
 
@@ -32,11 +36,14 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
         var loops = new LoopGroup(time);
         foreach (var observer in observers) loops.Add(observer.Spec.Name, observer.RunAsync);
         if (machines is not null) loops.Add("machines", machines.RunAsync);
-        await loops.Add("views", stop => ShowAsync(observers, machines, show, stop)).RunAsync(cancellationToken);
+        var informers = cluster.Spec.Simulation is null ? null : new InformerFactory(client!, NullLoggerFactory.Instance, time);
+        var nodes = informers?.For<Node>().Lister;
+        if (informers is not null) loops.Add("simulated nodes", informers.RunAsync);
+        await loops.Add("views", stop => ShowAsync(observers, machines, nodes, show, stop)).RunAsync(cancellationToken);
     }
 
-    private async Task ShowAsync(List<ProcessObserver> observers, MachineWatch? watch, Func<ClusterView, CancellationToken, Task> show,
-        CancellationToken cancellationToken)
+    private async Task ShowAsync(List<ProcessObserver> observers, MachineWatch? watch, ILister<Node>? simulated,
+        Func<ClusterView, CancellationToken, Task> show, CancellationToken cancellationToken)
     {
         var connections = new ConnectionReader(cluster);
         var timeline = new Timeline();
@@ -47,6 +54,8 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
         {
             var faults = cluster.Faults.Read();
             var processes = observers.Select(o => o.Read(faults) with { Machine = cluster.Spec.Machine?.Name ?? "" }).ToList();
+            var hostResponds = Problems.Responds(processes[0]);
+            processes.AddRange(SimulatedNodes.InOrder(simulated?.List() ?? []).Select(node => SimulatedNodes.StatusOf(node, hostResponds)));
             var open = connections.Read(processes);
             var machines = watch?.Read(processes, open) ?? [];
             if (machines.Count > 0)

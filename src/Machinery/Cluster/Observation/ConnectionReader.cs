@@ -20,7 +20,7 @@ internal sealed class ConnectionReader
     public ConnectionReader(LocalCluster cluster)
     {
         _isMachine = cluster.Spec.Machine is not null;
-        if (_isMachine) return;
+        if (_isMachine || cluster.Spec.Simulation is not null) return;
         _nodes = [.. cluster.Spec.NodeNumbers.Select(cluster.Spec.Network.NodeIp)];
         for (var n = 1; n <= cluster.Spec.Stores; n++) Listen(cluster.Spec.Addresses.StorePeer(n), $"store-{n}");
         foreach (var process in cluster.Processes) Listen(process.Spec.Address, process.Name);

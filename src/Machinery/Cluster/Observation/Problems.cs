@@ -18,7 +18,7 @@ public static partial class Problems
         {
             var nodes = processes.Where(p => p.Process.Node > 0).GroupBy(p => p.Process.Node)
                 .SelectMany(node => node.All(IsDown) ? [WholeNode([.. node])] : node.Where(IsDown).Select(OnNode));
-            return [.. found.Concat(nodes).OrderByDescending(p => p.IsOutage)];
+            return [.. found.Concat(nodes).Concat(DeadNodes(processes)).OrderByDescending(p => p.IsOutage)];
         }
 
         var lesser = OfControlPlane(OfLiveMachines(processes)).Where(p => !p.IsOutage && p.Id != "store");
@@ -51,7 +51,8 @@ public static partial class Problems
 
     private static List<Problem> OfChanges(IReadOnlyList<ProcessStatus> processes)
     {
-        var found = new[] { Store(processes), Space(processes), Api(processes), LoadBalancer(processes) }.OfType<Problem>().ToList();
+        var found = new[] { Store(processes), Space(processes), Api(processes), LoadBalancer(processes), Host(processes) }
+            .OfType<Problem>().ToList();
         return found.Exists(p => p.IsOutage) || Connection(processes) is not { } lost
             ? found
             : [lost, .. found.Where(p => p.Id != lost.Id)];

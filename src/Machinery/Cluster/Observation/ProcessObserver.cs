@@ -26,7 +26,7 @@ internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, K
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await using var own = process.Spec.Kind == ProcessKind.ApiServer
+        await using var own = process.Spec.Kind is ProcessKind.ApiServer or ProcessKind.Host
             ? KubeClient.FromConfig(client!.Config with { Server = new Uri(process.Spec.Address) }, new KubeClientOptions
             {
                 UserAgent = "mk-watch",

@@ -31,7 +31,7 @@ internal sealed record ProcessReading(string? Problem, string Role, IReadOnlyDic
                 ("quota", text.Sum("etcd_server_quota_backend_bytes")),
                 ("size", text.Sum("etcd_mvcc_db_total_size_in_bytes")),
                 ("watches", text.Sum("etcd_debugging_mvcc_watcher_total")))),
-            ProcessKind.ApiServer => new(problem, "", Known(
+            ProcessKind.ApiServer or ProcessKind.Host => new(problem, "", Known(
                 ("requests", text.Sum("apiserver_request_total")),
                 ("watches", text.Sum("apiserver_longrunning_requests", l => l.Contains("\"WATCH\"", StringComparison.OrdinalIgnoreCase))),
                 ("refusedWrites", text.Sum("apiserver_request_total", IsRefusedWrite)),

@@ -29,6 +29,8 @@ public sealed record PkiPlan
     /// <summary>The plan of a <see cref="LocalCluster"/>.</summary>
     public static PkiPlan Local(ClusterSpec spec)
     {
+        if (spec.Simulation is { } simulation)
+            return new PkiPlan { ServerUrl = simulation.Server, ApiServerNames = [], StoreNames = [], Nodes = [] };
         if (spec.Machine is { } machine)
             return new PkiPlan
             {

@@ -226,11 +226,12 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         cancellationToken.ThrowIfCancellationRequested();
         RequireData();
         Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
-        List<string> command = ["--fork", .. LoginScope.Leave(Path.Exists), "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile,
+        var scope = Spec.IsUnprivileged ? [] : LoginScope.Leave(Path.Exists);
+        List<string> command = ["--fork", .. scope, "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile,
             paths.Binary("mk"), paths.Root, Name, RecordFile];
         if (Spec is { NetworkNamespace: { } ns, Container: null })
             command.AddRange(["nsenter", .. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(Spec.RunsOn)]);
-        if (Environment.IsPrivilegedProcess) command.AddRange(["setpriv", "--groups", TrafficGroup.Of(Spec)]);
+        if (Environment.IsPrivilegedProcess && !Spec.IsUnprivileged) command.AddRange(["setpriv", "--groups", TrafficGroup.Of(Spec)]);
         var environment = Spec.Environment.Select(e => (e.Key, e.Value));
         var started = await Tool.RunAsync("setsid", [.. command, Spec.FileName, .. Spec.Arguments], environment: environment,
             cancellationToken: CancellationToken.None).ConfigureAwait(false);
@@ -253,7 +254,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     private void Register(int pid, ProcessStat? stat, ProcessRecord? failed)
     {
         NodeCgroup.Join(Spec, pid);
-        DiskThrottle.Join(Name, pid);
+        if (!Spec.IsUnprivileged) DiskThrottle.Join(Name, pid);
         new ProcessRecord
         {
             Pid = pid,

@@ -14,6 +14,12 @@ public enum ProcessKind
     Console,
     Resolver,
     Agent,
+
+    /// <summary>Contains the control plane of a simulated cluster.</summary>
+    Host,
+
+    /// <summary>Not a process, but shown like one: the host simulates it.</summary>
+    SimulatedNode,
 }
 
 /// <summary>A process of the cluster: how it is started, and where it listens.</summary>
@@ -52,6 +58,12 @@ public sealed record ProcessSpec
 
     /// <summary>The systemd unit that keeps it running, such as <c>mk-store.service</c>; null if systemd does not.</summary>
     public string? Unit { get; init; }
+
+    /// <summary>Whether it stays out of the cgroups and groups of the machine's real cluster, even if root starts it.</summary>
+    public bool IsUnprivileged { get; init; }
+
+    /// <summary>The components that a <see cref="ProcessKind.Host"/> contains; empty for other processes.</summary>
+    public IReadOnlyList<string> Components { get; init; } = [];
 
     /// <summary>The node that it fails with; 0 for none.</summary>
     public int RunsOn => StaticPod?.Node ?? Node;

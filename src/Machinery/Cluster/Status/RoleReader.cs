@@ -66,7 +66,7 @@ internal sealed class RoleReader(LocalCluster cluster, HttpClient http)
 
     private async Task<IEnumerable<(string Name, string Role)>> LeasesAsync(CancellationToken cancellationToken)
     {
-        if (cluster.Spec.Machine is { IsControlPlane: false }) return [];
+        if (cluster.Spec is { Machine.IsControlPlane: false } or { Simulation: not null }) return [];
         try
         {
             await using var client = cluster.Connect();

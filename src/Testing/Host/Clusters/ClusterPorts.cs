@@ -1,5 +1,5 @@
-using System.Net;
 using System.Net.Sockets;
+using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -13,20 +13,11 @@ internal sealed record ClusterPorts(int Api, int Store, int StorePeer)
     /// <param name="api">The port of the API server, or 0 for any.</param>
     public static ClusterPorts Free(int api = 0)
     {
-        using Socket first = Bound(), second = Bound(), third = Bound();
-        return new(api == 0 ? PortOf(first) : api, PortOf(second), PortOf(third));
+        var free = LoopbackPorts.Free(3);
+        return new(api == 0 ? free[0] : api, free[1], free[2]);
     }
 
     /// <summary>Whether a component has failed because its port is taken.</summary>
     public static bool IsInUse(Exception? error) => error is not null
         && (error is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } || IsInUse(error.InnerException));
-
-    private static Socket Bound()
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return socket;
-    }
-
-    private static int PortOf(Socket socket) => ((IPEndPoint)socket.LocalEndPoint!).Port;
 }

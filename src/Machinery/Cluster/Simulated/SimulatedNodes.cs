@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
+
+namespace MiniKube.Machinery.Cluster.Simulated;
+
+/// <summary>Reads, kills and starts simulated nodes. They have no processes, so all of this goes through their Node objects.</summary>
+public sealed class SimulatedNodes(KubeClient client)
+{
+    /// <summary>The label that the simulator gives its nodes.</summary>
+    public const string Label = "simulator.mk.dev/pool";
+
+    /// <summary>The annotation that tells the simulator that a node is dead.</summary>
+    public const string DeadAnnotation = "simulator.mk.dev/dead";
+
+    private const string DeadValue = "true";
+
+    public static bool IsSimulated(Node node) => node.Labels.ContainsKey(Label);
+
+    public static bool IsDead(Node node) => node.Annotations.GetValueOrDefault(DeadAnnotation) == DeadValue;
+
+    public async Task<IReadOnlyList<Node>> ListAsync(CancellationToken cancellationToken) =>
+        InOrder((await client.Resource<Node>().ListAsync(null, null, cancellationToken).ConfigureAwait(false)).Items);
+
+    public Task SetDeadAsync(string name, bool isDead, CancellationToken cancellationToken)
+    {
+        var metadata = new JsonObject { ["annotations"] = new JsonObject { [DeadAnnotation] = isDead ? DeadValue : null } };
+        return client.Resource<Node>().PatchAsync(null, name, PatchKind.Merge, new JsonObject { ["metadata"] = metadata }, null,
+            cancellationToken);
+    }
+
+    /// <summary>The simulated ones, with node-2 before node-10.</summary>
+    internal static IReadOnlyList<Node> InOrder(IEnumerable<Node> nodes) =>
+        [.. nodes.Where(IsSimulated).OrderBy(n => n.Name.Length).ThenBy(n => n.Name, StringComparer.Ordinal)];
+
+    /// <summary>The node in the form of a process, with the status that the API shows as its role.</summary>
+    /// <param name="hostResponds">Without the host, only the last known state of the Node is available.</param>
+    internal static ProcessStatus StatusOf(Node node, bool hostResponds) => new()
+    {
+        Process = new ProcessSpec
+        {
+            Name = node.Name,
+            Kind = ProcessKind.SimulatedNode,
+            FileName = "",
+            Arguments = [],
+            Address = "",
+            LogFile = "",
+        },
+        State = !hostResponds ? MachineProcesses.Unknown : IsDead(node) ? "stopped" : "running",
+        Role = node.IsReady ? "Ready" : "NotReady",
+        Reason = !hostResponds ? "the host does not respond"
+            : IsDead(node) ? $"dead; start it with `mk start {node.Name}`"
+            : node.IsReady ? "" : "not Ready",
+    };
+}
