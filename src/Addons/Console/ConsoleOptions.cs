@@ -27,6 +27,9 @@ public sealed record ConsoleOptions
     [Flag("logs-dir", "The folder with the logs of the processes.")]
     public string LogsDir { get; init; } = "";
 
+    [Flag("simulated", "The nodes are simulated, so the console does not connect to their addresses.")]
+    public bool Simulated { get; init; }
+
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
 

@@ -21,7 +21,7 @@ internal static class ConsoleProcess
         var cluster = new ClusterFeed(options, pages, TimeProvider.System, log);
         await using var client = KubeClient.FromKubeConfig(options.Kubeconfig,
             new KubeClientOptions { UserAgent = "mk-console", LoggerFactory = logs }.WithQuickPings());
-        var objects = new ObjectFeed(client, pages, logs, TimeProvider.System);
+        var objects = new ObjectFeed(client, pages, logs, TimeProvider.System) { HasSimulatedNodes = options.Simulated };
         var traffic = new TrafficFeed(objects, cluster, pages, TimeProvider.System);
         var clients = new ClientFeed(client, objects, pages, TimeProvider.System);
         var drills = new DrillCommands(options, pages, TimeProvider.System, log);

@@ -1,6 +1,6 @@
 // What is known of the selected process, and the commands that break or repair it.
 import { h, s, set, setText, sync } from './dom.js';
-import { bytes, condition, count, latency, rate, role, span } from './format.js';
+import { bytes, condition, count, isSimulatedNode, latency, rate, role, span } from './format.js';
 import { address } from './session.js';
 
 const MAX_LOG = 60000;
@@ -23,6 +23,11 @@ const NODE_COMMANDS = {
   kill: { text: 'Kill its whole node', when: p => p.pid },
   cut: { text: 'Cut its node off', when: p => p.pid },
   start: { text: 'Start its node', when: p => !p.pid },
+};
+
+const SIMULATED_NODE_COMMANDS = {
+  kill: { text: 'Kill it', when: p => p.state === 'running' },
+  start: { text: 'Start it', when: p => p.state === 'stopped' },
 };
 
 /** A machine is not offered to be killed: that would end this console, too. */
@@ -52,8 +57,8 @@ export class Details {
     this.root.hidden = !name;
     this.log.textContent = this.result.textContent = '';
     clearTimeout(this.timer);
-    const isRemote = this.history.shown.view?.processes.some(p => p.name === name && p.remote);
-    if (name && !isRemote) this.readLog(name, -1);
+    const hasNoLog = this.history.shown.view?.processes.some(p => p.name === name && (p.remote || isSimulatedNode(p)));
+    if (name && !hasNoLog) this.readLog(name, -1);
   }
 
   show(view) {
@@ -69,7 +74,7 @@ export class Details {
     const possible = (commands, name) => view.verbs.filter(verb => commands[verb]?.when(process)).map(verb => ({ verb, name, ...commands[verb] }));
     const ofNode = process.node ? possible(view.machines.length ? MACHINE_COMMANDS : NODE_COMMANDS, process.node) : [];
     setText(this.elsewhere, process.remote ? `To see its log, or to break or repair it, use mk or the console on ${process.node}.` : '');
-    sync(this.commands, process.remote ? [] : [...possible(COMMANDS, this.name), ...ofNode],
+    sync(this.commands, process.remote ? [] : isSimulatedNode(process) ? possible(SIMULATED_NODE_COMMANDS, this.name) : [...possible(COMMANDS, this.name), ...ofNode],
       c => `${c.verb} ${c.name}`, c => this.createCommand(c, others, view.shell));
   }
 
@@ -121,7 +126,7 @@ function facts(process, history) {
   const n = process.numbers;
   return [
     ['State', process.state],
-    ['Role', role(process)],
+    [isSimulatedNode(process) ? 'Status' : 'Role', role(process)],
     ['Term', n.term !== undefined && count(n.term)],
     ['Log index', n.logIndex !== undefined && count(n.logIndex)],
     ['Disk write', n.diskSeconds !== undefined && latency(n.diskSeconds)],
@@ -145,8 +150,8 @@ function charts(process, history) {
   const growth = name => series(p => p.numbers[name]).map((v, i, all) => i && v >= all[i - 1] ? v - all[i - 1] : undefined);
   return [
     process.kind === 'store' && { title: 'Disk write', values: series(p => p.numbers.diskSeconds) },
-    process.kind === 'apiServer' && { title: 'Requests', values: growth('requests') },
-    { title: 'CPU', values: series(p => p.cpu) },
+    ['apiServer', 'host'].includes(process.kind) && { title: 'Requests', values: growth('requests') },
+    !isSimulatedNode(process) && { title: 'CPU', values: series(p => p.cpu) },
   ].filter(Boolean);
 }
 

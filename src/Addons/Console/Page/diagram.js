@@ -1,6 +1,6 @@
 // The architecture: clients above, the store below. Lines are TCP connections that are open.
 import { h, set, setText, sync } from './dom.js';
-import { condition, count, latency, plural, rate, role } from './format.js';
+import { condition, count, isSimulated, isSimulatedNode, latency, plural, rate, role } from './format.js';
 import { Clients } from './clients.js';
 import { Lines } from './lines.js';
 import { Machines } from './machines.js';
@@ -22,6 +22,7 @@ export class Diagram {
     this.balancer = group('balancer', 'Load balancer', 'HTTPS');
     this.servers = group('servers', 'API servers', 'all equal, without state');
     this.stores = group('stores', 'Store', 'Raft: a majority decides');
+    this.host = group('host', 'Control plane', 'one process, which also simulates the nodes');
     this.machines = new Machines(group('machines', 'Machines', 'each runs pods; those of the control plane also have an API server and a member of the store'), this);
     this.root = root;
     this.pending = h('p', { class: 'pending' });
@@ -31,10 +32,20 @@ export class Diagram {
 
   show(view, objects, history) {
     set(this.root, 'data-machines', view.machines.length > 0);
+    if (isSimulated(view) && !this.isSimulated) this.simulate();
     this.clients.show(objects, history);
     if (view.machines.length) this.machines.show(view, objects, history);
     else this.showLayers(view, objects, history);
     this.lines.show(view, flows(objects, history));
+  }
+
+  /** A simulated cluster has one process instead of the layers, and no traffic. */
+  simulate() {
+    this.isSimulated = true;
+    set(this.root, 'data-simulated', true);
+    setText(this.root.querySelector('.nodes small'), 'simulated: no container runs');
+    setText(this.root.querySelector('.services small'), 'with their ready pods');
+    this.nodes.after(this.pending);
   }
 
   showLayers(view, objects, history) {
@@ -43,6 +54,7 @@ export class Diagram {
     this.showBoxes(this.balancer, kind('loadBalancer'), history);
     this.showBoxes(this.servers, kind('apiServer'), history);
     this.showBoxes(this.stores, kind('store'), history);
+    this.showBoxes(this.host, kind('host'), history);
     this.showNodes(view, objects, history);
   }
 
@@ -71,7 +83,7 @@ export class Diagram {
     set(box, 'data-state', state);
     set(box, 'data-role', state === 'ok' ? role(process) : null);
     set(box, 'title', process.reason || null);
-    setText(box.parts.name, process.node ? shortName(process) : process.name);
+    setText(box.parts.name, isSimulatedNode(process) ? 'simulated kubelet' : process.node ? shortName(process) : process.name);
     setText(box.parts.badge, state === 'ok' ? role(process) : state === 'warning' ? weakness(process) : process.state);
     set(box, 'aria-label', process.node ? `${process.name}, ${state === 'warning' ? 'unhealthy' : process.state}` : null);
     const shown = state !== 'ok' && state !== 'warning' ? [] : facts.filter(Boolean);
@@ -109,7 +121,7 @@ export class Diagram {
 
   createNode(name) {
     const parts = { state: h('span', { class: 'badge' }), agents: h('div', { class: 'agents' }), pods: h('ul'), more: h('p', { class: 'more' }) };
-    const card = h('section', { class: 'node', 'aria-label': name }, h('h3', { onclick: () => this.onSelect(`kubelet-${name}`) }, name, parts.state), parts.agents, parts.pods, parts.more);
+    const card = h('section', { class: 'node', 'aria-label': name }, h('h3', { onclick: () => this.onSelect(this.isSimulated ? name : `kubelet-${name}`) }, name, parts.state), parts.agents, parts.pods, parts.more);
     card.dataset.node = name;
     card.parts = parts;
     return card;
@@ -132,8 +144,9 @@ const isSystem = pod => Number(pod.namespace === 'kube-system');
 
 const podsOf = (objects, node) => (objects?.pods ?? []).filter(p => p.node === node).sort((a, b) => isSystem(a) - isSystem(b));
 
-const factsOf = ({ name, kind, node, numbers }, history) =>
-  kind === 'loadBalancer' && !node ? ['the one address for kubectl and everything above']
+const factsOf = ({ name, kind, node, numbers, components }, history) =>
+  kind === 'host' ? [components.join(', '), `${rate(history.rateOf(name))} requests/s`, `${count(numbers.watches ?? 0)} watches`]
+  : kind === 'loadBalancer' && !node ? ['the one address for kubectl and everything above']
   : numbers.requests !== undefined ? [`${rate(history.rateOf(name))} requests/s`, `${count(numbers.watches ?? 0)} watches`]
   : numbers.logIndex !== undefined ? [`term ${numbers.term}`, `log ${count(numbers.logIndex)}`, `disk ${latency(numbers.diskSeconds ?? 0)}`]
   : [];

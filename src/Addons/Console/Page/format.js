@@ -21,6 +21,12 @@ export const span = seconds => seconds < 120 ? `${Math.max(0, Math.round(seconds
 
 export const clock = time => new Date(time).toLocaleTimeString('en-GB');
 
+/** Whether the cluster is that of `mk up --simulated`. */
+export const isSimulated = view => view.processes.some(p => p.kind === 'host');
+
+/** A simulated node is listed with the processes, but has no process and no log. */
+export const isSimulatedNode = process => process.kind === 'simulatedNode';
+
 /** The role without the term: "leader (term 3)" is "leader". */
 export const role = process => process.role.replace(/ \(.*/, '');
 

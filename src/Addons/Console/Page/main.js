@@ -1,6 +1,6 @@
 // Receives the state of the cluster and hands it to the parts of the page.
 import { setText } from './dom.js';
-import { plural, rate } from './format.js';
+import { isSimulated, isSimulatedNode, plural, rate } from './format.js';
 import { History } from './history.js';
 import { Diagram } from './diagram.js';
 import { Details } from './details.js';
@@ -41,13 +41,15 @@ function show() {
   const { view, objects } = history.shown;
   if (!view) return;
   tour.shell = view.shell;
-  byId('drills').hidden = view.machines.length > 0;
+  byId('drills').hidden = view.machines.length > 0 || isSimulated(view);
   status.show(view, history.isPast);
   diagram.show(view, objects, history);
   details.show(view);
   const requests = view.processes.reduce((sum, p) => sum + (history.rateOf(p.name) ?? 0), 0);
+  const processes = view.processes.filter(p => !isSimulatedNode(p));
   setText(byId('summary'), [
-    `${view.processes.filter(p => p.state === 'running').length} of ${view.processes.length} processes run`,
+    isSimulated(view) && 'simulated',
+    `${processes.filter(p => p.state === 'running').length} of ${processes.length} processes run`,
     objects && `${plural(objects.nodes.length, 'node')}, ${plural(objects.pods.length + objects.omitted, 'pod')}`,
     `${rate(requests)} requests/s`,
   ].filter(Boolean).join(' · '));

@@ -24,6 +24,10 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
 
     private volatile ObjectsView _latest = new([], [], 0);
 
+    /// <summary>The addresses of simulated nodes may belong to other machines, so they are left out, and nothing connects to them.
+    /// </summary>
+    public bool HasSimulatedNodes { get; init; }
+
     /// <summary>What the pages show.</summary>
     public ObjectsView Latest => _latest;
 
@@ -54,8 +58,10 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
             {
                 await Task.Delay(Pause, time, stop);
                 changed.Reader.TryRead(out _);
-                _latest = ObjectsView.Of(nodes.Lister.List(), pods.Lister.List()) with
+                var view = ObjectsView.Of(nodes.Lister.List(), pods.Lister.List());
+                _latest = view with
                 {
+                    Nodes = HasSimulatedNodes ? [.. view.Nodes.Select(node => node with { Address = "" })] : view.Nodes,
                     Services = ServiceView.Of(services.Lister.List(), slices.Lister.List()),
                 };
                 pages.Show("objects", JsonSerializer.Serialize(_latest, ConsoleJson.Default.ObjectsView));
