@@ -17,10 +17,23 @@ require_dotnet() {
   exit 1
 }
 
+# True if the command may be meant for a simulated cluster. The executable decides, and says so if there is a real one too.
+is_simulated() { # arguments of mk
+  local word previous='' state=${MK_STATE:-${XDG_STATE_HOME:-${HOME:-}/.local/state}/mk}
+  for word; do
+    case $word in --simulated | --simulated=true) return 0 ;; --simulated=false) return 1 ;; --state=*) state=${word#*=} ;; esac
+    [ "$previous" != --state ] || state=$word
+    previous=$word
+  done
+  grep -qs '"layout": "simulated"' -- "$state/cluster.json"
+}
+
 require_root() { # arguments of mk
   [ "$EUID" != 0 ] || return 0
   case " $* " in *" --help "* | *" -h "*) return ;; esac
+  ! is_simulated "$@" || return 0
   say "error: this command needs root; run it with sudo: sudo $(printf '%q ' "$0" "$@" | sed 's/ $//')"
+  [ "$1" != up ] || say "For a cluster with simulated nodes, which needs no root, run: $(printf %q "$0") up --simulated"
   exit 1
 }
 

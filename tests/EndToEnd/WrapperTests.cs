@@ -1,4 +1,5 @@
 using MiniKube.EndToEnd.Tests.Machine;
+using MiniKube.Machinery.Cluster.Lifecycle;
 
 namespace MiniKube.EndToEnd.Tests;
 
@@ -34,6 +35,17 @@ public sealed class WrapperTests : IAsyncLifetime
         (await RunAsync($"{AsUser} ./mk {command}")).MustFail().MustSay($"sudo ./mk {command}\n");
         Assert.False(Directory.Exists($"{_folder}/tree/artifacts"));
         (await RunAsync($"{AsUser} ./mk {command} --help")).MustSucceed().MustSay($"uid 65534 runs {command} --help");
+    }
+
+    [Fact]
+    public async Task A_simulated_cluster_needs_no_root()
+    {
+        (await RunAsync($"{AsUser} ./mk up --simulated")).MustSucceed().MustSay("uid 65534 runs up --simulated");
+        (await RunAsync($"{AsUser} ./mk down")).MustFail().MustSay("needs root");
+        var paths = new ClusterPaths($"{_folder}/home/.local/state/mk");
+        MachineFolder.Create(new LocalCluster(new SimulationSpec().ToCluster(), paths, TimeProvider.System));
+        (await RunAsync($"chown -R 65534 ../home; {AsUser} ./mk down")).MustSucceed().MustSay("uid 65534 runs down");
+        (await RunAsync($"{AsUser} ./mk down --state /nowhere")).MustFail().MustSay("needs root");
     }
 
     [Fact]

@@ -59,7 +59,8 @@ public static class CertsCommand
 
             var pki = new ClusterPki(cluster.Paths, time, progress) { Validity = period };
             var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
-            if (await SudoUser.FindAsync(cancellationToken) is { } user)
+            if (cluster.Spec.Simulation is not null) await Simulated.SimulatedContext.AddAsync(cluster.Paths, progress, cancellationToken);
+            else if (await SudoUser.FindAsync(cancellationToken) is { } user)
                 await new UserKubeconfig(user, cluster.Paths, progress).AddAsync(cancellationToken);
             await Console.Out.WriteLineAsync($"{renewed} certificates renewed");
             if (pki.HasSkippedNode) throw new CommandException("some nodes still have their old certificates");

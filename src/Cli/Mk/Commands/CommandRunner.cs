@@ -64,7 +64,8 @@ public static class CommandRunner
         }
     }
 
-    private static async Task<int> InvokeAsync(RootCommand root, string[] args)
+    /// <summary>Not async, so that <see cref="Installation.OmitSudo"/> also applies to the errors that the caller prints.</summary>
+    private static Task<int> InvokeAsync(RootCommand root, string[] args)
     {
         // A word that begins with @ is text, not the name of a file with more words.
         var parsed = root.Parse(CommandLine.Normalize(root, args), new ParserConfiguration { ResponseFileTokenReplacer = null });
@@ -77,7 +78,7 @@ public static class CommandRunner
         if (parsed.Errors is [var first, ..] && !args.Contains("--help") && !args.Contains("-h"))
             throw new CommandLineException(Mistake(parsed, first));
         RootCommands.Prepare(parsed, args);
-        return await parsed.InvokeAsync(configuration);
+        return parsed.InvokeAsync(configuration);
     }
 
     /// <summary>Describes a mistake in the command line. A group without a subcommand lists its subcommands.</summary>

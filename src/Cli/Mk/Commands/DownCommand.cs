@@ -1,9 +1,11 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Nodes;
+using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -18,12 +20,15 @@ public static class DownCommand
         var command = new Command("down", "Stop the cluster and keep its data for the next `mk up`") { wipe, timeout, state };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var paths = ClusterPaths.From(result.GetValue(state));
+            using var turn = SimulatedFolder.HasCluster(paths) ? await SimulatedFolder.LockAsync(paths, time, cancellationToken) : null;
+            var cluster = LocalCluster.Open(paths, time);
             var progress = new Progress(Console.Error, time);
             await StopAsync(cluster, timeout.Read(result), progress, cancellationToken);
             if (!result.GetValue(wipe)) return 0;
             if (cluster.Spec.Machine is { } machine) await ForgetMachineAsync(machine, cluster.Paths, progress, cancellationToken);
-            if (await SudoUser.FindAsync(cancellationToken) is { } user)
+            if (cluster.Spec.Simulation is not null) await SimulatedContext.RemoveAsync(paths, progress, cancellationToken);
+            else if (await SudoUser.FindAsync(cancellationToken) is { } user)
                 await new UserKubeconfig(user, cluster.Paths, progress).RemoveAsync(cancellationToken);
             cluster.Paths.Delete();
             progress.Line("✓", "state", $"{cluster.Paths.Root} deleted");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
@@ -107,9 +108,12 @@ public static class ProcessCommands
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             OwnMachine.Require(cluster, verb, result.GetValue(names)!);
-            foreach (var process in result.GetValue(names)!.SelectMany(name => Chosen(cluster, verb, name)).ToList())
+            var simulated = SimulatedNodeCommands.Among(cluster, result.GetValue(names)!);
+            await SimulatedNodeCommands.RunAsync(cluster, verb, killsContainers?.Invoke(result) == false, simulated, cancellationToken);
+            var real = result.GetValue(names)!.Where(name => !simulated.Contains(name)).ToList();
+            foreach (var process in real.SelectMany(name => Chosen(cluster, verb, name)).ToList())
                 await Console.Out.WriteLineAsync($"{process.Name} {await act(process, result, cancellationToken)}");
-            foreach (var node in result.GetValue(names)!.Where(n => killsContainers?.Invoke(result) == true && cluster.NodeNumber(n) > 0))
+            foreach (var node in real.Where(n => killsContainers?.Invoke(result) == true && cluster.NodeNumber(n) > 0))
                 await Console.Out.WriteLineAsync($"{node} lost {cluster.KillContainers(node)} pods");
             return 0;
         });

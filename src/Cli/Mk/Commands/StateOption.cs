@@ -8,7 +8,8 @@ public static class StateOption
 {
     public static Option<string?> Create() => new("--state")
     {
-        Description = $"state folder of the cluster (default $MK_STATE, or {ClusterPaths.DefaultRoot})",
+        Description = $"state folder of the cluster (default $MK_STATE, or {ClusterPaths.DefaultRoot}; "
+            + "if only a simulated cluster exists, ~/.local/state/mk)",
         HelpName = "DIR",
     };
 }

@@ -47,6 +47,7 @@ public static class StatusCommand
         }
 
         var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
-        return (StatusTable.Full(processes), processes.All(p => p.IsHealthy));
+        var simulated = cluster.Spec.Simulation is null ? "" : Simulated.SimulatedTables.Text(cluster.Paths, processes);
+        return (StatusTable.Full(processes) + simulated, processes.All(p => p.IsHealthy));
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -14,6 +15,7 @@ public static class StatusTable
 
     public static string Full(IReadOnlyList<ProcessStatus> processes)
     {
+        processes = [.. processes.Where(p => p.Process.Kind != ProcessKind.SimulatedNode)];
         var table = TextTable.Format(["PROCESS", "PID", "STATE", "UPTIME", "RESTARTS", "CPU", "MEMORY", "ROLE", "HEALTH"],
             processes.Select(Row));
         // The first view of `mk watch` has no CPU usage, which takes two readings.

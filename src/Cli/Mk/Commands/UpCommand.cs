@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
@@ -27,12 +28,17 @@ public sealed class UpCommand
     private readonly Option<string?> _proxyMode =
         new("--proxy-mode") { Description = "packet filter for Services: iptables (default) or nftables", HelpName = "NAME" };
     private readonly Option<int?> _console =
-        new("--console-port") { Description = "port of the console on 127.0.0.1; 0 for no console (default 8080)", HelpName = "PORT" };
+        new("--console-port")
+        {
+            Description = "port of the console on 127.0.0.1; 0 for no console (default 8080, or with --simulated a free one)",
+            HelpName = "PORT",
+        };
 
     /// <summary>For deploy/compose/console, not for users.</summary>
     private readonly Option<string?> _containers = new("--container-network") { Hidden = true };
 
     private readonly NetworkOptions _networks = new();
+    private readonly SimulatedOptions _simulated = new();
     private readonly TimeoutOption _timeout = new("each of the API, the nodes and the add-ons", LocalCluster.DefaultTimeout);
     private readonly Option<string?> _state = StateOption.Create();
 
@@ -44,7 +50,8 @@ public sealed class UpCommand
             up._nodes, up._stores, up._apiServers, up._schedulers, up._managers, up._cloudManagers, up._layout, up._dualStack,
             up._proxyMode, up._console, up._containers,
         };
-        foreach (var option in up._networks.All.Append(up._timeout).Append(up._state)) command.Options.Add(option);
+        foreach (var option in up._networks.All.Concat(up._simulated.All).Append(up._timeout).Append(up._state))
+            command.Options.Add(option);
         command.SetAction((result, cancellationToken) => up.RunAsync(result, time, cancellationToken));
         return command;
     }
@@ -52,8 +59,15 @@ public sealed class UpCommand
     private async Task RunAsync(ParseResult result, TimeProvider time, CancellationToken cancellationToken)
     {
         var progress = new Progress(Console.Error, time);
-        var paths = ClusterPaths.From(result.GetValue(_state));
+        var paths = SimulatedCommands.PathsOf(result, result.GetValue(_state));
         var saved = ClusterSpec.Load(paths);
+        if (IsSimulated(result, saved, paths))
+        {
+            await StartSimulatedAsync(result, paths, progress, time, cancellationToken);
+            return;
+        }
+
+        _simulated.RequireUnused(result);
         if (saved is { Machine: not null })
         {
             await StartMachineAsync(result, saved, paths, progress, time, cancellationToken);
@@ -74,11 +88,31 @@ public sealed class UpCommand
             await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");
     }
 
+    /// <exception cref="CommandException">The folder has the other kind of cluster than <c>--simulated</c> asks for.</exception>
+    private static bool IsSimulated(ParseResult result, ClusterSpec? saved, ClusterPaths paths)
+    {
+        var (asked, isSaved) = (SimulatedCommands.Asked(result), saved?.Simulation is not null);
+        return saved is null || asked is null || asked == isSaved ? asked ?? isSaved
+            : throw new CommandException($"--simulated{(isSaved ? "=false" : "")} does not apply to {paths.Root}, "
+                + $"which has a {(isSaved ? "simulated" : "real")} cluster; choose another folder with --state");
+    }
+
+    private Task StartSimulatedAsync(ParseResult result, ClusterPaths paths, Progress progress, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        var others = result.CommandResult.Command.Options.Except([_nodes, _console, _timeout, _state, .. _simulated.All]);
+        if (others.FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } given)
+            throw new CommandException($"{given.Name} does not apply to a simulated cluster, which is one process without containers or "
+                + "networks; leave it out, or start a real cluster with --simulated=false");
+        return new SimulatedUp(paths, result.GetValue(_console), _timeout.Read(result), progress, time).RunAsync(
+            spec => Apply(result, spec) with { Simulation = _simulated.Apply(result, spec.Simulation!) }, cancellationToken);
+    }
+
     private async Task StartMachineAsync(ParseResult result, ClusterSpec spec, ClusterPaths paths, Progress progress, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        if (result.CommandResult.Command.Options.Except([_timeout, _state]).FirstOrDefault(o => result.GetResult(o) is { Implicit: false })
-            is { } given)
+        if (result.CommandResult.Command.Options.Except([_timeout, _state, .. _simulated.All])
+            .FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} does not apply, because this machine is in a cluster of mk init; "
                 + "add machines with `mk join`, and change settings with `mk init`");
         var cluster =

@@ -38,7 +38,9 @@ internal static class UpHints
             ($"{mk} status{state}", $"shows every process and which ones lead; try `{root} kill{state} NAME`"),
             ($"{root} ssh{state} {ClusterNetwork.NodeName(cluster.Spec.NodeNumbers[0])}", "then: crictl ps, systemctl status kubelet"),
         ];
-        return "To use it:" + string.Concat(
-            lines.Select(l => l.Comment.Length == 0 ? $"\n  {l.Command}" : $"\n  {l.Command,-42} # {l.Comment}"));
+        return Format(lines);
     }
+
+    public static string Format(IEnumerable<(string Command, string Comment)> lines) => "To use it:" + string.Concat(
+        lines.Select(l => l.Comment.Length == 0 ? $"\n  {l.Command}" : $"\n  {l.Command,-42} # {l.Comment}"));
 }

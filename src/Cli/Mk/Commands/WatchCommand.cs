@@ -26,11 +26,12 @@ public static class WatchCommand
             if (format is not (null or "json")) throw new CommandException($"unknown output format \"{format}\"; the only one is json");
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             var verbs = result.RootCommandResult.Command.Subcommands.Select(c => c.Name).ToHashSet(StringComparer.Ordinal);
+            if (cluster.Spec.Simulation is not null) verbs.RemoveWhere(Simulated.SimulatedCommands.IsRefused);
             // A worker may not read pods.
             await using var client = cluster.Spec.Machine is { IsControlPlane: false } ? null : cluster.Connect();
             var objects = client is null ? null : new WatchedObjects(client, time);
             var screen = new WatchScreen(objects,
-                cluster.Spec.HasContainers ? ViewDocument.InContainer : cluster.Spec.Machine is null ? "./" : "");
+                cluster.Spec.HasContainers ? ViewDocument.InContainer : cluster.Spec is { Machine: null, Simulation: null } ? "./" : "");
             Func<ClusterView, string> show = format is null
                 ? screen.Next
                 : v => ViewDocument.Of(v, verbs, cluster.Spec.HasContainers) + "\n";

@@ -8,6 +8,14 @@ public static class Examination
     /// <summary>The checks of <c>mk up</c>, which need no cluster.</summary>
     public static Check MachineIsFit { get; } = new("this machine can run the cluster", "MachineNotFit", MachineChecks.IsFit);
 
+    /// <summary>The checks of a simulated cluster, which has no redundancy, backups or containers, and needs nothing of the machine.
+    /// </summary>
+    private static readonly string[] OfSimulation =
+    [
+        "ControlPlaneFrozen", "TargetDown", "WebhookUnreachable", "PodNotRunning", "PodStuckTerminating", "NamespaceStuckTerminating",
+        "KubeClientCertificateExpiration", "DefaultAccountIsAdmin", "PasswordInConfigMap",
+    ];
+
     public static IReadOnlyList<Check> Checks { get; } =
     [
         new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges),
@@ -60,7 +68,7 @@ public static class Examination
 
     public static IReadOnlyList<CheckResult> Of(Facts facts) =>
     [
-        .. Checks.Where(c => c.Applies?.Invoke(facts) != false)
+        .. Checks.Where(c => c.Applies?.Invoke(facts) != false && (!facts.IsSimulated || OfSimulation.Contains(c.Alert)))
             .Select(c => c.IsPossible?.Invoke(facts) == false ? new CheckResult(c, false, []) : new(c, true, [.. c.Find(facts)])),
     ];
 

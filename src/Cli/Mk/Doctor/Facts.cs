@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -17,6 +18,8 @@ public sealed record Facts
 
     /// <summary>Empty unless the cluster consists of machines. <see cref="Processes"/> then has those of all of them.</summary>
     public IReadOnlyList<MachineStatus> Machines { get; init; } = [];
+
+    public bool IsSimulated => Processes.Any(p => p.Process.Kind == ProcessKind.Host);
 
     /// <summary>Whether this machine is a worker, which may read only the Nodes of the API.</summary>
     public bool IsWorker => Machines.Any(m => m is { IsLocal: true, Machine.IsControlPlane: false });

@@ -33,7 +33,7 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = cluster.Spec.Machine is { IsControlPlane: false } ? null : ReadApiAsync(cluster, deadline.Token);
-        var machine = LocalMachine.InspectAsync(cluster, cancellationToken);
+        var machine = cluster.Spec.Simulation is null ? LocalMachine.InspectAsync(cluster, cancellationToken) : null;
         var survey = cluster.Spec.Machine is null ? null
             : await new SurveyReader(cluster, time).ReadAsync(TimeSpan.Zero, cancellationToken);
         var processes = survey?.Processes ?? await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
@@ -57,7 +57,7 @@ internal static class FactsReader
             ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
             UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
             AreBackupsHidden = !seesBackups,
-            Machine = MachineReader.Read() with { Problems = await machine },
+            Machine = MachineReader.Read() with { Problems = machine is null ? [] : await machine },
         };
     }
 

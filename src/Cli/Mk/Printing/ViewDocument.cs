@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Printing;
@@ -64,7 +65,9 @@ internal static class ViewDocument
     {
         ["name"] = status.Process.Name,
         ["kind"] = Name(status.Process.Kind.ToString()),
-        ["node"] = status.Machine.Length > 0 || status.Process.Node == 0 ? status.Machine : ClusterNetwork.NodeName(status.Process.Node),
+        ["node"] = status.Process.Kind == ProcessKind.SimulatedNode ? status.Process.Name
+            : status.Machine.Length > 0 || status.Process.Node == 0 ? status.Machine : ClusterNetwork.NodeName(status.Process.Node),
+        ["components"] = Array(status.Process.Components, c => c),
         ["remote"] = status.IsRemote,
         ["address"] = status.Process.Address,
         ["state"] = status.State,

@@ -39,6 +39,9 @@ internal static class ClusterWords
         using var readable = line.IsAtArgument ? RegularFiles.OpenRead(paths.SpecFile) : null;
         if (readable is null || ClusterSpec.Load(paths) is not { } spec) return [];
         var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.NodeNumbers.Select(spec.NodeName));
+        if (spec.Simulation is not null && Simulated.SimulatedCommands.IsRefused(line.CommandName)) return [];
+        if (spec.Simulation is not null)
+            nodes = Enumerable.Range(1, line.CommandName is "pause" or "resume" ? 0 : spec.Nodes).Select(n => $"node-{n}");
         return line.CommandName switch
         {
             "kill" or "stop" or "start" or "pause" or "resume" or "cut" or "heal" => processes.Select(p => p.Name).Concat(nodes),

@@ -48,7 +48,7 @@ internal sealed class InitCommand(TimeProvider time)
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         using var _ = Member.Lock();
-        var (progress, paths) = (new Progress(Console.Error, time), ClusterPaths.From(result.GetValue(_machine.State)));
+        var (progress, paths) = (new Progress(Console.Error, time), _machine.Paths(result));
         var saved = Member.Find(paths, time)?.RequireControlPlane();
         if (MachineFolder.IsJoining(paths))
             throw new CommandException("a join or a restore was interrupted on this machine; undo a join with `mk leave`, "

@@ -37,7 +37,7 @@ internal sealed class JoinCommand(TimeProvider time)
         var token = await TokenAsync(result, cancellationToken);
         var timeout = _machine.Timeout(result);
         using var _ = Member.Lock();
-        var (progress, paths) = (new Progress(Console.Error, time), ClusterPaths.From(result.GetValue(_machine.State)));
+        var (progress, paths) = (new Progress(Console.Error, time), _machine.Paths(result));
         if (MachineFolder.IsJoining(paths)) await MachineJoin.UndoAsync(paths, progress, time, cancellationToken);
         var saved = Member.Find(paths, time);
         if (saved is null) MachineFolder.RequireUnused(paths);

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 
@@ -19,9 +20,20 @@ internal static class KubeconfigCommand
             HelpName = "HOST[:PORT]",
         };
         var state = StateOption.Create();
-        var command = new Command("kubeconfig", "Print an administrator's kubeconfig that works on another computer") { server, state };
+        var command = new Command("kubeconfig", "Print an administrator's kubeconfig for another computer, or that of a simulated cluster")
+        {
+            server, state,
+        };
         command.SetAction(async (result, cancellationToken) =>
         {
+            if (ClusterPaths.From(result.GetValue(state)) is var paths && SimulatedFolder.HasCluster(paths))
+            {
+                if (result.GetValue(server) is not null)
+                    throw new CommandException("--server does not apply to a simulated cluster, which listens on 127.0.0.1 only");
+                await Console.Out.WriteAsync(await File.ReadAllTextAsync(paths.AdminKubeconfig, cancellationToken));
+                return;
+            }
+
             var member = Member.Open(result, state, time).RequireControlPlane();
             var url = ClusterDiscovery.ParseServer(result.GetValue(server) ?? member.Machine.Address);
             var pem = await File.ReadAllTextAsync(member.Paths.PkiFile("apiserver.crt"), cancellationToken);

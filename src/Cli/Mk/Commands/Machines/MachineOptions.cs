@@ -34,6 +34,9 @@ internal sealed class MachineOptions
 
     public Option<string?> State { get; } = StateOption.Create();
 
+    /// <summary>A simulated cluster of the user is not in the way of a new machine.</summary>
+    public ClusterPaths Paths(ParseResult result) => ClusterPaths.Named(result.GetValue(State)) ?? DefaultFolders.Current().Real;
+
     public IEnumerable<Option> All => [_name, _address, _names, _resolvConf, _console, _timeout, State];
 
     public TimeSpan Timeout(ParseResult result) => _timeout.Read(result);

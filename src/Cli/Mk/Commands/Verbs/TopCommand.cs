@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Metrics;
+using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -95,7 +96,22 @@ internal sealed class TopCommand
         }
         catch (StatusException e) when (e.IsNotFound || e.IsServiceUnavailable)
         {
-            throw new CommandException("Metrics API not available");
+            throw new CommandException("Metrics API not available" + (await HasSimulatedNodesAsync(session, cancellationToken)
+                ? ": simulated nodes run no containers to measure; `mk describe nodes` shows what pods request"
+                : ""));
+        }
+    }
+
+    private static async Task<bool> HasSimulatedNodesAsync(ApiSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var nodes = await session.GetAsync($"/api/v1/nodes?limit=1&{Query(SimulatedNodes.Label, null)}", cancellationToken);
+            return nodes["items"] is JsonArray { Count: > 0 };
+        }
+        catch (StatusException)
+        {
+            return false;
         }
     }
 
