@@ -10,6 +10,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Manifests;
 
 namespace MiniKube.Mk.Tests;
 
