@@ -39,7 +39,9 @@ public sealed class Fault : IEquatable<Fault>
     public static Fault LoseResponse() => new("lose-response");
 
     /// <summary>An update, patch or delete that is conditional on a resourceVersion is refused with 409 Conflict.</summary>
-    public static Fault Conflict() => new("conflict");
+    /// <param name="touch">Also gives the object a new resourceVersion, so that an event follows, as after a real conflict. Other clients
+    /// see that event too.</param>
+    public static Fault Conflict(bool touch = false) => new Fault("conflict").With("touch", touch ? "true" : null);
 
     /// <summary>Requests are refused with 429 Too Many Requests.</summary>
     /// <param name="retryAfter">The Retry-After header, in whole seconds. The default is one second.</param>
@@ -67,9 +69,9 @@ public sealed class Fault : IEquatable<Fault>
     /// <param name="resource">As kubectl names it: <c>pods</c>, <c>deploy</c>, <c>widgets.example.com</c>. Without a subresource, such as
     /// <c>pods/status</c>, all are included; <c>pods/</c> is the resource alone. Null for all resources.</param>
     /// <param name="name">Null for all objects. A final <c>*</c> stands for any text.</param>
-    /// <param name="namespace">Null for all namespaces.</param>
-    public Fault On(string? resource, string? name = null, string? @namespace = null) =>
-        With("resource", resource).With("name", name).With("namespace", @namespace);
+    /// <param name="namespaceName">Null for all namespaces.</param>
+    public Fault On(string? resource, string? name = null, string? namespaceName = null) =>
+        With("resource", resource).With("name", name).With("namespace", namespaceName);
 
     /// <summary>Limits the fault to some of get, list, watch, create, update, patch, delete and deletecollection.</summary>
     public Fault ForVerbs(params string[] verbs) => With("verbs", string.Join(',', verbs));
@@ -91,10 +93,17 @@ public sealed class Fault : IEquatable<Fault>
     /// <param name="verb">Counts only writes with this verb.</param>
     /// <param name="resource">Counts only writes to this resource, named as in <see cref="On"/>.</param>
     /// <param name="name">Counts only writes to this object. A final <c>*</c> stands for any text.</param>
-    /// <param name="namespace">Counts only writes in this namespace.</param>
-    public Fault AtWrite(int write, string? verb = null, string? resource = null, string? name = null, string? @namespace = null) =>
+    /// <param name="namespaceName">Counts only writes in this namespace.</param>
+    /// <param name="user">Counts the writes of this user instead of the client's. A crash then cuts the client off before that write.
+    /// </param>
+    public Fault AtWrite(int write, string? verb = null, string? resource = null, string? name = null, string? namespaceName = null,
+        string? user = null) =>
         With("at-write", Positive(write, nameof(write))).With("at-verb", verb).With("at-resource", resource).With("at-name", name)
-            .With("at-namespace", @namespace);
+            .With("at-namespace", namespaceName).With("at-user", user);
+
+    /// <summary>Does not count the writes that leave their object as it is, of which an operator may send any number. This needs
+    /// <see cref="AtWrite"/>.</summary>
+    public Fault CountingOnlyChanges() => With("only-changes", "true");
 
     /// <summary>The arguments of <c>mk fault add</c> without the user, such as <c>crash --resource=secrets --at-write=2</c>.</summary>
     public override string ToString() => FaultText.Format(Kind, _flags);

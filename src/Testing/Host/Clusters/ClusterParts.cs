@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
@@ -31,6 +32,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
     private void AddTo(TestingApi api)
     {
         ObservationRoutes.AddTo(api, JournalRoutes.AddTo(api));
+        FaultRoutes.AddTo(api);
         KubeconfigRoute.AddTo(api, Paths, Admin);
         ServerCertificateRoute.AddTo(api, Paths);
         ManifestRoute.AddTo(api);

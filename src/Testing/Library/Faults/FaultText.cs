@@ -15,8 +15,8 @@ internal static partial class FaultText
     /// <summary>In the order in which they are written.</summary>
     public static readonly string[] Flags =
     [
-        "user-agent", "resource", "namespace", "name", "verbs", "delay", "revision", "retry-after", "times", "duration",
-        "at-write", "at-verb", "at-resource", "at-namespace", "at-name",
+        "user-agent", "resource", "namespace", "name", "verbs", "delay", "revision", "retry-after", "touch", "times", "duration",
+        "at-write", "at-user", "at-verb", "at-resource", "at-namespace", "at-name", "only-changes",
     ];
 
     /// <summary>A duration as Go writes it.</summary>
@@ -24,8 +24,8 @@ internal static partial class FaultText
         : d.Ticks % TimeSpan.TicksPerSecond == 0 ? FormattableString.Invariant($"{d.Ticks / TimeSpan.TicksPerSecond}s")
         : FormattableString.Invariant($"{d.TotalMilliseconds:0.####}ms");
 
-    public static string Format(string kind, ImmutableDictionary<string, string> flags) =>
-        string.Join(' ', Flags.Where(flags.ContainsKey).Select(flag => $"--{flag}={Quote(flags[flag])}").Prepend(kind));
+    public static string Format(string kind, ImmutableDictionary<string, string> flags) => string.Join(' ',
+        Flags.Where(flags.ContainsKey).Select(flag => IsSwitch(flag) ? $"--{flag}" : $"--{flag}={Quote(flags[flag])}").Prepend(kind));
 
     public static (string Kind, ImmutableDictionary<string, string> Flags) Parse(string text)
     {
@@ -37,7 +37,8 @@ internal static partial class FaultText
         {
             var parts = word.Split('=', 2);
             var flag = Array.Find(Flags, known => parts[0] == $"--{known}") ?? throw new FormatException($"unknown flag: {parts[0]}");
-            var value = parts.Length == 2 ? parts[1] : words.TryDequeue(out var next) ? next : "";
+            if (IsSwitch(flag) && parts.Length == 2) throw new FormatException($"--{flag} takes no value");
+            var value = IsSwitch(flag) ? "true" : parts.Length == 2 ? parts[1] : words.TryDequeue(out var next) ? next : "";
             if (value.Length == 0) throw new FormatException($"flag needs an argument: --{flag}");
             if (IsNumber(flag)) _ = Number(flag, value);
             flags = flags.SetItem(flag, value);
@@ -52,12 +53,15 @@ internal static partial class FaultText
         foreach (var (flag, value) in flags)
         {
             json[Hyphen().Replace(flag, match => match.Value[1..].ToUpperInvariant())] = IsNumber(flag) ? Number(flag, value)
+                : IsSwitch(flag) ? true
                 : flag == "verbs" ? new JsonArray([.. value.Split(',').Select(verb => (JsonNode)verb)])
                 : (JsonNode)value;
         }
 
         return json;
     }
+
+    private static bool IsSwitch(string flag) => flag is "touch" or "only-changes";
 
     private static bool IsNumber(string flag) => flag is "revision" or "times" or "at-write";
 
