@@ -1,0 +1,30 @@
+namespace MiniKube.Testing;
+
+public sealed partial class TestCluster
+{
+    /// <summary>Puts a fault into effect for one client. Other clients are not affected. Watches that are already open are included.
+    /// </summary>
+    /// <param name="user">The client. If others share its user, see <see cref="Fault.ForUserAgent"/>.</param>
+    /// <param name="fault">What goes wrong.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The fault in the cluster. Disposing it releases the fault.</returns>
+    /// <exception cref="TestClusterException">The fault names an unknown resource, or has a value that its kind cannot honour.</exception>
+    public Task<InjectedFault> InjectAsync(TestUser user, Fault fault, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(user);
+        return InjectAsync(user.Name, fault, cancellationToken);
+    }
+
+    /// <inheritdoc cref="InjectAsync(TestUser, Fault, CancellationToken)"/>
+    /// <param name="userName">The name that the API server sees. That of <see cref="KubeconfigPath"/> is <c>kubernetes-admin</c>.</param>
+    /// <param name="fault">What goes wrong.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<InjectedFault> InjectAsync(string userName, Fault fault, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(userName);
+        ArgumentNullException.ThrowIfNull(fault);
+        var body = fault.ToJson(userName);
+        var added = await Api.SendAsync(HttpMethod.Post, "/testing/faults", body, cancellationToken).ConfigureAwait(false);
+        return new InjectedFault(this, $"{added["id"]}", userName, fault);
+    }
+}
