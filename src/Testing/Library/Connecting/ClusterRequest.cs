@@ -14,6 +14,7 @@ internal static class ClusterRequest
         return new JsonObject
         {
             ["nodes"] = options.Nodes,
+            ["quickEviction"] = options.QuickEviction,
             ["controllers"] = Texts(Controllers(options)),
             ["scheduler"] = options.Scheduler,
             ["apiServerFlags"] = Texts(options.ApiServerFlags),

@@ -1,0 +1,65 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace MiniKube.Testing;
+
+/// <summary>What the containers of a simulated pod do instead of starting and becoming ready. It applies to all main containers, unless
+/// <see cref="In"/> names one.</summary>
+/// <seealso cref="TestCluster.SimulatePodsAsync"/>
+public sealed class PodBehavior
+{
+    private readonly (string Name, string Value)[] _settings;
+    private readonly string? _container;
+
+    private PodBehavior(string? container, params (string Name, string Value)[] settings) =>
+        (_container, _settings) = (container, settings);
+
+    /// <summary>Containers exit with 1 as soon as they start. If they are restarted, they go into <c>CrashLoopBackOff</c>.</summary>
+    public static PodBehavior Crash { get; } = new(null, ("crash", "true"));
+
+    /// <summary>Containers run, but are not ready.</summary>
+    public static PodBehavior NeverReady { get; } = new(null, ("never-ready", "true"));
+
+    /// <summary>Containers go into <c>ImagePullBackOff</c>. Those that already run are not affected until they restart.</summary>
+    public static PodBehavior ImagePullError { get; } = new(null, ("image-pull-error", "true"));
+
+    /// <summary>Containers that would complete, such as those of a Job, keep running.</summary>
+    public static PodBehavior KeepRunning { get; } = new(null, ("keep-running", "true"));
+
+    /// <summary>Containers exit with a code. Their restart policy decides what follows.</summary>
+    /// <param name="code">From 0 to 255.</param>
+    /// <param name="after">How long they run first.</param>
+    public static PodBehavior Exit(int code, TimeSpan after = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(code);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(code, byte.MaxValue);
+        ArgumentOutOfRangeException.ThrowIfLessThan(after, TimeSpan.Zero);
+        return new(null, ("crash", "false"), ("exit-code", code.ToString(CultureInfo.InvariantCulture)), ("run-time", Text(after)));
+    }
+
+    /// <summary>Containers take this long to start.</summary>
+    public static PodBehavior StartAfter(TimeSpan delay)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        return new(null, ("start-delay", Text(delay)));
+    }
+
+    /// <summary>Containers take this long to stop when their pod is deleted, but no longer than its grace period.</summary>
+    public static PodBehavior StopAfter(TimeSpan delay)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        return new(null, ("stop-delay", Text(delay)));
+    }
+
+    /// <summary>The same for one container, which may be an init container or a sidecar.</summary>
+    public PodBehavior In(string container)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(container);
+        return new(container, _settings);
+    }
+
+    internal JsonObject ToAnnotations() => new(_settings.Select(setting => KeyValuePair.Create<string, JsonNode?>(
+        $"simulator.mk.dev/{setting.Name}{(_container is null ? "" : $".{_container}")}", setting.Value)));
+
+    private static string Text(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.###}ms");
+}
