@@ -1,0 +1,44 @@
+using System.Text;
+using MiniKube.Testing.Exploring;
+
+namespace MiniKube.Testing;
+
+/// <summary>What a search has found. Its text is the whole report.</summary>
+public sealed class ExploreResult
+{
+    internal ExploreResult()
+    {
+    }
+
+    /// <summary>One for each way in which runs have gone wrong.</summary>
+    public IReadOnlyList<Finding> Findings { get; internal init; } = [];
+
+    /// <summary>The names of the faults that were tried, each in a run of its own.</summary>
+    public IReadOnlyList<string> Faults { get; internal init; } = [];
+
+    /// <summary>The faults that had no effect, because their run did not get to their point. Nothing was tested by them.</summary>
+    public IReadOnlyList<string> NotFired { get; internal init; } = [];
+
+    /// <summary>The faults whose run failed, but not when it was repeated with more patience. They are not findings.</summary>
+    public IReadOnlyList<string> Unconfirmed { get; internal init; } = [];
+
+    /// <summary>The fields that were not compared because they differ between runs without faults, such as a random password.</summary>
+    public IReadOnlyList<string> Noise { get; internal init; } = [];
+
+    /// <summary>Fails the test if there are findings.</summary>
+    /// <exception cref="TestClusterException">There are findings. The message is the report.</exception>
+    public void ThrowIfFound()
+    {
+        if (Findings.Count > 0) throw new TestClusterException(ToString());
+    }
+
+    /// <summary>Returns the report.</summary>
+    public override string ToString()
+    {
+        var text = new StringBuilder().Append(Report.Count(Findings.Count, "finding")).Append(" in ")
+            .Append(Report.Count(Faults.Count, "run")).Append(" with a fault.\n");
+        for (var i = 0; i < Findings.Count; i++) text.Append("\nFinding ").Append(i + 1).Append(": ").Append(Findings[i]).Append('\n');
+        return text.Append('\n').Section("Faults that never fired", NotFired).Section("Failures that did not happen again", Unconfirmed)
+            .Section("Not compared, because they differ even without faults", Noise).ToString().TrimEnd();
+    }
+}

@@ -1,0 +1,28 @@
+using System.Text;
+
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>The layout of reports and error messages.</summary>
+internal static class Report
+{
+    public const int MaxLines = 15;
+
+    public static string Title(FindingKind kind) => kind switch
+    {
+        FindingKind.DifferentState => "The run ends in another state than without faults",
+        FindingKind.CheckFailed => "The check fails",
+        FindingKind.ScenarioFailed => "The scenario fails",
+        _ => "The cluster never comes to rest",
+    };
+
+    public static string Count(int count, string noun) => FormattableString.Invariant($"{count} {noun}{(count == 1 ? "" : "s")}");
+
+    /// <summary>Appends a title and indented lines, or nothing if there are no lines.</summary>
+    public static StringBuilder Section(this StringBuilder text, string title, IReadOnlyList<string> lines, int max = MaxLines)
+    {
+        if (lines.Count == 0) return text;
+        text.Append(title).Append(":\n");
+        foreach (var line in lines.Take(max)) text.Append("  ").Append(line).Append('\n');
+        return lines.Count > max ? text.Append("  and ").Append(lines.Count - max).Append(" more\n") : text;
+    }
+}

@@ -1,0 +1,107 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>What a run does about its fault.</summary>
+internal sealed partial class Run
+{
+    /// <summary>A fault is released after this many hold periods, even if the operator is still trying.</summary>
+    private const int MaxHoldPeriods = 8;
+
+    /// <summary>A run is taken to be in an endless loop after this many times its usual number of writes, and <see cref="SpareWrites"/>.
+    /// </summary>
+    private const int LoopFactor = 10, SpareWrites = 500;
+
+    private InjectedFault? _fault;
+    private Task _handling = Task.CompletedTask;
+
+    /// <summary>Runs beside the scenario, which may be waiting for what the fault holds back. An error here ends the run.</summary>
+    private async Task HandleFaultAsync(CancellationTokenSource end)
+    {
+        if (_fault is null || _trial is null or { Handling: Handling.None }) return;
+        try
+        {
+            await _fault.WaitUntilFiredAsync(timeout: Timeout.InfiniteTimeSpan, cancellationToken: end.Token);
+            await HandleAsync(_trial, _fault, end.Token);
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        {
+            // The run has ended first.
+        }
+        catch
+        {
+            await end.CancelAsync();
+            throw;
+        }
+    }
+
+    private async Task HandleAsync(Trial trial, InjectedFault fault, CancellationToken cancellationToken)
+    {
+        var restarts = trial.Handling is Handling.Restart or Handling.RestartAtRest;
+        if (restarts) await _supervisor.StopAsync();
+        if (trial.Handling != Handling.Restart) await HoldAsync(cancellationToken);
+        var watches = await WatchesAsync(restarts ? null : trial.Resource, cancellationToken);
+        await fault.ReleaseAsync(cancellationToken);
+        if (restarts) _supervisor.Start();
+        if (restarts) await NextWatchAsync(null, watches, Options.Timeout, cancellationToken);
+        if (trial.Handling == Handling.ReleaseAndRelist) await NextWatchAsync(trial.Resource, watches, Options.Patience, cancellationToken);
+    }
+
+    /// <summary>Restarts the operator as if it had come up at an API server that lags.</summary>
+    private async Task<Failure?> RewindAsync(CancellationToken cancellationToken)
+    {
+        if (_trial is not { Handling: Handling.Rewind, Point: var point, Resource: var resource }) return null;
+        await HoldAsync(cancellationToken);
+        var writes = await _observer.WritesAsync(0, cancellationToken);
+        if (writes.Where(w => w.Sequence > _start && point.Matches(w)).ElementAtOrDefault(point.Ordinal - 1) is not { } write) return null;
+        var revision = writes.FindLast(w => w.Sequence < write.Sequence && w.Revision < write.Revision)?.Revision ?? write.Revision - 1;
+
+        // The operator is cut off, so that it cannot tidy up as it stops.
+        var outage = await _cluster.InjectAsync(_user, Fault.Unavailable(), cancellationToken);
+        await _supervisor.StopAsync();
+        var watches = await WatchesAsync(null, cancellationToken);
+        await outage.ReleaseAsync(cancellationToken);
+        var rewind = Fault.RewindWatches(revision?.ToString(CultureInfo.InvariantCulture)).On(resource);
+        _fault = await _cluster.InjectAsync(_user, rewind, cancellationToken);
+        _supervisor.Start();
+        await NextWatchAsync(null, watches, Options.Timeout, cancellationToken);
+        await HoldAsync(cancellationToken);
+        await _fault.ReleaseAsync(cancellationToken);
+        return null;
+    }
+
+    /// <summary>Returns when everything has happened that can happen while the fault lasts. With a stale cache even a correct operator may
+    /// write in a loop, so this also returns after a while without rest.</summary>
+    private async Task HoldAsync(CancellationToken cancellationToken) =>
+        await _observer.RestAsync(_experiment.HoldPeriod, _experiment.HoldPeriod * MaxHoldPeriods, watcher: null,
+            _experiment.UsualWrites + (SpareWrites / 10), cancellationToken);
+
+    /// <summary>Waits for rest. If the fault holds something back, waits for its release and then for rest again.</summary>
+    private async Task<Rest> SettleAsync(TimeSpan quiet, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var isHandled = _handling.IsCompleted;
+            var maxWrites = (_experiment.UsualWrites * LoopFactor) + SpareWrites;
+            var rest = await _observer.RestAsync(quiet, timeout, Watcher, maxWrites, cancellationToken);
+            if (isHandled || !await HasFiredAsync(cancellationToken)) return rest;
+            await _handling.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Waits until the operator has opened another watch, or the time is up.</summary>
+    private async Task NextWatchAsync(string? resource, long watches, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var begun = Stopwatch.StartNew();
+        while (_watches != false && begun.Elapsed < timeout && await WatchesAsync(resource, cancellationToken) == watches)
+            await Task.Delay(PollInterval, cancellationToken);
+    }
+
+    /// <param name="resource">Null for all.</param>
+    private async Task<long> WatchesAsync(string? resource, CancellationToken cancellationToken) =>
+        (await _observer.ReadsAsync(_user, cancellationToken)).Where(r => resource is null || r.Resource == resource).Sum(r => r.Watches);
+
+    private async Task<bool> HasFiredAsync(CancellationToken cancellationToken) =>
+        _fault is not null && (await _fault.GetStatusAsync(cancellationToken)).Fired > 0;
+}

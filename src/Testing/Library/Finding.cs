@@ -1,0 +1,53 @@
+using System.Text;
+using MiniKube.Testing.Exploring;
+
+namespace MiniKube.Testing;
+
+/// <summary>How a run has gone wrong.</summary>
+public enum FindingKind
+{
+    /// <summary>It ended in another state than the run without faults.</summary>
+    DifferentState,
+
+    /// <summary><see cref="ExploreOptions.Check"/> threw.</summary>
+    CheckFailed,
+
+    /// <summary>The scenario threw, or did not end.</summary>
+    ScenarioFailed,
+
+    /// <summary>The cluster never came to rest.</summary>
+    NeverAtRest,
+}
+
+/// <summary>The runs of a search that have gone wrong in the same way. The details are those of the first.</summary>
+public sealed class Finding
+{
+    internal Finding(FindingKind kind, string problem, IReadOnlyList<string> faults, IReadOnlyList<string> lastWrites,
+        IReadOnlyList<string> output) =>
+        (Kind, Problem, Faults, LastWrites, Output) = (kind, problem, faults, lastWrites, output);
+
+    /// <summary>How the runs have gone wrong.</summary>
+    public FindingKind Kind { get; }
+
+    /// <summary>The differences, one on each line; the message of the exception; or who keeps writing what.</summary>
+    public string Problem { get; }
+
+    /// <summary>The names of the faults that lead to it. Each is a value for <see cref="ExploreOptions.Only"/>.</summary>
+    public IReadOnlyList<string> Faults { get; }
+
+    /// <summary>The last writes of the operator and the scenario, the oldest first.</summary>
+    public IReadOnlyList<string> LastWrites { get; }
+
+    /// <summary>When the operator was restarted, why it ended, and the last lines of its output if it is a program.</summary>
+    public IReadOnlyList<string> Output { get; }
+
+    /// <summary>The line of C# that repeats the run, to be added to the <see cref="ExploreOptions"/>.</summary>
+    public string Repeat => $"Only = \"{Faults[0].Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\",";
+
+    /// <summary>Returns the finding as a part of the report.</summary>
+    public override string ToString() => new StringBuilder(Faults[0]).Append('\n')
+        .Section(Report.Title(Kind), Problem.Split('\n'), max: 60)
+        .Section("The last writes", LastWrites).Section("The operator", Output)
+        .Section("The same happens with", [.. Faults.Skip(1)])
+        .Section("To repeat it, add this to the ExploreOptions", [Repeat]).ToString().TrimEnd();
+}

@@ -1,0 +1,51 @@
+using MiniKube.Testing.Exploring;
+
+namespace MiniKube.Testing;
+
+public sealed partial class TestCluster
+{
+    /// <summary>In a run of a search, this replaces the wait for rest. Events that a fault holds back must not look like rest.</summary>
+    internal Func<TimeSpan, TimeSpan, CancellationToken, Task<Rest>>? RestInSearch { get; set; }
+
+    /// <summary>Waits until nothing has happened for a while: no write has changed anything apart from Leases, Events and the status of
+    /// nodes, no refused write is being retried, and no request is in flight. On a busy machine, both periods are up to five times as long.
+    /// </summary>
+    /// <param name="quietPeriod">For how long nothing must happen; one second if null. It must be longer than the pauses that your
+    /// operator makes in its work.</param>
+    /// <param name="timeout">How long to wait beyond the quiet period; <see cref="TestClusterOptions.WaitTimeout"/> if null.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="TimeoutException">The time is up. The message says who keeps writing what.</exception>
+    public async Task WaitForRestAsync(TimeSpan? quietPeriod = null, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        var (quiet, limit) = (quietPeriod ?? TimeSpan.FromSeconds(1), timeout ?? Options.WaitTimeout);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(quiet, TimeSpan.Zero, nameof(quietPeriod));
+        if (limit != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(timeout));
+        var waiting = RestInSearch?.Invoke(quiet, limit, cancellationToken)
+            ?? new Observer(Api, []).RestAsync(quiet, limit, watcher: null, maxWrites: null, cancellationToken);
+        if (await waiting.ConfigureAwait(false) is { AtRest: false } rest)
+            throw new TimeoutException($"The cluster does not come to rest: {rest.Message}");
+    }
+
+    /// <summary>Searches for the bugs of an operator. Runs a scenario without faults and records the operator's writes, then repeats it
+    /// with a fault at each point, and reports the runs that end differently. Each run has a fresh cluster, with the options of this one
+    /// and with what has been applied to it. This cluster is not changed.</summary>
+    /// <param name="testOperator">Starts the operator.</param>
+    /// <param name="scenario">What a user does, such as creating an object, waiting for it and deleting it. It gets the cluster of the
+    /// run and must use only that. It is called for several runs at once.</param>
+    /// <param name="options">The operator's user, a check, what to ignore, and how long to wait.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <returns>The findings. Call <see cref="ExploreResult.ThrowIfFound"/> to fail the test if there are any.</returns>
+    /// <exception cref="TestClusterException">Without faults, the scenario fails or ends differently each time, or the operator does not
+    /// start or never writes.</exception>
+    public Task<ExploreResult> ExploreAsync(TestOperator testOperator, Func<TestCluster, CancellationToken, Task> scenario,
+        ExploreOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(testOperator);
+        ArgumentNullException.ThrowIfNull(scenario);
+        (options ??= new ExploreOptions()).Validate();
+
+        // The search and the user's delegates run without the synchronization context of the test.
+        return Task.Run(() => new Search(new Experiment(this, testOperator, scenario, options)).RunAsync(cancellationToken), cancellationToken);
+    }
+}
