@@ -42,7 +42,8 @@ public sealed class Finding
     public IReadOnlyList<string> Output { get; }
 
     /// <summary>The line of C# that repeats the run, to be added to the <see cref="ExploreOptions"/>.</summary>
-    public string Repeat => $"Only = \"{Faults[0].Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\",";
+    public string Repeat =>
+        $"Only = \"{Faults[0].Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\",";
 
     /// <summary>Returns the finding as a part of the report.</summary>
     public override string ToString() => new StringBuilder(Faults[0]).Append('\n')

@@ -46,6 +46,7 @@ public sealed partial class TestCluster
         (options ??= new ExploreOptions()).Validate();
 
         // The search and the user's delegates run without the synchronization context of the test.
-        return Task.Run(() => new Search(new Experiment(this, testOperator, scenario, options)).RunAsync(cancellationToken), cancellationToken);
+        var search = new Search(new Experiment(this, testOperator, scenario, options));
+        return Task.Run(() => search.RunAsync(cancellationToken), cancellationToken);
     }
 }

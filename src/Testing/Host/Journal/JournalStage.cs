@@ -111,6 +111,8 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
                 entry = entry with { Name = Cut(context.Name), GeneratedName = !isInBody };
             }
 
+            var hasVersion = entry.Verb is "patch" or "delete" && exchange.Body.AsSpan().IndexOf("resourceVersion"u8) >= 0;
+            entry = entry with { Conditional = hasVersion || entry.Verb == "update" };
             if (entry.Code < 300 && !context.DryRun) entry = await WithChangeAsync(entry, context, before);
         }
 

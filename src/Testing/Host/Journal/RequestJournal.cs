@@ -27,6 +27,9 @@ internal sealed record JournalEntry(string User, string UserAgent, string Verb, 
     /// <summary>Whether the server made the name from <c>generateName</c>.</summary>
     public bool GeneratedName { get; init; }
 
+    /// <summary>Whether the write can meet a conflict: it is an update, or its body mentions a resource version.</summary>
+    public bool Conditional { get; init; }
+
     /// <summary>Whether writes like this one go on in a cluster that is at rest.</summary>
     public bool Heartbeat =>
         Resource is "leases.coordination.k8s.io" or "events" or "events.events.k8s.io" || (Resource, Subresource) is ("nodes", "status");

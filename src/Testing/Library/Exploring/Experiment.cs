@@ -35,7 +35,8 @@ internal sealed record Failure(FindingKind Kind, string Problem)
     public (FindingKind, string) Group => (Kind, Kind == FindingKind.DifferentState ? Problem
         : string.Concat(Problem.Split('\n').Take(Kind == FindingKind.NeverAtRest ? 2 : 1).SelectMany(line => line).Where(char.IsLetter)));
 
-    public static Failure Of(FindingKind kind, Exception error) => new(kind, $"{error.GetType().Name}: {error.Message}".ReplaceLineEndings("\n"));
+    public static Failure Of(FindingKind kind, Exception error) =>
+        new(kind, $"{error.GetType().Name}: {error.Message}".ReplaceLineEndings("\n"));
 }
 
 /// <summary>The end of a run.</summary>

@@ -12,10 +12,12 @@ internal sealed record Reads(string Resource, long Lists, long Watches, int Open
 
 /// <summary>An entry of the host's journal.</summary>
 internal sealed record Write(long Sequence, DateTimeOffset Time, string User, string UserAgent, string Verb, string Resource,
-    string Subresource, string Namespace, string Name, int Code, string? Reason, bool Changed, long? Revision, bool GeneratedName)
+    string Subresource, string Namespace, string Name, int Code, string? Reason, bool Changed, long? Revision, bool GeneratedName,
+    bool Conditional)
 {
     /// <summary>Whether a user made it, and not a component of the cluster.</summary>
-    public bool IsOfUser => UserAgent != "mk-testing-host" && !User.StartsWith("system:serviceaccount:kube-system:", StringComparison.Ordinal)
+    public bool IsOfUser => UserAgent != "mk-testing-host"
+        && !User.StartsWith("system:serviceaccount:kube-system:", StringComparison.Ordinal)
         && (!User.StartsWith("system:", StringComparison.Ordinal) || User.StartsWith("system:serviceaccount:", StringComparison.Ordinal));
 
     public override string ToString() => $"{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')} {$"{Namespace}/{Name}".Trim('/')}".TrimEnd()
@@ -30,7 +32,8 @@ internal sealed class Observer(ApiConnection api, IReadOnlyList<string> ignore)
 
     /// <param name="timeout">Counted beyond the quiet period.</param>
     /// <param name="watcher">A user that is taken to be starting while it has no watch.</param>
-    public async Task<Rest> RestAsync(TimeSpan quiet, TimeSpan timeout, string? watcher, int? maxWrites, CancellationToken cancellationToken)
+    public async Task<Rest> RestAsync(TimeSpan quiet, TimeSpan timeout, string? watcher, int? maxWrites,
+        CancellationToken cancellationToken)
     {
         var request = new
         {

@@ -13,6 +13,9 @@ internal sealed partial class Run
     /// </summary>
     private const int LoopFactor = 10, SpareWrites = 500;
 
+    /// <summary>A fault is released after the usual number of writes of a whole run, and these.</summary>
+    private const int SpareWritesWhileHeld = 20;
+
     private InjectedFault? _fault;
     private Task _handling = Task.CompletedTask;
 
@@ -75,7 +78,7 @@ internal sealed partial class Run
     /// write in a loop, so this also returns after a while without rest.</summary>
     private async Task HoldAsync(CancellationToken cancellationToken) =>
         await _observer.RestAsync(_experiment.HoldPeriod, _experiment.HoldPeriod * MaxHoldPeriods, watcher: null,
-            _experiment.UsualWrites + (SpareWrites / 10), cancellationToken);
+            _experiment.UsualWrites + SpareWritesWhileHeld, cancellationToken);
 
     /// <summary>Waits for rest. If the fault holds something back, waits for its release and then for rest again.</summary>
     private async Task<Rest> SettleAsync(TimeSpan quiet, TimeSpan timeout, CancellationToken cancellationToken)

@@ -22,7 +22,8 @@ internal sealed partial class Run
     private bool? _watches;
     private long _start;
 
-    private Run(Experiment experiment, TestCluster cluster, Observer observer, Supervisor supervisor, string user, Trial? trial, Action idle) =>
+    private Run(Experiment experiment, TestCluster cluster, Observer observer, Supervisor supervisor, string user, Trial? trial,
+        Action idle) =>
         (_experiment, _cluster, _observer, _supervisor, _user, _trial, _idle, _watches) =
         (experiment, cluster, observer, supervisor, user, trial, idle, experiment.Watches);
 
@@ -94,8 +95,8 @@ internal sealed partial class Run
             : "The operator neither lists nor watches anything. Does it use the kubeconfig that it is given?");
     }
 
-    private async Task<Failure?> ScenarioAsync(CancellationToken cancellationToken) =>
-        await CallAsync(_experiment.Scenario, FindingKind.ScenarioFailed, cancellationToken);
+    private Task<Failure?> ScenarioAsync(CancellationToken cancellationToken) =>
+        CallAsync(_experiment.Scenario, FindingKind.ScenarioFailed, cancellationToken);
 
     /// <summary>Waits until the run is in the expected state, or has been in another one for as long as the patience. A write that changes
     /// only a time does not prolong this.</summary>
@@ -141,7 +142,9 @@ internal sealed partial class Run
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            return token.IsCancellationRequested ? new(kind, $"It does not end within the Timeout of {Options.Timeout}.") : Failure.Of(kind, e);
+            return token.IsCancellationRequested
+                ? new(kind, $"It does not end within the Timeout of {Options.Timeout}.")
+                : Failure.Of(kind, e);
         }
     }
 

@@ -24,8 +24,7 @@ internal sealed class Search(Experiment experiment)
     {
         var (reference, second) = await RecordAsync(cancellationToken);
         var trials = new TrialPlan(reference, second).Select(Options);
-        var runs = trials.Zip(await RunAllAsync(_experiment, trials, cancellationToken), (trial, outcome) => (Trial: trial, Outcome: outcome))
-            .ToList();
+        List<(Trial Trial, Outcome Outcome)> runs = [.. trials.Zip(await RunAllAsync(_experiment, trials, cancellationToken))];
         if (runs.Exists(run => FailureOf(run.Outcome) is not null))
             foreach (var control in await RunAllAsync(_experiment, new Trial?[Controls], cancellationToken)) LearnNoise(Require(control));
 
@@ -82,8 +81,10 @@ internal sealed class Search(Experiment experiment)
     private TimeSpan HoldPeriod(Outcome run)
     {
         var changes = run.Writes.Where(write => write.Changed).ToList();
-        var pauses = changes.Zip(changes.Skip(1)).Where(pair => pair.Second.User == run.User).Select(pair => pair.Second.Time - pair.First.Time);
-        return TimeSpan.FromTicks(Math.Clamp((pauses.DefaultIfEmpty().Max() * 1.5).Ticks, Options.QuietPeriod.Ticks, Options.Patience.Ticks));
+        var pauses = changes.Zip(changes.Skip(1)).Where(pair => pair.Second.User == run.User)
+            .Select(pair => pair.Second.Time - pair.First.Time);
+        var longest = pauses.DefaultIfEmpty().Max();
+        return TimeSpan.FromTicks(Math.Clamp((longest * 1.5).Ticks, Options.QuietPeriod.Ticks, Options.Patience.Ticks));
     }
 
     /// <exception cref="TestClusterException">The run has other objects than the first.</exception>

@@ -9,7 +9,8 @@ internal sealed record Point(string User, bool IsStep, string Verb, string Resou
     /// <summary>Which of the matching writes it is, counted from 1.</summary>
     public int Ordinal { get; init; } = 1;
 
-    public bool Matches(Write write) => write.Changed && (write.User, write.Verb, write.Resource, write.Subresource) == (User, Verb, Resource, Subresource)
+    public bool Matches(Write write) => write.Changed
+        && (write.User, write.Verb, write.Resource, write.Subresource) == (User, Verb, Resource, Subresource)
         && (Namespace is null || Namespace == write.Namespace)
         && (Name is null || (Name.EndsWith('*') ? write.Name.StartsWith(Name[..^1], StringComparison.Ordinal) : write.Name == Name));
 

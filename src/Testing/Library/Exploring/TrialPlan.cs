@@ -24,7 +24,8 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
 
     private IEnumerable<Trial> All()
     {
-        var points = _changes.Where(write => write.User == reference.User || write.IsOfUser).Select(w => (Write: w, Point: PointOf(w))).ToList();
+        var points = _changes.Where(write => write.User == reference.User || write.IsOfUser)
+            .Select(w => (Write: w, Point: PointOf(w))).ToList();
         foreach (var trial in points.SelectMany(p => OfRequests(p.Write, p.Point))) yield return trial;
         var watched = reference.Reads.Where(reads => reads.Watches > 0 && !Heartbeats.Contains(reads.Resource));
         foreach (var reads in watched.OrderBy(reads => reads.Resource, StringComparer.Ordinal))
@@ -80,9 +81,11 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
         var name = _changes.Exists(w => w.GeneratedName && (w.Resource, w.Name) == (write.Resource, write.Name))
             ? $"{write.Name[..^GeneratedLength]}*"
             : write.Name;
-        var point = new Point(write.User, write.User != reference.User, write.Verb, write.Resource, write.Subresource, write.Namespace, name);
-        var repeated = new[] { point, point with { Name = null }, point with { Namespace = null }, point with { Name = null, Namespace = null } }
-            .FirstOrDefault(candidate => second.Writes.Any(candidate.Matches)) ?? point;
+        var point = new Point(write.User, write.User != reference.User, write.Verb, write.Resource, write.Subresource, write.Namespace,
+            name);
+        var unnamed = point with { Name = null };
+        Point[] candidates = [point, unnamed, point with { Namespace = null }, unnamed with { Namespace = null }];
+        var repeated = Array.Find(candidates, candidate => second.Writes.Any(candidate.Matches)) ?? point;
         return repeated with { Ordinal = _changes.Count(w => w.Sequence <= write.Sequence && repeated.Matches(w)) };
     }
 }
