@@ -53,7 +53,7 @@ public sealed class OperatorTests(ITestOutputHelper output)
     private async Task<ExploreResult> ExploreAsync(Func<string, CancellationToken, Task> run)
     {
         await using var cluster = await TestCluster.StartAsync();
-        await cluster.ApplyAsync("database-operator"); // the folder config, which the project copies under this name
+        await cluster.ApplyAsync("config");
         var account = await cluster.CreateServiceAccountAsync("database-operator");
 
         var result = await cluster.ExploreAsync(TestOperator.InProcess(run), ScenarioAsync, new ExploreOptions { User = account });
