@@ -15,7 +15,8 @@ internal sealed record Point(string User, bool IsStep, string Verb, string Resou
         && (Name is null || (Name.EndsWith('*') ? write.Name.StartsWith(Name[..^1], StringComparison.Ordinal) : write.Name == Name));
 
     /// <summary>Makes a fault start at this write.</summary>
-    public Fault Starts(Fault fault) => fault.AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", Name, Namespace, IsStep ? User : null);
+    public Fault Starts(Fault fault) => fault.AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", Name, Namespace, IsStep ? User : null)
+        .CountingOnlyChanges();
 
     /// <summary>Makes a fault hit this write and no other.</summary>
     public Fault IsHitBy(Fault fault) => Starts(fault.On($"{Resource}/{Subresource}", Name, Namespace).ForVerbs(Verb));
