@@ -54,13 +54,15 @@ internal static class ClusterWords
 
     private static Lookup? LookupFor(PartialLine line)
     {
-        if (line.Option?.Name == "--namespace") return Names("namespaces");
+        if (line.Option?.Name is "--namespace" or "--at-namespace") return Names("namespaces");
+        if (line is { CommandName: "fault add", Option.Name: "--resource" or "--at-resource" }) return KindsAsync;
         if (!line.IsAtArgument) return null;
         var isFirst = line.Arguments.Count == 0;
         var slashed = line.Current.Split('/') is [var type, _] ? Names(type, type + "/") : null;
         return (line.CommandName.StartsWith("rollout ", StringComparison.Ordinal) ? "rollout *" : line.CommandName) switch
         {
             "logs" or "exec" or "port-forward" or "top pod" when isFirst => slashed ?? Names("pods"),
+            "fault clear" => Faults.FaultCommand.IdsAsync,
             "cordon" or "uncordon" or "drain" or "top node" => Names("nodes"),
             "get" or "describe" or "delete" or "edit" or "patch" or "label" or "annotate" or "taint" or "scale" or "wait" or "diff"
                 or "expose" or "autoscale" or "set image" or "rollout *" =>

@@ -1,0 +1,132 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.Resources;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.Cli.Mk.Commands.Faults;
+
+/// <summary><c>mk fault</c>: faults for one client of a simulated cluster, through its routes below <c>/testing/faults</c>.</summary>
+internal static class FaultCommand
+{
+    private const string Route = "/testing/faults";
+
+    private const string AddHelp = """
+        Add a fault for one client
+
+        Faults:
+          lag            its watches get their events late
+          rewind         its watches end, and it lists an older state
+          expire         its watches get no events, and end with 410 when the fault is cleared
+          silence        its watches stay open and get nothing
+          lose-response  a write is applied but not answered
+          conflict       a write that names a resourceVersion gets 409
+          throttle       requests get 429 with Retry-After
+          unavailable    requests get 503
+          crash          a write is applied, and then nothing of the client gets through
+
+        Examples:
+          mk fault add lag --user=operator --resource=pods --delay=2s
+          mk fault add expire --serviceaccount=shop:operator --duration=30s
+          mk fault add conflict --user=operator --resource=deploy/status --times=2
+          mk fault add crash --user=kubernetes-admin --user-agent=manager --at-write=3
+        """;
+
+    private static readonly string[] Kinds =
+        ["lag", "rewind", "expire", "silence", "lose-response", "conflict", "throttle", "unavailable", "crash"];
+
+    public static Command Build() => new("fault", "Make things go wrong for one client of a simulated cluster") { Add(), List(), Clear() };
+
+    /// <summary>For completion.</summary>
+    public static async Task<IEnumerable<string>> IdsAsync(ApiSession session, CancellationToken cancellationToken) =>
+        OutputOption.Items(await SendAsync(session, HttpMethod.Get, "", null, cancellationToken)).Select(fault => $"{fault["id"]}");
+
+    private static Command Add()
+    {
+        var kind = new Argument<string>("FAULT") { Description = "one of the faults above", HelpName = "FAULT" };
+        kind.CompletionSources.Add(Kinds);
+        var user = new Option<string?>("--user") { Description = "the client's user name, as the API server sees it", HelpName = "USER" };
+        var account = new Option<string?>("--serviceaccount") { Description = "the client's service account", HelpName = "NAMESPACE:NAME" };
+        var (command, flags) = (new Command("add", AddHelp) { kind, user, account }, new FaultFlags());
+        foreach (var option in flags.All) command.Options.Add(option);
+        return new Connection().Verb(command, async (session, arguments, cancellation) =>
+        {
+            var client = (arguments.GetValue(user), arguments.GetValue(account)?.Split(':')) switch
+            {
+                ({ } name, null) => name,
+                (null, [{ Length: > 0 } ns, { Length: > 0 } name]) => $"system:serviceaccount:{ns}:{name}",
+                (null, not null) => throw Words.Mistake(arguments, "serviceaccount must be <namespace>:<name>"),
+                _ => throw Words.Mistake(arguments, "exactly one of --user and --serviceaccount is required"),
+            };
+            var fault = flags.Read(arguments, arguments.GetRequiredValue(kind), client);
+            var added = await SendAsync(session, HttpMethod.Post, "", fault, cancellation);
+            await Console.Out.WriteLineAsync($"fault {added["id"]} added");
+            return 0;
+        });
+    }
+
+    private static Command List()
+    {
+        var output = new Option<string?>("--output", "-o") { Description = "output format: json|yaml", HelpName = "FORMAT" };
+        output.AcceptOnlyFromAmong("json", "yaml");
+        var command = new Command("list", "List the faults, and how often each has fired") { output };
+        return WithoutNamespace(command, async (session, arguments, cancellation) =>
+        {
+            var list = await SendAsync(session, HttpMethod.Get, "", null, cancellation);
+            if (arguments.GetValue(output) is { } format)
+                await Console.Out.WriteAsync(format == "json" ? PrettyJson.Format(list) + "\n" : PrettyJson.Yaml(list));
+            else if (OutputOption.Items(list) is { Count: > 0 } faults)
+                await Console.Out.WriteAsync(TextTable.Format(["ID", "USER", "STATE", "FIRED", "WITHHELD", "FAULT"], faults.Select(Row)));
+            else
+                await Console.Error.WriteLineAsync("No faults found.");
+            return 0;
+        });
+    }
+
+    private static Command Clear()
+    {
+        var ids = Words.Argument("ID", "the faults to clear (default: all)");
+        var command = new Command("clear", "Release faults and remove them") { ids };
+        return WithoutNamespace(command, async (session, arguments, cancellation) =>
+        {
+            var named = arguments.GetValue(ids) ?? [];
+            if (Array.Find(named, id => id.Length == 0 || !id.All(char.IsAsciiDigit)) is { } invalid)
+                throw Words.Mistake(arguments, $"\"{invalid}\" is not the ID of a fault; mk fault list shows them");
+            foreach (var path in named.Select(id => $"/{id}").DefaultIfEmpty(""))
+            {
+                foreach (var fault in OutputOption.Items(await SendAsync(session, HttpMethod.Delete, path, null, cancellation)))
+                    await Console.Out.WriteLineAsync($"fault {fault["id"]} cleared (fired: {fault["fired"]})");
+            }
+
+            return 0;
+        });
+    }
+
+    /// <summary>Faults are not in a namespace, so <c>-n</c> would be ignored.</summary>
+    private static Command WithoutNamespace(Command command, Func<ApiSession, ParseResult, CancellationToken, Task<int>> act)
+    {
+        new Connection().Verb(command, act);
+        command.Options.Remove(command.Options.Single(option => option.Name == "--namespace"));
+        return command;
+    }
+
+    private static string[] Row(JsonObject report) =>
+    [
+        $"{report["id"]}", $"{report["fault"]!["user"]}", $"{report["state"]}", $"{report["fired"]}", $"{report["withheld"]}",
+        FaultFlags.Format(report["fault"]!.AsObject()),
+    ];
+
+    private static async Task<JsonObject> SendAsync(ApiSession session, HttpMethod method, string suffix, JsonNode? body,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await session.SendAsync(method, Route + suffix, body, null, cancellationToken);
+        }
+        catch (StatusException e) when (e.Code == 404 && e.Status.Details?.Kind != "faults")
+        {
+            throw new CommandException(
+                $"{session.Client.Server.Authority} is a real cluster, and faults exist only in simulated ones; run: mk up --simulated");
+        }
+    }
+}
