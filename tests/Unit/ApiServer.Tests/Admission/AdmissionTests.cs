@@ -74,6 +74,8 @@ public class AdmissionTests
         Assert.Equal(
             """[{"key":"node.kubernetes.io/not-ready","operator":"Exists","effect":"NoExecute","tolerationSeconds":5},{"key":"node.kubernetes.io/unreachable","operator":"Exists","effect":"NoExecute","tolerationSeconds":300}]""",
             pod["spec"]!["tolerations"]!.ToJsonString());
+        var quick = await Mutate(new DefaultTolerationSeconds(notReady: 1, unreachable: 2), "pods", """{"spec":{}}""");
+        Assert.Equal([1, 2], quick["spec"]!["tolerations"]!.AsArray().Select(t => (int)t!["tolerationSeconds"]!));
         var all = await Mutate(new DefaultTolerationSeconds(), "pods", """{"spec":{"tolerations":[{"operator":"Exists"}]}}""");
         Assert.Single(all["spec"]!["tolerations"]!.AsArray());
         var node = await Mutate(new TaintNodesByCondition(), "nodes", """{"metadata":{"name":"n"}}""", ns: "");
