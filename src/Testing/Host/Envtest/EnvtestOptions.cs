@@ -40,7 +40,8 @@ internal sealed record EnvtestOptions
         };
     }
 
-    /// <summary>kube-apiserver has neither authorization nor NodeRestriction unless a flag asks for them.</summary>
+    /// <summary>kube-apiserver has neither authorization nor NodeRestriction unless a flag asks for them. On loopback, it
+    /// advertises the default interface, so the Service <c>kubernetes</c> has an endpoint.</summary>
     private static ApiServerOptions AsOriginal(ApiServerOptions options)
     {
         var (admission, authorization) = (options.Admission, options.Authorization);
@@ -48,6 +49,8 @@ internal sealed record EnvtestOptions
             admission = admission with { Disabled = [.. admission.Disabled, NodeRestriction.PluginName] };
         if (authorization.ConfigFile.Length == 0 && ReferenceEquals(authorization.Modes, new AuthorizationOptions().Modes))
             authorization = authorization with { Modes = [AuthorizationOptions.AlwaysAllow] };
+        if (options.AdvertiseAddress.Length == 0 && IPAddress.TryParse(options.BindAddress, out var bound) && IPAddress.IsLoopback(bound))
+            options = options with { AdvertiseAddress = new ApiServerOptions().Advertised };
         return options with { Admission = admission, Authorization = authorization };
     }
 }
