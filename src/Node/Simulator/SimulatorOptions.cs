@@ -28,8 +28,9 @@ public sealed record SimulatorOptions
     [Flag("pool", "Nodes are named POOL-1, POOL-2 and so on. Every Node with the label simulator.mk.dev/pool=POOL is simulated.")]
     public string Pool { get; init; } = "simulated";
 
-    [Flag("node-groups", "Groups that the nodes have besides system:nodes, for an API server without the Node authorizer.")]
-    public IReadOnlyList<string> NodeGroups { get; init; } = [];
+    /// <summary>There is only one, because HttpClient would send several as a single value.</summary>
+    [Flag("node-group", "The group of the nodes. Choose another one for an API server without the Node authorizer.")]
+    public string NodeGroup { get; init; } = "system:nodes";
 
     [Flag("capacity", "Resources of each node, such as cpu=4,nvidia.com/gpu=1. The defaults are cpu=32,memory=128Gi,pods=110.")]
     public IReadOnlyList<string> Capacity { get; init; } = [];

@@ -47,7 +47,7 @@ internal sealed class Connections : IAsyncDisposable
     public KubeClient ClientOf(string node) => KubeClient.FromConfig(_config with
     {
         ImpersonateUser = CertificateSigners.NodeUserPrefix + node,
-        ImpersonateGroups = ["system:nodes", .. _options.NodeGroups],
+        ImpersonateGroups = [_options.NodeGroup],
     }, _ofNodes);
 
     public InformerFactory InformersOf(KubeClient node) => new(node, Logs, Time, _reader);

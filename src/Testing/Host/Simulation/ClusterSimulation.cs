@@ -62,7 +62,7 @@ internal sealed class ClusterSimulation
     /// </summary>
     public void AddTo(IServiceCollection services, SimulatorOptions options)
     {
-        services.AddSimulator(_hasNodeAuthorizer ? options : options with { NodeGroups = [Administrators] }, Control);
+        services.AddSimulator(_hasNodeAuthorizer ? options : options with { NodeGroup = Administrators }, Control);
         IsRunning = true;
     }
 }
