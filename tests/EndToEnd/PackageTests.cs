@@ -22,6 +22,8 @@ public sealed class PackageTests(PackageFixture packages) : IDisposable
     [Theory]
     [InlineData("rpm", "unknown argument \"rpm\"")]
     [InlineData("deb --arch=mips", "--arch must be x64 or arm64, not \"mips\"")]
+    [InlineData("testing --runtime=win-x86", "--runtime must be linux-x64, linux-arm64, osx-arm64, win-x64 or portable, not \"win-x86\"")]
+    [InlineData("deb --runtime win-x64", "--runtime only applies to the package testing")]
     [InlineData("--output", "--output needs a folder")]
     public async Task A_wrong_selection_is_refused(string arguments, string error) =>
         (await RunAsync($"{LocalClusterFixture.Root}/mk package {arguments}")).MustFail().MustSay(error);

@@ -3,11 +3,9 @@ namespace MiniKube.Architecture.Tests.Surface;
 /// <summary>Programs and scripts that work with a release keep working: nothing in the lists of <c>released</c> is gone.</summary>
 public sealed class SurfaceTests
 {
-    private const string Library = "MiniKube.Machinery.";
-
     private static readonly Lazy<Task> Recorded = new(RecordAsync);
 
-    public static TheoryData<string> Libraries => Named(name => name.StartsWith(Library, StringComparison.Ordinal));
+    public static TheoryData<string> Libraries => Named(IsLibrary);
 
     public static TheoryData<string> Components => Named(name => name.StartsWith("mk-", StringComparison.Ordinal));
 
@@ -39,6 +37,8 @@ public sealed class SurfaceTests
     public void Commands_of_the_source_tree_stay(string command) =>
         Assert.Matches($@"(?m)^  (\w+ \| )*{command}( \| \w+)*\)", File.ReadAllText(Path.Combine(Repository.Root, "mk")));
 
+    private static bool IsLibrary(string name) => name.StartsWith("MiniKube.", StringComparison.Ordinal);
+
     private static TheoryData<string> Named(Func<string, bool> isWanted) => [.. ReleasedList.Names.Where(isWanted)];
 
     private static string Built(string assembly) => Assert.Single(Repository.SourceProjects(), p => p.Assembly == assembly).File;
@@ -64,8 +64,9 @@ public sealed class SurfaceTests
         foreach (var name in Repository.SourceProjects().Select(p => p.Assembly))
         {
             var (list, file) = (new ReleasedList(name), Path.Combine(folder, name + ".dll"));
+            if (name == "MiniKube.Testing") file = Built(name); // the bundle does not have it
             if (!File.Exists(file)) continue;
-            if (name.StartsWith(Library, StringComparison.Ordinal)) list.Add(PublicMembers.Of(file));
+            if (IsLibrary(name)) list.Add(PublicMembers.Of(file));
             if (name == "mk") list.Add(CommandLines.OfMk(file));
             if (!name.StartsWith("mk-", StringComparison.Ordinal)) continue;
             foreach (var command in list.Read().Select(e => e.Owner).Union([name]).ToList())

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.EndToEnd.Tests.Machine;
 
-/// <summary>All kinds of package for this machine's architecture, built once for the tests that install them. <c>MK_PACKAGES</c>
+/// <summary>The packages of MiniKube itself for this machine's architecture, built once for the tests that install them. <c>MK_PACKAGES</c>
 /// names a folder with packages to test in their place.</summary>
 public sealed class PackageFixture : IAsyncLifetime
 {
@@ -19,7 +19,7 @@ public sealed class PackageFixture : IAsyncLifetime
     {
         if (Given is not null) return;
         var architecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "x64";
-        (await Shell.RunAsync($"cd {Folder}; {LocalClusterFixture.Root}/mk package --arch {architecture} --quick --output .",
+        (await Shell.RunAsync($"cd {Folder}; {LocalClusterFixture.Root}/mk package tarball deb tool --arch {architecture} --quick --output .",
             timeout: Shell.BuildTimeout)).MustSucceed();
     }
 

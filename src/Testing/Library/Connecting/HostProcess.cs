@@ -74,7 +74,7 @@ internal sealed class HostProcess
         lock (_errors) return string.Join('\n', _errors.Prepend(state));
     }
 
-    private static async Task<HostProcess> KeepOrStartAsync(Task<HostProcess>? last)
+    public static async Task<HostProcess> KeepOrStartAsync(Task<HostProcess>? last)
     {
         if (last is { IsCompletedSuccessfully: true } && await last.ConfigureAwait(false) is { HasExited: false } running) return running;
         return await Task.Run(() => StartAsync(HostProgram.Find())).ConfigureAwait(false);

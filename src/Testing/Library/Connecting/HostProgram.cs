@@ -35,7 +35,7 @@ internal static class HostProgram
         if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } chosen)
             return File.Exists(chosen) ? Path.GetFullPath(chosen) : throw new TestClusterException($"{Variable}: {chosen} is not a file.");
         var beside = Path.GetDirectoryName(typeof(HostProgram).Assembly.Location) is { Length: > 0 } own ? own : AppContext.BaseDirectory;
-        string[] folders = [Path.Combine(beside, Hosts), AppContext.GetData(Hosts) as string ?? Path.Combine(beside, "..", "..", "hosts")];
+        string[] folders = [AppContext.GetData(Hosts) as string ?? Path.Combine(beside, "..", "..", "hosts"), Path.Combine(beside, Hosts)];
         string[] candidates =
         [
             Path.Combine(beside, Executable),

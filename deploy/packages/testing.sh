@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# shellcheck disable=SC2154 # The variables are those of `build`, which sources this file.
+# The package MiniKube.Testing: the library, and a host with its own .NET for each runtime.
+
+library=$root/src/Testing/Library
+host=mk-testing-host
+host_build=$root/artifacts/bin/Host/release
+
+# The host takes no backups, so it never loads the AWS SDK.
+host_assemblies() { basename -a "$host_build"/*.dll | grep -v '^AWSSDK\.'; }
+
+# Needs an installed ASP.NET Core runtime, and runs wherever there is one.
+stage_portable_host() { # folder
+  local assembly
+  mkdir -p "$1"
+  for assembly in $(host_assemblies); do cp "$host_build/$assembly" "$1"; done
+  cp "$host_build/$host.runtimeconfig.json" "$1"
+}
+
+stage_host() { # runtime, folder
+  local framework pack assembly frameworks=() compiles=true
+  [ "$1" != "linux-$(own_architecture)" ] || compiles=false
+  stage_portable_host "$2"
+  sed -i 's/"frameworks"/"includedFrameworks"/' "$2/$host.runtimeconfig.json"
+  quietly dotnet msbuild "$here/Runtime.csproj" -restore -t:StageTestingHost -nologo -v:quiet -nodeReuse:false \
+    -p:RuntimeIdentifier="$1" -p:PublishReadyToRun=$compiles -p:Stage="$2" -p:Packs="$work/packs"
+  while read -r framework _ pack; do
+    frameworks+=("$pack/runtimes/$1"/lib/*/*.dll)
+    mkdir -p "$work/testing/licenses/$framework"
+    find "$pack" -maxdepth 1 \( -iname 'LICENSE.TXT' -o -iname 'THIRD-PARTY-NOTICES.TXT' \) -exec cp {} "$work/testing/licenses/$framework" \;
+    [ "$framework" != Microsoft.NETCore.App ] || frameworks+=("$pack/runtimes/$1"/native/*)
+    package_cache=$pack/../..
+  done <"$work/packs"
+  add_framework "$2" "${frameworks[@]}"
+  if $compiles; then
+    precompile_host "$1" "$2"
+  else
+    for assembly in $(host_assemblies); do cp "$root/artifacts/bundle/$assembly" "$2"; done
+  fi
+}
+
+# Adds the native libraries of .NET, and the assemblies that the host refers to, directly or through others. An assembly has the names of
+# those that it refers to as strings that end with a zero byte. Some namespaces match too, which only adds a few files.
+add_framework() { # folder, files of .NET
+  local file name pending=("$1"/*.dll)
+  local -A managed=()
+  for file in "${@:2}"; do
+    name=${file##*/}
+    case $file in
+      # For debuggers, tracers, other garbage collectors and HTTP/3.
+      */createdump* | *mscordaccore* | *mscordbi* | *traceptprovider* | *clrgc* | *clretwrc* | *DiaSymReader* | */msquic.dll | *.a) ;;
+      # The last two refer to all others, for the sake of old libraries.
+      */native/"$name" | */mscorlib.dll | */System.dll) cp "$file" "$1" ;;
+      *) managed[${name%.dll}]=$file ;;
+    esac
+  done
+  printf '%s|\n' "${!managed[@]}" >"$work/names"
+  while [ ${#pending[@]} -gt 0 ]; do
+    cat "${pending[@]}" | tr '\0' '|' | { LC_ALL=C grep -aoFf "$work/names" || true; } | tr -d '|' | sort -u >"$work/found"
+    pending=()
+    while read -r name; do [ -e "$1/$name.dll" ] || pending+=("${managed[$name]}"); done <"$work/found"
+    [ ${#pending[@]} -eq 0 ] || cp "${pending[@]}" "$1"
+  done
+}
+
+# Compiles the assemblies that the bundle has in machine code for this machine.
+precompile_host() { # runtime, folder
+  local system=${1%-*} excluded inputs
+  excluded=$(sed -n 's/.*<PublishReadyToRunExclude Include="\([^"]*\)".*/\1/p' "$root/deploy/bundle/Bundle.csproj" | tr ';' '\n')
+  mapfile -t inputs < <(host_assemblies | grep -vxF "$excluded")
+  say "… package          compiling the host of test clusters for $1"
+  quietly "$(cat "$work/packs.compiler")/tools/crossgen2" "${inputs[@]/#/$host_build/}" --single-file-compilation --optimize \
+    --targetos "${system/#win/windows}" --targetarch "${1#*-}" --reference "$2/*.dll" --reference "$host_build/AWSSDK*.dll" --out "$work/$1"
+  mv -f "$work/$1"/*.dll "$2"
+}
+
+nuspec_value() { sed -n "s,.*<$1\( [^>]*\)\?>\([^<]*\)</$1>.*,\2,p" "$2"; } # element, file
+
+# Names each library of the host with its copyright, and adds the texts of their licences.
+add_notices() { # folder
+  local path nuspec license holder
+  mkdir -p "$1"
+  echo "The hosts contain .NET and the libraries below. The texts of the licences are in this folder." >"$1/NOTICES.txt"
+  while read -r path; do
+    nuspec=$package_cache/$path/${path%/*}.nuspec
+    license=$(nuspec_value license "$nuspec")
+    holder=$(nuspec_value copyright "$nuspec")
+    cp "$here/licenses/$license.txt" "$1" || fail "the licence of $path is not in deploy/packages/licenses"
+    printf '\n%s %s, under %s\n%s\n' "$(nuspec_value id "$nuspec")" "${path#*/}" "$license" \
+      "${holder:-By $(nuspec_value authors "$nuspec")}" >>"$1/NOTICES.txt"
+    find "$package_cache/$path" -maxdepth 1 \( -iname 'LICENSE*' -o -iname '*NOTICE*' \) -exec install -Dm644 -t "$1/${path%/*}" {} +
+  done < <(sed -n 's/^ *"path": "\(.*\)",$/\1/p' "$host_build/$host.deps.json" | grep -v '^awssdk\.')
+}
+
+build_testing() {
+  local runtime tree=$work/testing package=$work/MiniKube.Testing.$version.nupkg package_cache=${NUGET_PACKAGES:-~/.nuget/packages}
+  for runtime in $(printf '%s\n' "${runtimes[@]}" | sort -u); do
+    if [ "$runtime" = portable ]; then stage_portable_host "$tree/hosts/portable"; else stage_host "$runtime" "$tree/hosts/$runtime"; fi
+  done
+  add_notices "$tree/licenses"
+  cp -r "$root/docs" "$library/Package/README.md" "$tree"
+  install -Dm644 -t "$tree/buildTransitive/net8.0" "$library/Package/MiniKube.Testing.targets"
+  quietly dotnet pack "$library" --artifacts-path "$work/library" --output "$work" -nologo -v:quiet -nodeReuse:false \
+    -p:Version="$version" -p:RunAnalyzers=false -p:PackageTree="$tree"
+  [ "$(stat -c %s "$package")" -le 250000000 ] || fail "${package##*/} is larger than the 250 MB that NuGet feeds accept"
+  deliver "$package"
+}

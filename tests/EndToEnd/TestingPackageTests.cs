@@ -1,0 +1,75 @@
+using System.IO.Compression;
+using System.Runtime.InteropServices;
+using MiniKube.EndToEnd.Tests.Machine;
+
+namespace MiniKube.EndToEnd.Tests;
+
+/// <summary>Uses the package MiniKube.Testing in a project outside the source tree.</summary>
+public sealed class TestingPackageTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("outside-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task An_ordinary_user_runs_twenty_clusters_at_once_and_nothing_is_left()
+    {
+        var runtime = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
+        await RunAsync($"{LocalClusterFixture.Root}/mk package testing --runtime {runtime} --output feed");
+        CheckContents(Directory.GetFiles($"{_folder}/feed").Single());
+        await InstallAsync();
+        Assert.Empty(Directory.GetFiles($"{_folder}/project", "mk-*", SearchOption.AllDirectories));
+
+        // Root has installed the package, so this user can neither execute its files nor change them.
+        await RunAsync("chmod -R a+rX . && find cache -name mk-testing-host -exec chmod 644 {} + && install -d -o nobody home home/tmp");
+        (await RunAsync("cd home && setpriv --reuid nobody --regid 65534 --clear-groups env HOME=$PWD TMPDIR=$PWD/tmp "
+            + "DOTNET_GENERATE_ASPNET_CERTIFICATE=false dotnet test ../project/bin/Debug/net8.0/Outside.dll")).MustSay("Passed:     1");
+
+        await Shell.UntilAsync("the host has ended and deleted its files", async () =>
+        {
+            var left = await RunAsync("find home -name 'mk-*'; pgrep -af \"$PWD/.*mk-testing-hos[t]\" || true");
+            return (left.Output.Length == 0, left.Output);
+        });
+    }
+
+    private static void CheckContents(string package)
+    {
+        using var archive = ZipFile.OpenRead(package);
+        Assert.DoesNotContain("<dependency ", Read("MiniKube.Testing.nuspec"), StringComparison.Ordinal);
+        Assert.Contains("TestCluster.StartAsync", Read("lib/net8.0/MiniKube.Testing.xml"), StringComparison.Ordinal);
+        Assert.Contains("The gRPC Authors", Read("licenses/NOTICES.txt"), StringComparison.Ordinal);
+        Assert.Contains(archive.Entries, entry => entry.Name == "System.Private.CoreLib.dll");
+        // Four hosts and the portable one must fit into 250 MB.
+        Assert.InRange(new FileInfo(package).Length, 0, 58_000_000);
+
+        string Read(string name)
+        {
+            using var reader = new StreamReader(Assert.Single(archive.Entries, entry => entry.FullName == name).Open());
+            return reader.ReadToEnd();
+        }
+    }
+
+    /// <summary>With a package cache of its own, so that no earlier build of this version is used. The other packages come from the
+    /// cache that the build of the repository has filled.</summary>
+    private async Task InstallAsync()
+    {
+        var root = LocalClusterFixture.Root;
+        var others = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+            ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+        await File.WriteAllTextAsync($"{_folder}/nuget.config", $"""
+            <configuration>
+              <packageSources><clear /><add key="feed" value="feed" /><add key="others" value="{others}" /></packageSources>
+              <packageSourceMapping>
+                <clear />
+                <packageSource key="feed"><package pattern="MiniKube.*" /></packageSource>
+                <packageSource key="others"><package pattern="*" /></packageSource>
+              </packageSourceMapping>
+            </configuration>
+            """);
+        await RunAsync($"cp -r {root}/tests/EndToEnd/Outside project && cp {root}/Directory.Packages.props {root}/global.json .");
+        await RunAsync("export NUGET_PACKAGES=$PWD/cache && cd project && dotnet add package MiniKube.Testing && dotnet build -nodeReuse:false");
+    }
+
+    private async Task<ToolResult> RunAsync(string script) =>
+        (await Shell.RunAsync($"cd {_folder} || exit; {script}", timeout: Shell.BuildTimeout)).MustSucceed();
+}
