@@ -6,6 +6,10 @@ library=$root/src/Testing/Library
 host=mk-testing-host
 host_build=$root/artifacts/bin/Host/release
 
+# Large parts of .NET that ASP.NET Core and netstandard.dll refer to, for features that the host does not use.
+unused_framework='^(Microsoft\.(AspNetCore\.(Mvc|Razor|Components|SignalR|Http\.Connections|DataProtection|Server\.(IIS|HttpSys))|JSInterop|CSharp)'
+unused_framework+='|System\.(Data|Transactions|Xml|Private\.(Xml|DataContractSerialization)|Linq\.Parallel|Net\.(Mail|HttpListener|WebClient)))'
+
 # The host takes no backups, so it never loads the AWS SDK.
 host_assemblies() { basename -a "$host_build"/*.dll | grep -v '^AWSSDK\.'; }
 
@@ -39,8 +43,12 @@ stage_host() { # runtime, folder
   fi
 }
 
-# Adds the native libraries of .NET, and the assemblies that the host refers to, directly or through others. An assembly has the names of
-# those that it refers to as strings that end with a zero byte. Some namespaces match too, which only adds a few files.
+# An assembly has the names of those that it refers to as strings that end with a zero byte. Some namespaces match too, which does no harm.
+references_of() { # assemblies: prints those of $work/names that they refer to
+  cat "$@" | tr '\0' '|' | { LC_ALL=C grep -aoFf "$work/names" || true; } | tr -d '|' | sort -u
+}
+
+# Adds the native libraries of .NET, and the assemblies that the host refers to, directly or through others.
 add_framework() { # folder, files of .NET
   local file name pending=("$1"/*.dll)
   local -A managed=()
@@ -55,10 +63,11 @@ add_framework() { # folder, files of .NET
     esac
   done
   printf '%s|\n' "${!managed[@]}" >"$work/names"
+  ! name=$(references_of "$1"/{mk-,MiniKube.}*.dll | grep -E "$unused_framework") || fail "the host uses $name; remove it from unused_framework"
   while [ ${#pending[@]} -gt 0 ]; do
-    cat "${pending[@]}" | tr '\0' '|' | { LC_ALL=C grep -aoFf "$work/names" || true; } | tr -d '|' | sort -u >"$work/found"
+    references_of "${pending[@]}" >"$work/found"
     pending=()
-    while read -r name; do [ -e "$1/$name.dll" ] || pending+=("${managed[$name]}"); done <"$work/found"
+    while read -r name; do [[ -e $1/$name.dll || $name =~ $unused_framework ]] || pending+=("${managed[$name]}"); done <"$work/found"
     [ ${#pending[@]} -eq 0 ] || cp "${pending[@]}" "$1"
   done
 }
