@@ -37,17 +37,20 @@ public sealed class SimulatedNodeTests
         Assert.All(nodes, node => Assert.Empty(node["spec"]!["taints"]?.AsArray() ?? []));
 
         await cluster.ApplyAsync($"{Account}\n---\n{Workloads.Pod("web")}");
-        await cluster.WaitForAsync("pod/web", "Ready");
+        var pod = await cluster.WaitForAsync("pod/web", "Ready");
+        var writes = await cluster.Api.SendAsync(HttpMethod.Get, "/testing/writes?resource=pods&verb=update", null, default);
+        Assert.Equal([$"system:node:{pod.NodeName()}"], writes["items"]!.AsArray().Select(write => $"{write!["user"]}").Distinct());
     }
 
     [Fact]
     public async Task A_simulator_with_a_connection_for_each_node_adopts_its_pods_after_a_restart()
     {
         await using var cluster = await Clusters.StartBareAsync();
-        var options = new SimulatorOptions { Kubeconfig = cluster.KubeconfigPath, ShareConnection = false };
+        var options = new SimulatorOptions { Kubeconfig = cluster.KubeconfigPath, Nodes = 2, ShareConnection = false };
         await cluster.ApplyAsync(Account);
 
         var first = await RunPodAsync("first");
+        await cluster.PatchAsync("node/simulated-2", """{"metadata": {"annotations": {"simulator.mk.dev/dead": "true"}}}""");
         var second = await RunPodAsync("second");
 
         Assert.NotEqual(first.Status("podIP"), second.Status("podIP"));
@@ -56,7 +59,9 @@ public sealed class SimulatedNodeTests
         async Task<JsonNode> RunPodAsync(string name)
         {
             await using var simulator = new RunningComponents(NullLoggerFactory.Instance);
-            await simulator.StartAsync(services => services.AddSimulator(options));
+            var control = new SimulatorControl();
+            await simulator.StartAsync(services => services.AddSimulator(options, control));
+            await simulator.UntilAsync(stop => control.Ready.WaitAsync(cluster.Options.WaitTimeout, stop), default);
             await cluster.ApplyAsync(Workloads.Pod(name, spec: "nodeName: simulated-1"));
             await cluster.WaitForAsync($"pod/{name}", "Ready");
             return await cluster.GetAsync($"pod/{name}");
