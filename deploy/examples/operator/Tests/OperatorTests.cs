@@ -27,36 +27,13 @@ public sealed class OperatorTests(ITestOutputHelper output)
             && finding.Faults.Any(name => name.StartsWith(fault, StringComparison.Ordinal)));
     }
 
-    /// <summary>What a user does. It says nothing about faults, or about what the operator should write.</summary>
-    private static async Task ScenarioAsync(TestCluster cluster, CancellationToken cancellationToken)
-    {
-        await SetVersionAsync(cluster, "orders", "16", cancellationToken);
-        await SetVersionAsync(cluster, "billing", "16", cancellationToken);
-        await SetVersionAsync(cluster, "orders", "17", cancellationToken);
-        await cluster.DeleteAsync("database/billing", cancellationToken: cancellationToken);
-    }
-
-    private static async Task SetVersionAsync(TestCluster cluster, string name, string version, CancellationToken cancellationToken)
-    {
-        await cluster.ApplyAsync($"""
-            apiVersion: example.com/v1
-            kind: Database
-            metadata:
-              name: {name}
-            spec:
-              version: "{version}"
-            """, cancellationToken: cancellationToken);
-        await cluster.WaitForAsync($"database/{name}", database => (string?)database["status"]?["version"] == version,
-            cancellationToken: cancellationToken);
-    }
-
     private async Task<ExploreResult> ExploreAsync(Func<string, CancellationToken, Task> run)
     {
         await using var cluster = await TestCluster.StartAsync();
         await cluster.ApplyAsync("config");
         var account = await cluster.CreateServiceAccountAsync("database-operator");
 
-        var result = await cluster.ExploreAsync(TestOperator.InProcess(run), ScenarioAsync, new ExploreOptions { User = account });
+        var result = await cluster.ExploreAsync(TestOperator.InProcess(run), Scenario.RunAsync, new ExploreOptions { User = account });
 
         output.WriteLine(result.ToString());
         return result;
