@@ -19,8 +19,8 @@ public sealed record SimulatorOptions
     [Flag("as", "The user to impersonate for what is not the work of a node, such as provisioning volumes.")]
     public string As { get; init; } = "";
 
-    [Flag("as-group", "The groups of that user.")]
-    public IReadOnlyList<string> AsGroups { get; init; } = [];
+    [Flag("as-group", "The group of that user.")]
+    public string AsGroup { get; init; } = "";
 
     [Flag("nodes", "The number of nodes to register.")]
     public int Nodes { get; init; } = 1;
@@ -65,7 +65,7 @@ public sealed record SimulatorOptions
         if (Kubeconfig.Length == 0) return "--kubeconfig is required";
         if (Nodes is < 0 or > MaxNodes)
             return FormattableString.Invariant($"the number of nodes must be between 0 and {MaxNodes}, not {Nodes}");
-        if (AsGroups.Count > 0 && As.Length == 0) return "--as-group requires --as";
+        if ((AsGroup.Length > 0) != (As.Length > 0)) return "--as and --as-group must be given together";
         if (NameRules.Dns1123Label(Pool) is { } pool) return $"--pool: {pool}";
         if (Pool.Length > MaxPoolLength) return FormattableString.Invariant($"--pool: must be no more than {MaxPoolLength} characters");
         if (Capacity.FirstOrDefault(text => Resource(text) is null) is { } resource)

@@ -20,7 +20,7 @@ internal sealed class Connections : IAsyncDisposable
     {
         (_options, Logs, Time, _config) = (options, logs, time, KubeConfigFile.Load(options.Kubeconfig));
         Log = logs.CreateLogger("simulator");
-        var own = options.As.Length > 0 ? _config with { ImpersonateUser = options.As, ImpersonateGroups = options.AsGroups } : _config;
+        var own = options.As.Length > 0 ? _config with { ImpersonateUser = options.As, ImpersonateGroups = [options.AsGroup] } : _config;
         Own = KubeClient.FromConfig(own, new KubeClientOptions { UserAgent = "mk-simulator", LoggerFactory = logs });
         Informers = new InformerFactory(Own, logs, time, _reader);
         _ofNodes = Own.Options with { UserAgent = "kubelet" };

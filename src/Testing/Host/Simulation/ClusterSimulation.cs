@@ -34,7 +34,7 @@ internal sealed class ClusterSimulation
         {
             Kubeconfig = paths.AdminKubeconfig,
             As = "system:simulator",
-            AsGroups = [Administrators],
+            AsGroup = Administrators,
             Nodes = nodes,
             Pool = Pool,
             RemoveNotReadyTaint = true,
