@@ -3,6 +3,7 @@ using System.Net.WebSockets;
 using System.Runtime.InteropServices;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.Cli.Mk.Resources;
@@ -24,8 +25,7 @@ public static class RemoteCommand
     public static async Task<int> RunAsync(ApiSession session, string path, bool stdin, bool terminal, RawTerminal? raw,
         CancellationToken cancellationToken)
     {
-        using var socket = await session.Client.Raw.ConnectWebSocketAsync(path, ["v5.channel.k8s.io", "v4.channel.k8s.io"],
-            cancellationToken);
+        using var socket = await ConnectAsync(session, path, cancellationToken);
         using var input = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var turn = new SemaphoreSlim(1); // a WebSocket takes one message at a time
         if (terminal) await ResizeAsync(socket, turn, cancellationToken);
@@ -40,6 +40,21 @@ public static class RemoteCommand
         await Task.WhenAny(sending, Task.Delay(TimeSpan.FromMilliseconds(50), cancellationToken));
         raw?.Dispose(); // what is said now is for the user's own terminal
         return ExitCode(status);
+    }
+
+    /// <summary>.NET discards the body of a refused handshake, so the reason is read from the same request without the upgrade, which
+    /// cannot start a command.</summary>
+    private static async Task<WebSocket> ConnectAsync(ApiSession session, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await session.Client.Raw.ConnectWebSocketAsync(path, ["v5.channel.k8s.io", "v4.channel.k8s.io"], cancellationToken);
+        }
+        catch (StatusException e) when (e.Reason == StatusReason.BadRequest)
+        {
+            (await session.Client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken)).EnsureSuccess();
+            throw;
+        }
     }
 
     private static async Task SendInputAsync(WebSocket socket, SemaphoreSlim turn, CancellationToken cancellationToken)
