@@ -43,7 +43,6 @@ export class Diagram {
   simulate() {
     this.isSimulated = true;
     set(this.root, 'data-simulated', true);
-    setText(this.root.querySelector('.nodes small'), 'simulated: no container runs');
     setText(this.root.querySelector('.services small'), 'with their ready pods');
     this.nodes.after(this.pending);
   }

@@ -24,7 +24,7 @@ internal static class SimulatedHints
         [
             (select, ""),
             ($"{kubectl} get nodes", note),
-            ($"{kubectl} create deployment web --image=nginx", "its pod becomes ready, but no container runs"),
+            ($"{kubectl} create deploy web --image=nginx", "its pod becomes ready, but no container runs"),
             ($"{mk} status{state}", $"try `{mk} kill{state} node-1`"),
             ($"{mk} fault --help", "faults for one client, such as your operator"),
             ($"{mk} down{state}", "keeps the data; --wipe deletes it"),
