@@ -17,7 +17,8 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
 
     /// <param name="services">All APIServices. The definitions are read afterwards, so that no APIService is newer than its
     /// definition.</param>
-    public async ValueTask SyncAsync(ObjectSnapshot services, IReadOnlyList<ResourceDescriptor> builtIn, CancellationToken cancellationToken)
+    public async ValueTask SyncAsync(ObjectSnapshot services, IReadOnlyList<ResourceDescriptor> builtIn,
+        CancellationToken cancellationToken)
     {
         ObjectSnapshot definitions = await reader.SnapshotAsync(CustomResourceDefinitionResource.Descriptor, cancellationToken);
         Dictionary<string, APIService> wanted = Wanted(builtIn, definitions);
