@@ -24,6 +24,9 @@ internal sealed partial class FaultyWatch(FaultSet faults, ClientRequest request
     /// <summary>False while the faults that were there before the watch are attached.</summary>
     public bool HasBegun { get; set; }
 
+    /// <summary>Whether the watch may resume across events that a released fault has erased.</summary>
+    public bool HasAllHistory { get; set; }
+
     public async ValueTask<StartedWatch> StartAsync(KindCache cache, ObjectFilter filter, ListQuery query,
         CancellationToken cancellationToken)
     {
@@ -35,7 +38,7 @@ internal sealed partial class FaultyWatch(FaultSet faults, ClientRequest request
                 ? await StartAtAsync(cache, filter, revision, cancellationToken)
                 : WatchVerb.Start(cache, filter, query);
             _source = started.Queue;
-            if (!query.ListsFirst) faults.RequireResumable(this, started.First);
+            if (!query.ListsFirst && !HasAllHistory) faults.RequireResumable(this, started.First);
             lock (faults.Gate)
             {
                 if (_error is not null) throw _error;

@@ -116,6 +116,8 @@ public sealed class WatchFaultTests(BareCluster shared) : FaultTest(shared)
     public async Task A_fault_with_a_duration_releases_itself()
     {
         using var watch = await Victim.WatchAsync(form: WatchForm.WebSocket);
+        await Victim.AddAsync("a");
+        await watch.ExpectAsync("ADDED a");
         await using var silence = await Victim.InjectAsync(Fault.SilenceWatches().Lasting(TimeSpan.FromMilliseconds(50)));
         await watch.ExpectAsync("end");
         Assert.True((await silence.GetStatusAsync()).IsReleased);
@@ -125,7 +127,7 @@ public sealed class WatchFaultTests(BareCluster shared) : FaultTest(shared)
     public async Task A_rewind_serves_the_older_state_to_caches_only()
     {
         var old = (await Victim.AddAsync("old")).Metadata.ResourceVersion;
-        await Victim.RemoveAsync("old");
+        await using (await Victim.InjectAsync(Fault.ExpireWatches())) await Victim.RemoveAsync("old"); // must not hinder the rewind
         var now = (await Victim.AddAsync("new")).Metadata.ResourceVersion;
         using var open = await Victim.WatchAsync();
         await using var rewind = await Victim.InjectAsync(Fault.RewindWatches(old).On("configmaps"));
@@ -151,6 +153,7 @@ public sealed class WatchFaultTests(BareCluster shared) : FaultTest(shared)
         await Victim.AddAsync("old");
         await using var rewind = await Victim.InjectAsync(Fault.RewindWatches().AtWrite(1));
         await Victim.RemoveAsync("old");
+        Assert.Equal("", await Victim.StoredAsync());
         await using var client = KubeClient.FromKubeConfig(Victim.User.KubeconfigPath);
         var informers = new InformerFactory(client, NullLoggerFactory.Instance, TimeProvider.System);
         var informer = informers.For<ConfigMap>(Victim.Name);

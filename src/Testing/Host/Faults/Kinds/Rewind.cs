@@ -23,6 +23,7 @@ internal sealed class Rewind(FaultPlan plan) : WatchFault(plan)
 
     public override void Attach(FaultyWatch watch)
     {
+        watch.HasAllHistory = watch.Query.Revision == Revision; // otherwise the client would list again and again
         var isFirst = _rewound.Add(watch.View.Resource);
         if (!watch.HasBegun && watch.Query.ListsFirst)
         {
