@@ -59,7 +59,8 @@ internal sealed class FaultReader(ServerParts server, ClusterState cluster, Time
         foreach (var (name, value) in numbers) Require(value is null or > 0, $"{name} must be at least 1");
     }
 
-    private static void CheckTrigger(FaultSpec spec) => Require(spec.AtWrite is not null || (!HasOwnTrigger(spec) && spec.OnlyChanges is null),
+    private static void CheckTrigger(FaultSpec spec) => Require(
+        spec.AtWrite is not null || (!HasOwnTrigger(spec) && spec.OnlyChanges is null),
         "atUser, atVerb, atResource, atNamespace, atName and onlyChanges need atWrite");
 
     private static bool HasOwnTrigger(FaultSpec spec) =>

@@ -64,7 +64,8 @@ public sealed class RequestFaultTests(BareCluster shared) : FaultTest(shared)
     {
         await using var fault = await Victim.InjectAsync(Fault.Throttle(TimeSpan.FromSeconds(7)).Times(1));
         var refusal = await Assert.ThrowsAsync<HttpOperationException>(() => Victim.ListAsync());
-        Assert.Equal((HttpStatusCode.TooManyRequests, "7"), (refusal.Response.StatusCode, refusal.Response.Headers["Retry-After"].Single()));
+        Assert.Equal(HttpStatusCode.TooManyRequests, refusal.Response.StatusCode);
+        Assert.Equal(["7"], refusal.Response.Headers["Retry-After"]);
         Assert.Equal("", await Victim.ListAsync());
     }
 
@@ -157,7 +158,8 @@ public sealed class RequestFaultTests(BareCluster shared) : FaultTest(shared)
     {
         await using var fault = await Victim.InjectAsync(Fault.CrashAfterWrite(5));
         var error = await Assert.ThrowsAsync<TimeoutException>(() => fault.WaitUntilFiredAsync(timeout: TimeSpan.FromMilliseconds(50)));
-        Assert.Equal($"The fault \"crash --at-write=5\" for {Victim.Name} has fired 0 times, not 1. Its write has not come.", error.Message);
+        Assert.Equal($"The fault \"crash --at-write=5\" for {Victim.Name} has fired 0 times, not 1. Its write has not come.",
+            error.Message);
     }
 
     [Theory]
