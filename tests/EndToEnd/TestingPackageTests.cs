@@ -67,7 +67,8 @@ public sealed class TestingPackageTests : IDisposable
             </configuration>
             """);
         await RunAsync($"cp -r {root}/tests/EndToEnd/Outside project && cp {root}/Directory.Packages.props {root}/global.json .");
-        await RunAsync("export NUGET_PACKAGES=$PWD/cache && cd project && dotnet add package MiniKube.Testing && dotnet build -nodeReuse:false");
+        await RunAsync("export NUGET_PACKAGES=$PWD/cache && cd project "
+            + "&& dotnet add package MiniKube.Testing && dotnet build -nodeReuse:false");
     }
 
     private async Task<ToolResult> RunAsync(string script) =>

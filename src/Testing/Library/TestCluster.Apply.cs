@@ -64,7 +64,8 @@ public sealed partial class TestCluster
         {
             case ("apiextensions.k8s.io", "CustomResourceDefinition"):
                 return await WaitUntilServedAsync(target, cancellationToken).ConfigureAwait(false);
-            case ("", "Namespace") when stored.Text("status", "phase") == "Active" && ClusterRequest.Runs(Options, "serviceaccount-controller"):
+            case ("", "Namespace") when stored.Text("status", "phase") == "Active"
+                && ClusterRequest.Runs(Options, "serviceaccount-controller"):
                 // A pod is refused until its service account exists.
                 await WaitForCreationAsync("serviceaccounts/default", stored.Text("metadata", "name"), null, cancellationToken)
                     .ConfigureAwait(false);

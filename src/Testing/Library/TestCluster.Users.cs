@@ -49,7 +49,7 @@ public sealed partial class TestCluster
         file.Write(text);
     }
 
-    private Task<JsonNode> KubeconfigAsync(string name, IEnumerable<string> groups, CancellationToken cancellationToken)
+    private Task<JsonNode> KubeconfigAsync(string name, List<string> groups, CancellationToken cancellationToken)
     {
         var request = new JsonObject { ["user"] = name, ["groups"] = new JsonArray([.. groups.Select(group => JsonValue.Create(group))]) };
         return Api.SendAsync(HttpMethod.Post, "/testing/kubeconfigs", request, cancellationToken);

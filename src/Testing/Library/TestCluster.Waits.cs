@@ -46,7 +46,7 @@ public sealed partial class TestCluster
     /// <param name="namespaceName">The namespace; <c>default</c> if null.</param>
     /// <param name="timeout">How long to wait; <see cref="TestClusterOptions.WaitTimeout"/> if null.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="TimeoutException">The time is up. The message shows the last writes, and the requests that were refused.</exception>
+    /// <exception cref="TimeoutException">The time is up. The message shows the last writes, and refused requests.</exception>
     public Task<JsonNode> WaitForCreationAsync(string name, string? namespaceName = null, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         WaitForObjectAsync(name, "to be created", _ => true, namespaceName, timeout, cancellationToken);
@@ -60,7 +60,8 @@ public sealed partial class TestCluster
         string? first = null;
         await WaitAsync(new Wait(target, "to be deleted", IsGone), timeout, cancellationToken).ConfigureAwait(false);
 
-        bool IsGone(IReadOnlyList<JsonNode> found) => found is not [var item] || (item.Text("metadata", "uid") is var uid && (first ??= uid) != uid);
+        bool IsGone(IReadOnlyList<JsonNode> found) =>
+            found is not [var item] || (item.Text("metadata", "uid") is var uid && (first ??= uid) != uid);
     }
 
     /// <summary>Waits until the objects of a type satisfy a predicate, and returns them.</summary>

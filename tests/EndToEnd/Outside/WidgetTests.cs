@@ -48,14 +48,17 @@ public sealed class WidgetTests
         await cluster.WaitForListAsync("pods", pods => pods.Count == 0);
     }
 
-    private static string Widget(int size) => $"{{apiVersion: example.com/v1, kind: Widget, metadata: {{name: web}}, spec: {{size: {size} }} }}";
+    private static string Widget(int size) =>
+        $"{{apiVersion: example.com/v1, kind: Widget, metadata: {{name: web}}, spec: {{size: {size} }} }}";
 
     private static Task<V1Deployment> CreateDeploymentAsync(Kubernetes client, JsonNode widget) =>
         client.AppsV1.CreateNamespacedDeploymentAsync(KubernetesJson.Deserialize<V1Deployment>($$"""
             {
               "metadata": {
                 "name": "web",
-                "ownerReferences": [{ "apiVersion": "example.com/v1", "kind": "Widget", "name": "web", "uid": "{{widget["metadata"]!["uid"]}}" }]
+                "ownerReferences": [
+                  { "apiVersion": "example.com/v1", "kind": "Widget", "name": "web", "uid": "{{widget["metadata"]!["uid"]}}" }
+                ]
               },
               "spec": {
                 "replicas": {{widget["spec"]!["replicas"]}},

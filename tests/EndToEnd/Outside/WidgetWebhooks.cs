@@ -48,7 +48,8 @@ internal static class WidgetWebhooks
         foreach (var widget in widgets)
         {
             var size = (int)(widget!["spec"]!["size"] ?? widget["spec"]!["replicas"])!;
-            (widget["apiVersion"], widget["spec"]) = (version, new JsonObject { [version == "example.com/v1" ? "size" : "replicas"] = size });
+            widget["apiVersion"] = version;
+            widget["spec"] = new JsonObject { [version == "example.com/v1" ? "size" : "replicas"] = size };
         }
 
         return new() { ["result"] = new JsonObject { ["status"] = "Success" }, ["convertedObjects"] = widgets };

@@ -8,7 +8,8 @@ internal static class ClusterRequest
     public static JsonObject For(TestClusterOptions options)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(options.Nodes);
-        if (options.WaitTimeout != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
+        if (options.WaitTimeout != Timeout.InfiniteTimeSpan)
+            ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
         if (options.ControllerManagerFlags.Any(flag => flag?.Split('=')[0] == "--controllers"))
             throw new ArgumentException("Use Controllers and DisabledControllers instead of the flag --controllers.", nameof(options));
         return new JsonObject

@@ -10,8 +10,10 @@ internal static class ManifestFiles
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(source);
         var files = new JsonArray();
-        if (IsText(source)) Add("the given text", source);
-        else foreach (var path in Expand(Locate(source))) Add(path, await File.ReadAllTextAsync(path, cancellationToken).ConfigureAwait(false));
+        var isText = IsText(source);
+        if (isText) Add("the given text", source);
+        foreach (var path in isText ? [] : Expand(Locate(source)))
+            Add(path, await File.ReadAllTextAsync(path, cancellationToken).ConfigureAwait(false));
         return new JsonObject { ["files"] = files };
 
         void Add(string name, string text) => files.Add((JsonNode)new JsonObject { ["name"] = name, ["text"] = text });

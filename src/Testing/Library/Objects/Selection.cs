@@ -10,7 +10,8 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
 {
     public string Kind => Type.Text("kind");
 
-    public string CollectionPath => $"{Type.Text("root")}{(Namespace is null ? "" : $"/namespaces/{Escape(Namespace)}")}/{Type.Text("plural")}";
+    public string CollectionPath =>
+        $"{Type.Text("root")}{(Namespace is null ? "" : $"/namespaces/{Escape(Namespace)}")}/{Type.Text("plural")}";
 
     public string ObjectPath => $"{CollectionPath}/{Escape(Name!)}";
 
@@ -62,8 +63,9 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
         + (string.IsNullOrEmpty(Labels) ? "" : $" with labels {Labels}") + (Namespace is null ? "" : $" in namespace {Namespace}");
 
     /// <summary>A segment of a path. <c>.</c> and <c>..</c> would lead elsewhere.</summary>
-    public static string Escape(string name) =>
-        name is "" or "." or ".." ? throw new ArgumentException($"\"{name}\" is not a valid name.", nameof(name)) : Uri.EscapeDataString(name);
+    public static string Escape(string name) => name is "" or "." or ".."
+        ? throw new ArgumentException($"\"{name}\" is not a valid name.", nameof(name))
+        : Uri.EscapeDataString(name);
 
     private static string EscapeField(string value) => string.Concat(value.Select(c => c is '\\' or ',' or '=' ? $"\\{c}" : $"{c}"));
 

@@ -49,10 +49,11 @@ internal sealed record WebhookRedirect(string? Service, string Url, string CaBun
         var patch = new JsonArray();
         foreach (var (pointer, webhook) in Webhooks(item))
         {
-            if (webhook.At("clientConfig", "service") is not { } service || (Service is not null && service.Text("name") != Service)) continue;
+            if (webhook.At("clientConfig", "service") is not { } service) continue;
+            if (Service is not null && service.Text("name") != Service) continue;
             var config = new JsonObject { ["url"] = $"{Url}/{service.Text("path").TrimStart('/')}", ["caBundle"] = CaBundle };
-            webhook!["clientConfig"] = config;
-            patch.Add((JsonNode)new JsonObject { ["op"] = "replace", ["path"] = $"{pointer}/clientConfig", ["value"] = config.DeepClone() });
+            webhook!["clientConfig"] = config.DeepClone();
+            patch.Add((JsonNode)new JsonObject { ["op"] = "replace", ["path"] = $"{pointer}/clientConfig", ["value"] = config });
         }
 
         return patch;

@@ -22,7 +22,8 @@ internal sealed record Condition(string Type, string Status)
         item.Elements("status", "conditions").FirstOrDefault(c => string.Equals(c.Text("type"), Type, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>A condition that was observed for an earlier generation does not count.</summary>
-    public bool Holds(JsonNode item) => In(item) is { } found && string.Equals(found.Text("status"), Status, StringComparison.OrdinalIgnoreCase)
+    public bool Holds(JsonNode item) => In(item) is { } found
+        && string.Equals(found.Text("status"), Status, StringComparison.OrdinalIgnoreCase)
         && !(Number(found.At("observedGeneration") ?? item.At("status", "observedGeneration")) < Number(item.At("metadata", "generation")));
 
     public override string ToString() => $"{Type}={Status}";

@@ -38,7 +38,9 @@ internal static class ObjectText
 
     private static string Scalar(JsonNode? value)
     {
-        var text = value is null ? "null" : value.GetValueKind() == JsonValueKind.String && IsPlain($"{value}") ? $"{value}" : Json.Write(value);
+        var text = value is null ? "null"
+            : value.GetValueKind() == JsonValueKind.String && IsPlain($"{value}") ? $"{value}"
+            : Json.Write(value);
         return text.Length > MaxValueLength ? $"{text[..MaxValueLength]}…" : text;
     }
 

@@ -17,7 +17,8 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
 
     public async Task<string> WriteAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        _text.Append(CultureInfo.InvariantCulture, $"Timed out after {timeout.TotalSeconds:0.###} s waiting for {Selection} {wait.Goal}.\n");
+        _text.Append(CultureInfo.InvariantCulture,
+            $"Timed out after {timeout.TotalSeconds:0.###} s waiting for {Selection} {wait.Goal}.\n");
         if (wait.Error is { } error) Add("The predicate threw", $"{error.GetType().Name}: {error.Message}".Split('\n'));
         try
         {

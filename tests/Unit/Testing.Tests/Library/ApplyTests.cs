@@ -15,7 +15,8 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
     {
         Write("a.yaml", "apiVersion: order.example.com/v1\nkind: Thing\nmetadata: {name: first, namespace: later}\n");
         Write("b.yml", Definition("order.example.com", "things", "Thing"));
-        Write("c.json", """{"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "later"}}]}""");
+        Write("c.json",
+            """{"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "later"}}]}""");
         Write("kustomization.yaml", "resources: [a.yaml]\n");
         Write("README.md", "not a manifest");
         Write("patches/patch.yaml", "- op: remove\n");

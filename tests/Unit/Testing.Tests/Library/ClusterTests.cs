@@ -43,10 +43,12 @@ public sealed class ClusterTests
     public async Task Users_have_their_groups_and_roles_until_the_cluster_is_disposed()
     {
         await using var cluster = await Clusters.StartBareAsync();
-        var (user, account) = (await cluster.CreateUserAsync("Jo, O=x", ["dev"]), await cluster.CreateServiceAccountAsync("bot", "kube-public"));
+        var user = await cluster.CreateUserAsync("Jo, O=x", ["dev"]);
+        var account = await cluster.CreateServiceAccountAsync("bot", "kube-public");
         using Kubernetes jo = user.Client(), bot = account.Client();
         Assert.Equal("Jo, O=x: dev system:authenticated", await WhoAmIAsync(jo));
-        Assert.Equal($"{account.Name}: system:serviceaccounts system:serviceaccounts:kube-public system:authenticated", await WhoAmIAsync(bot));
+        Assert.Equal($"{account.Name}: system:serviceaccounts system:serviceaccounts:kube-public system:authenticated",
+            await WhoAmIAsync(bot));
         Assert.Equal("kube-public", KubernetesClientConfiguration.BuildConfigFromConfigFile(account.KubeconfigPath).Namespace);
 
         await cluster.ApplyAsync("""
@@ -77,7 +79,8 @@ public sealed class ClusterTests
     {
         await using var cluster = await TestCluster.StartAsync(
             Clusters.Whole with { Scheduler = false, DisabledControllers = ["deployment-controller"] });
-        const string Spec = "{selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}}";
+        const string Spec =
+            "{selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}}";
         await cluster.ApplyAsync($$"""
             { apiVersion: apps/v1, kind: Deployment, metadata: { name: idle }, spec: {{Spec}} }
             ---

@@ -13,7 +13,8 @@ public sealed class WaitTests(BareCluster shared) : IClassFixture<BareCluster>
         await _cluster.ApplyAsync(Deployment("generations"));
         await SetAvailableAsync(generation: 1);
         await _cluster.WaitForAsync("deploy/generations", "available");
-        await Assert.ThrowsAsync<TimeoutException>(() => _cluster.WaitForAsync("deploy/generations", "Available=False", timeout: TimeSpan.Zero));
+        await Assert.ThrowsAsync<TimeoutException>(
+            () => _cluster.WaitForAsync("deploy/generations", "Available=False", timeout: TimeSpan.Zero));
 
         await _cluster.PatchAsync("deploy/generations", """{"spec": {"replicas": 2}}""");
         var waiting = _cluster.WaitForAsync("deploy/generations", "Available");
@@ -61,7 +62,8 @@ public sealed class WaitTests(BareCluster shared) : IClassFixture<BareCluster>
             message: no widgets left
             """);
         using var alice = (await _cluster.CreateUserAsync("alice", ["system:masters"])).Client();
-        await alice.AppsV1.ReplaceNamespacedDeploymentAsync(await alice.AppsV1.ReadNamespacedDeploymentAsync("report", "default"), "report", "default");
+        var read = await alice.AppsV1.ReadNamespacedDeploymentAsync("report", "default");
+        await alice.AppsV1.ReplaceNamespacedDeploymentAsync(read, "report", "default");
 
         var failure = await Assert.ThrowsAsync<TimeoutException>(() =>
             _cluster.WaitForAsync("deploy/report", d => (int)d["status"]!["readyReplicas"]! == 1, timeout: TimeSpan.FromMilliseconds(50)));
@@ -80,8 +82,10 @@ public sealed class WaitTests(BareCluster shared) : IClassFixture<BareCluster>
         using var mallory = (await _cluster.CreateUserAsync("mallory")).Client();
         await Assert.ThrowsAsync<HttpOperationException>(() => mallory.CoreV1.ListNamespacedSecretAsync("default"));
 
-        var missing = await Assert.ThrowsAsync<TimeoutException>(() => _cluster.WaitForCreationAsync("secret/lost", timeout: TimeSpan.Zero));
-        var present = await Assert.ThrowsAsync<TimeoutException>(() => _cluster.WaitForAsync("secret/lost", "Ready", "kube-public", TimeSpan.Zero));
+        var missing = await Assert.ThrowsAsync<TimeoutException>(
+            () => _cluster.WaitForCreationAsync("secret/lost", timeout: TimeSpan.Zero));
+        var present = await Assert.ThrowsAsync<TimeoutException>(
+            () => _cluster.WaitForAsync("secret/lost", "Ready", "kube-public", TimeSpan.Zero));
 
         AssertSays(missing, "It does not exist.", "kube-public/lost", "list secrets default by mallory", "403 Forbidden");
         AssertSays(present, "key: REDACTED");
@@ -97,8 +101,8 @@ public sealed class WaitTests(BareCluster shared) : IClassFixture<BareCluster>
         await Assert.ThrowsAsync<ArgumentException>(() => _cluster.WaitForAsync("cm/never", "condition=Ready"));
     }
 
-    private static void AssertSays(Exception failure, params string[] parts) =>
-        Assert.All(parts, part => Assert.True(failure.Message.Contains(part, StringComparison.Ordinal), $"no {part} in:\n{failure.Message}"));
+    private static void AssertSays(Exception failure, params string[] parts) => Assert.All(parts,
+        part => Assert.True(failure.Message.Contains(part, StringComparison.Ordinal), $"no {part} in:\n{failure.Message}"));
 
     private static string Deployment(string name) => $$"""
         apiVersion: apps/v1
