@@ -74,12 +74,14 @@ add_framework() { # folder, files of .NET
 
 # Compiles the assemblies that the bundle has in machine code for this machine.
 precompile_host() { # runtime, folder
-  local system=${1%-*} excluded inputs
+  local system=${1%-*} excluded assembly
   excluded=$(sed -n 's/.*<PublishReadyToRunExclude Include="\([^"]*\)".*/\1/p' "$root/deploy/bundle/Bundle.csproj" | tr ';' '\n')
-  mapfile -t inputs < <(host_assemblies | grep -vxF "$excluded")
   say "… package          compiling the host of test clusters for $1"
-  quietly "$(cat "$work/packs.compiler")/tools/crossgen2" "${inputs[@]/#/$host_build/}" --single-file-compilation --optimize \
-    --targetos "${system/#win/windows}" --targetarch "${1#*-}" --reference "$2/*.dll" --reference "$host_build/AWSSDK*.dll" --out "$work/$1"
+  mkdir "$work/$1"
+  for assembly in $(host_assemblies | grep -vxF "$excluded"); do
+    quietly "$(cat "$work/packs.compiler")/tools/crossgen2" "$2/$assembly" -O --targetos "${system/#win/windows}" --targetarch "${1#*-}" \
+      -r "$2/*.dll" -r "$host_build/AWSSDK*.dll" -o "$work/$1/$assembly"
+  done
   mv -f "$work/$1"/*.dll "$2"
 }
 
