@@ -43,7 +43,7 @@ public sealed class WidgetTests
         await cluster.WaitForAsync("deployment/web", "Available");
         await cluster.WaitForListAsync("pods", pods => pods.Count(pod => (string?)pod["status"]!["phase"] == "Running") == size);
 
-        await cluster.DeleteAsync("widget/web");
+        await cluster.DeleteAsync("widgets.v1.example.com/web");
         await cluster.WaitForDeletionAsync("deployment/web");
         await cluster.WaitForListAsync("pods", pods => pods.Count == 0);
     }

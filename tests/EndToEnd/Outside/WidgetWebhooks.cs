@@ -13,8 +13,15 @@ internal static class WidgetWebhooks
     public static async Task<WebApplication> StartAsync(WebhookEndpoint endpoint)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(
-            kestrel => kestrel.Listen(IPAddress.Loopback, endpoint.Port, listen => listen.UseHttps(endpoint.Certificate)));
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            // On a busy machine, Kestrel would drop the API server as a slow client.
+            var (limits, patience) = (kestrel.Limits, TimeSpan.FromMinutes(30));
+            (limits.MinRequestBodyDataRate, limits.MinResponseDataRate) = (null, null);
+            (limits.KeepAliveTimeout, limits.RequestHeadersTimeout) = (patience, patience);
+            kestrel.ConfigureHttpsDefaults(https => https.HandshakeTimeout = patience);
+            kestrel.Listen(IPAddress.Loopback, endpoint.Port, listen => listen.UseHttps(endpoint.Certificate));
+        });
         var app = builder.Build();
         app.Run(AnswerAsync);
         await app.StartAsync();
