@@ -45,6 +45,6 @@ internal static class ObjectText
     }
 
     /// <summary>Whether a string can be told from other values without quotes.</summary>
-    private static bool IsPlain(string text) =>
-        text is [var first, .., not ' '] && char.IsLetter(first) && !text.Any(char.IsControl) && text is not ("true" or "false" or "null");
+    private static bool IsPlain(string text) => text is [var first, .., not ' '] && char.IsLetter(first) && !text.Any(char.IsControl)
+        && text != "null" && !bool.TryParse(text, out _);
 }
