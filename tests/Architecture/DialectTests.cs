@@ -41,13 +41,13 @@ public sealed partial class DialectTests
 
     /// <summary>.NET ignores the errors of fsync.</summary>
     [Fact]
-    public void Files_are_synced_through_DurableFiles() =>
-        Assert.Empty(Repository.SourceFiles().Where(f => FlushToDisk().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
+    public void Files_are_synced_through_DurableFiles() => Assert.Equal(["src/Machinery/Hosting/Files/DurableFiles.cs"],
+        Repository.SourceFiles().Where(f => FlushToDisk().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
 
-    /// <summary>.NET's own locking is disabled, so <c>FileShare.None</c> locks nothing.</summary>
+    /// <summary>.NET's own locking is disabled, so <c>FileShare.None</c> locks nothing, except on Windows.</summary>
     [Fact]
-    public void Files_are_locked_through_FileLock() =>
-        Assert.DoesNotContain(Repository.SourceFiles(), f => File.ReadAllText(f).Contains("FileShare.None", StringComparison.Ordinal));
+    public void Files_are_locked_through_FileLock() => Assert.Equal(["src/Machinery/Hosting/Files/FileLock.cs"], Repository.SourceFiles()
+        .Where(f => File.ReadAllText(f).Contains("FileShare.None", StringComparison.Ordinal)).Select(Repository.Relative));
 
     private static bool IsOfPackage(string file) => Repository.Relative(file).StartsWith("src/Testing/Library/", StringComparison.Ordinal);
 

@@ -20,6 +20,7 @@ public sealed partial class HostedServiceTests
         ["SharedValues"] = "interns immutable values",
         ["GatheringConnection"] = "numbers connections for the log",
         ["HandshakeStream"] = "divides the processors, which belong to the process",
+        ["HandshakeKeys"] = "remembers the keys that the process deletes when it ends",
         ["SpareThreads"] = "counts the threads that it has added to the pool of the process",
         ["DeferredJson"] = "counts memory, which belongs to the process",
     };
@@ -30,6 +31,7 @@ public sealed partial class HostedServiceTests
         ["ProcessLifetime.cs"] = "only RunAsProcessAsync adds it",
         ["MemoryTrim.cs"] = "only RunAsProcessAsync adds it",
         ["SpareThreads.cs"] = "adds threads while large requests run, and removes them again",
+        ["HandshakeKeys.cs"] = "only the test host's command calls TrackIn",
         ["NodeShutdown.cs"] = "listens for the shutdown of the machine, which has only one kubelet",
     };
 

@@ -18,11 +18,26 @@ public sealed class MemberHostTests : IDisposable
         Assert.Contains("Ignoring --initial-cluster", await RunAsync(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_member_without_fsync_warns_and_keeps_small_files_that_a_normal_member_opens()
+    {
+        var log = await RunAsync(StoreFlags.Bind(["--unsafe-no-fsync=true"]).Options);
+
+        Assert.Contains("--unsafe-no-fsync is set", log, StringComparison.Ordinal);
+        var member = new DirectoryInfo(Path.Combine(_folder.FullName, "member"));
+        Assert.Equal(["snap", "wal"], member.EnumerateFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal));
+        Assert.Equal(4 << 20, member.EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length));
+
+        log = await RunAsync();
+        Assert.Contains("Ignoring --initial-cluster", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("--unsafe-no-fsync", log, StringComparison.Ordinal);
+    }
+
     /// <summary>Starts and stops the member, and returns its log.</summary>
-    private async Task<string> RunAsync()
+    private async Task<string> RunAsync(StoreOptions? flags = null)
     {
         var peer = $"http://127.0.0.1:{FreePort.Take()}";
-        var options = new StoreOptions
+        var options = (flags ?? new StoreOptions()) with
         {
             DataDir = _folder.FullName,
             Name = "a",

@@ -1,0 +1,83 @@
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+
+namespace MiniKube.Architecture.Tests;
+
+/// <summary>The test host runs on macOS and Windows too. In the projects that it loads, a call that only some systems have needs a
+/// fallback; see src/Machinery/Portability.</summary>
+public sealed partial class PortabilityTests
+{
+    /// <summary>The files that make such calls, and what happens on other systems.</summary>
+    private static readonly Dictionary<string, string> WithFallback = new()
+    {
+        ["DirectFile.cs"] = "writes through the cache",
+        ["DurableFiles.cs"] = "syncs files through .NET",
+        ["FileLock.cs"] = "opens the file without sharing it",
+        ["FileModes.cs"] = "sets no mode",
+        ["MemoryTrim.cs"] = "trims only the managed heap",
+        ["OpenSslHandshakes.cs"] = "changes no setting",
+        ["PeerStream.cs"] = "sends on the thread of the link",
+        ["PemFiles.cs"] = "does not keep the owner of a file",
+        ["ProcessMetrics.cs"] = "leaves out three metrics",
+        ["RegularFiles.cs"] = "opens the file through .NET",
+        ["WakeSignal.cs"] = "waits on a monitor",
+        ["WindowsTimeZones.cs"] = "is not needed",
+    };
+
+    /// <summary>The types of Hosting that only nodes and <c>mk</c> use. Using one of them counts as such a call.</summary>
+    private static readonly string[] OnlyOnLinux = ["FolderCalls", "FolderRemoval", "IptablesPrograms", "MountTable", "Programs"];
+
+    /// <summary>The project <c>Cluster</c> runs clusters on Linux. The host takes only flags and credentials from it.</summary>
+    private static readonly string[] UsedOfCluster = ["Layout/", "Pki/", "ClusterPaths.cs"];
+
+    /// <summary>The files among those whose calls the host does not reach, and what they serve.</summary>
+    private static readonly Dictionary<string, string> NotReached = new()
+    {
+        ["ClusterPaths.cs"] = "Delete, which the host does not call",
+    };
+
+    [Fact]
+    public void Only_the_named_files_make_calls_that_some_systems_lack() => Assert.Equal(
+        WithFallback.Keys.Concat(NotReached.Keys).Order(StringComparer.Ordinal),
+        Sources().Where(source => MakesSystemCall(source.Code)).Select(source => source.Name).Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Each_file_with_a_fallback_asks_for_the_platform() => Assert.Empty(Sources()
+        .Where(source => WithFallback.ContainsKey(source.Name) && !PlatformCheck().IsMatch(source.Code)).Select(source => source.Name));
+
+    /// <summary>Windows cannot make a handshake with a key that was read from a PEM file.</summary>
+    [Fact]
+    public void Certificates_are_presented_through_HandshakeKeys() => Assert.Empty(Sources()
+        .Where(source => Presenting().IsMatch(source.Code) && !source.Code.Contains("HandshakeKeys.For(", StringComparison.Ordinal))
+        .Select(source => source.Name));
+
+    private static bool MakesSystemCall(string code) =>
+        SystemCall().IsMatch(code) || OnlyOnLinux.Any(type => code.Contains($" {type}.", StringComparison.Ordinal));
+
+    /// <summary>The code that the host can reach, without its comments.</summary>
+    private static IEnumerable<(string Name, string Code)> Sources() =>
+        WithReferences(Path.Combine(Repository.Root, "src/Testing/Host/Host.csproj")).Distinct()
+            .SelectMany(project => Directory.EnumerateFiles(Path.GetDirectoryName(project)!, "*.cs", SearchOption.AllDirectories))
+            .Where(file => !OnlyOnLinux.Contains(Path.GetFileNameWithoutExtension(file)) && IsUsed(Repository.Relative(file)))
+            .Select(file => (Path.GetFileName(file), Comment().Replace(File.ReadAllText(file), "")));
+
+    private static bool IsUsed(string file) => file.Split("src/Machinery/Cluster/") is not [_, var inCluster]
+        || UsedOfCluster.Any(used => inCluster.StartsWith(used, StringComparison.Ordinal));
+
+    private static IEnumerable<string> WithReferences(string project) => XDocument.Load(project).Descendants("ProjectReference")
+        .SelectMany(reference => WithReferences(Path.GetFullPath(reference.Attribute("Include")!.Value, Path.GetDirectoryName(project)!)))
+        .Append(project);
+
+    [GeneratedRegex(@"\[(Library|Dll)Import\(|""/(proc|sys)/|RawSocketOption|UnixCreateMode|[GS]etUnixFileMode|CipherSuitesPolicy"
+        + @"|CreateDirectory\(\w+, |\b(RSA|ECDsa)OpenSsl\b|PosixSignal\.SIG(?!TERM|INT)")]
+    private static partial Regex SystemCall();
+
+    [GeneratedRegex(@"Platform\.UsesLinuxCalls|OperatingSystem\.Is|SupportedOSPlatform")]
+    private static partial Regex PlatformCheck();
+
+    [GeneratedRegex(@"SslStreamCertificateContext\.Create|LocalCertificateSelectionCallback =|\b(ClientCertificates|ServerCertificate) = ")]
+    private static partial Regex Presenting();
+
+    [GeneratedRegex(@"(^| )//.*", RegexOptions.Multiline)]
+    private static partial Regex Comment();
+}
