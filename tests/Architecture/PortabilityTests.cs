@@ -27,13 +27,15 @@ public sealed partial class PortabilityTests
     /// <summary>The types of Hosting that only nodes and <c>mk</c> use. Using one of them counts as such a call.</summary>
     private static readonly string[] OnlyOnLinux = ["FolderCalls", "FolderRemoval", "IptablesPrograms", "MountTable", "Programs"];
 
-    /// <summary>The project <c>Cluster</c> runs clusters on Linux. The host takes only flags and credentials from it.</summary>
-    private static readonly string[] UsedOfCluster = ["Layout/", "Pki/", "ClusterPaths.cs"];
+    /// <summary>The project <c>Cluster</c> runs clusters on Linux. The host takes only these parts of it.</summary>
+    private static readonly string[] UsedOfCluster = ["Layout/", "Manifests/", "Pki/", "Simulated/Loopback", "ClusterPaths.cs"];
 
-    /// <summary>The files among those whose calls the host does not reach, and what they serve.</summary>
+    /// <summary>The files whose calls the host does not reach when it serves the library, and what the calls are for.</summary>
     private static readonly Dictionary<string, string> NotReached = new()
     {
         ["ClusterPaths.cs"] = "Delete, which the host does not call",
+        ["DrillProcess.cs"] = "scheduled backups, which the host switches off",
+        ["UploadProcess.cs"] = "scheduled backups, which the host switches off",
     };
 
     [Fact]
