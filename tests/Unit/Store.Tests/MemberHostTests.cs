@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store;
 using MiniKube.Store.Tests.Consensus;
@@ -31,6 +33,30 @@ public sealed class MemberHostTests : IDisposable
         log = await RunAsync();
         Assert.Contains("Ignoring --initial-cluster", log, StringComparison.Ordinal);
         Assert.DoesNotContain("--unsafe-no-fsync", log, StringComparison.Ordinal);
+    }
+
+    /// <summary>Windows could not delete the folder otherwise.</summary>
+    [Fact]
+    public async Task A_member_that_cannot_start_closes_its_files()
+    {
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        string[] taken = [$"http://{other.LocalEndpoint}"];
+        var options = new StoreOptions
+        {
+            DataDir = _folder.FullName,
+            UnsafeNoFsync = true,
+            InitialAdvertisePeerUrls = taken,
+            ListenPeerUrls = taken,
+        };
+        using var log = new ListLog();
+
+        await Assert.ThrowsAnyAsync<Exception>(
+            () => MemberHost.RunAsync(options, log, TimeProvider.System, afterReplay: null, CancellationToken.None));
+
+        Assert.Contains("Starting member", log.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(new DirectoryInfo("/proc/self/fd").EnumerateFileSystemInfos(),
+            open => open.LinkTarget?.StartsWith(_folder.FullName, StringComparison.Ordinal) == true);
     }
 
     /// <summary>Starts and stops the member, and returns its log.</summary>

@@ -88,11 +88,19 @@ public sealed partial class ConsensusHost
         var recovery = new Recovery(options, options.Storage ?? MemberStorage.In(options.DataFolder), log, metrics);
         (WriteAheadLog wal, RecoveredState state) = await recovery.RunAsync(cancellationToken);
         var host = new ConsensusHost(options, machine, peers, recovery.Files, wal, state, metrics);
-        await host._applier.RestoreAsync(state.Snapshot, isVerified: true, cancellationToken);
-        ulong last = state.Entries.Count > 0 ? state.Entries[^1].Index : state.Snapshot.Index;
-        ConsensusLog.Starting(log, Hex(options.Self.Id), state.HardState.Term, state.Snapshot.Index + 1, last, state.Snapshot.Index);
-        await host.RunAsync(cancellationToken);
-        return host;
+        try
+        {
+            await host._applier.RestoreAsync(state.Snapshot, isVerified: true, cancellationToken);
+            ulong last = state.Entries.Count > 0 ? state.Entries[^1].Index : state.Snapshot.Index;
+            ConsensusLog.Starting(log, Hex(options.Self.Id), state.HardState.Term, state.Snapshot.Index + 1, last, state.Snapshot.Index);
+            await host.RunAsync(cancellationToken);
+            return host;
+        }
+        catch
+        {
+            await host.CloseLogAsync();
+            throw;
+        }
     }
 
     /// <summary>
@@ -135,6 +143,15 @@ public sealed partial class ConsensusHost
     };
 
     private static string Hex(ulong id) => id.ToString("x", System.Globalization.CultureInfo.InvariantCulture);
+
+    /// <summary>After a start that has failed or was cancelled, because the process may go on.</summary>
+    private async Task CloseLogAsync()
+    {
+        _stop.Cancel();
+        _disk.Close();
+        await _writing;
+        _disk.Dispose();
+    }
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
