@@ -29,7 +29,7 @@ internal sealed class HostFolder : IDisposable
     public void Dispose()
     {
         _lock.Dispose();
-        Delete(Path);
+        IgnoringErrors(() => DeleteLockLast(Path));
     }
 
     /// <summary>Ignores errors: Windows keeps a file that is open, and the next host tries again.</summary>
@@ -44,8 +44,15 @@ internal sealed class HostFolder : IDisposable
         if (FileLock.TryTake(file.FullName) is not { } taken) return;
         taken.Dispose();
         HandshakeKeys.DeleteListedIn(folder);
-        Directory.Delete(folder, recursive: true);
+        DeleteLockLast(folder);
     });
+
+    /// <summary>If the folder of a cluster cannot be deleted, the lock file stays, so that the next host tries again.</summary>
+    private static void DeleteLockLast(string folder)
+    {
+        foreach (var cluster in Directory.GetDirectories(folder)) Directory.Delete(cluster, recursive: true);
+        Directory.Delete(folder, recursive: true);
+    }
 
     private static void IgnoringErrors(Action action)
     {

@@ -16,10 +16,12 @@ internal sealed class ServedClusters : IAsyncDisposable
 {
     private const int MaxPortAttempts = 5;
 
+    private static readonly int MaxStarts = Environment.ProcessorCount + 1;
+
     private readonly ConcurrentDictionary<string, ServedCluster> _running = new(StringComparer.Ordinal);
 
     /// <summary>A start mostly computes. With more at once, all would be late instead of the last.</summary>
-    private readonly SemaphoreSlim _starts = new(Environment.ProcessorCount + 1);
+    private readonly SemaphoreSlim _starts = new(MaxStarts);
     private readonly StandardObjectsCopy _standardObjects = new();
     private readonly SpareCluster<ServedCluster> _spare;
     private readonly string _folder;
@@ -60,6 +62,7 @@ internal sealed class ServedClusters : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _spare.DisposeAsync();
+        for (var turn = 0; turn < MaxStarts; turn++) await _starts.WaitAsync(); // starts that are giving up still use their folders
         await Task.WhenAll(_running.Keys.Select(StopAsync)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _starts.Dispose();
     }
