@@ -27,7 +27,7 @@ public class DatabaseOperator
 
     protected IKubernetes Client { get; }
 
-    protected WorkQueue Queue { get; } = new();
+    protected PendingWork Queue { get; } = new();
 
     /// <summary>Runs until it is cancelled or fails.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

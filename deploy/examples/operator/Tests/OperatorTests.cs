@@ -29,7 +29,14 @@ public sealed class OperatorTests(ITestOutputHelper output)
 
     private async Task<ExploreResult> ExploreAsync(Func<string, CancellationToken, Task> run)
     {
-        await using var cluster = await TestCluster.StartAsync();
+        // This operator never waits for its pods, so the runs can save the time of starting nodes and most controllers.
+        await using var cluster = await TestCluster.StartAsync(new TestClusterOptions
+        {
+            Nodes = 0,
+            Scheduler = false,
+            Controllers = ["garbage-collector-controller", "serviceaccount-controller"],
+            WaitTimeout = TimeSpan.FromMinutes(2),
+        });
         await cluster.ApplyAsync("config");
         var account = await cluster.CreateServiceAccountAsync("database-operator");
 

@@ -82,7 +82,7 @@ internal sealed partial class TextMasks
     [GeneratedRegex("[bcdfghjklmnpqrstvwxz2456789]{5}$")]
     private static partial Regex GeneratedSuffix();
 
-    /// <summary>The name of the group that matches is the replacement. Numbers of 10, 13, 16 or 19 digits are taken for Unix times.</summary>
+    /// <summary>The name of the group that matches is the replacement. Numbers of 10, 13, 16 or 19 digits are Unix times.</summary>
     [GeneratedRegex("""
         (?<uid>[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})
         | (?<time>\b\d{4}-\d\d-\d\d[T\ ]\d\d:\d\d:\d\d(\.\d+)?(Z|\ ?[+-]\d\d:?\d\d)? | \b1[6-9]\d{8}(\d{3}){0,3}\b)

@@ -123,7 +123,8 @@ internal sealed partial class Run
         return (state, await CheckAsync(cancellationToken));
     }
 
-    private bool IsExpected(State state) => _experiment.Expected is { } expected && state.DifferencesFrom(expected, _experiment.Noise) is [];
+    private bool IsExpected(State state) =>
+        _experiment.Expected is { } expected && state.DifferencesFrom(expected, _experiment.Noise) is [];
 
     private async Task<Failure?> CheckAsync(CancellationToken cancellationToken) =>
         Options.Check is null ? null : await CallAsync(Options.Check, FindingKind.CheckFailed, cancellationToken);

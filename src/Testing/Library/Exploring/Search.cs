@@ -93,8 +93,8 @@ internal sealed class Search(Experiment experiment)
         var expected = _experiment.Expected!;
         _experiment = _experiment with { Noise = _experiment.Noise.Union(run.State!.FieldsThatDiffer(expected)).ToHashSet() };
         if (run.State.DifferencesFrom(expected, _experiment.Noise) is [_, ..] differences)
-            throw run.Error("Two runs without faults end differently. The operator has a race, or the scenario must wait for it between its "
-                + $"steps. If this is as it should be, add the objects to ExploreOptions.Ignore.\n  {string.Join("\n  ", differences)}");
+            throw run.Error("Two runs without faults end differently. The operator has a race, or the scenario must wait for it between "
+                + $"its steps. If this is intended, add the objects to ExploreOptions.Ignore.\n  {string.Join("\n  ", differences)}");
     }
 
     private static Outcome Require(Outcome run) => run.Failure is { } failure

@@ -16,7 +16,8 @@ public sealed class JournalTests(BareCluster shared) : IClassFixture<BareCluster
     public async Task A_write_is_recorded_with_its_generated_name_and_whether_it_changed_anything()
     {
         using var client = (await _cluster.CreateUserAsync("writer", ["system:masters"])).Client();
-        var name = (await client.CoreV1.CreateNamespacedConfigMapAsync(new() { Metadata = new() { GenerateName = "a-" } }, "default")).Name();
+        var unnamed = new V1ConfigMap { Metadata = new() { GenerateName = "a-" } };
+        var name = (await client.CoreV1.CreateNamespacedConfigMapAsync(unnamed, "default")).Name();
         var patch = new V1Patch("""{"data":{"k":"v"}}""", V1Patch.PatchType.MergePatch);
         await client.CoreV1.PatchNamespacedConfigMapAsync(patch, name, "default", dryRun: "All");
         await client.CoreV1.PatchNamespacedConfigMapAsync(patch, name, "default");
@@ -36,7 +37,8 @@ public sealed class JournalTests(BareCluster shared) : IClassFixture<BareCluster
     public async Task Forbidden_requests_and_reads_are_recorded()
     {
         using var client = (await _cluster.CreateUserAsync("stranger")).Client();
-        await Assert.ThrowsAsync<HttpOperationException>(() => client.AppsV1.ListNamespacedDeploymentAsync("default", resourceVersion: "0"));
+        await Assert.ThrowsAsync<HttpOperationException>(() =>
+            client.AppsV1.ListNamespacedDeploymentAsync("default", resourceVersion: "0"));
 
         var refused = Assert.Single((await GetAsync("writes?user=stranger&refused=true")).Elements("items"));
         var reads = Assert.Single((await GetAsync("reads?user=stranger")).Elements("items"));

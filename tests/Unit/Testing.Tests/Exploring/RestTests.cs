@@ -15,7 +15,8 @@ public sealed class RestTests
     [Fact]
     public async Task Heartbeats_ignored_objects_and_writes_that_change_nothing_do_not_count()
     {
-        var result = await WaitAsync(Impatient with { Ignore = ["secrets/cache-*"] }, Write with { Resource = "leases.coordination.k8s.io" },
+        var result = await WaitAsync(Impatient with { Ignore = ["secrets/cache-*"] },
+            Write with { Resource = "leases.coordination.k8s.io" },
             Write with { Resource = "secrets", Name = "cache-1" }, Write with { Changed = false },
             Write with { Changed = false, Code = 409, Reason = "AlreadyExists" }, Write with { Changed = false, Code = 404 });
 

@@ -3,7 +3,7 @@ using System.Threading.Channels;
 namespace Databases;
 
 /// <summary>The names that need to be reconciled. One that fails is tried again, after a pause that doubles each time.</summary>
-public sealed class WorkQueue
+public sealed class PendingWork
 {
     private readonly Channel<string> _names = Channel.CreateUnbounded<string>();
     private readonly Dictionary<string, int> _failures = [];
