@@ -25,6 +25,7 @@ internal sealed partial class FaultyWatch : IWatchQueue
     {
         while (true)
         {
+            if (_arrival is { IsCompleted: true }) (_sourceHasEnded, _arrival) = (!await _arrival, null);
             Task change;
             TimeSpan pause;
             bool isSilent;
@@ -70,7 +71,6 @@ internal sealed partial class FaultyWatch : IWatchQueue
 
     private void TakeArrived()
     {
-        if (_arrival is { IsCompletedSuccessfully: true }) (_sourceHasEnded, _arrival) = (!_arrival.Result, null);
         while (_held.Count < MaxHeld && _source!.TryRead(out var item)) Receive(item);
     }
 
