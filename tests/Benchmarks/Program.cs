@@ -4,6 +4,7 @@ using MiniKube.Benchmarks.Controllers;
 using MiniKube.Benchmarks.Expressions;
 using MiniKube.Benchmarks.Scheduling;
 using MiniKube.Benchmarks.Store;
+using MiniKube.Benchmarks.Testing;
 
 return args switch
 {
@@ -14,6 +15,7 @@ return args switch
     ["scheduler", "large", .. var rest] => await LargeClusterBenchmark.RunAsync(rest),
     ["scheduler", .. var rest] => await SchedulerBenchmark.RunAsync(rest),
     ["controller-manager", .. var rest] => await ControllerManagerBenchmark.RunAsync(rest),
+    ["testing", .. var rest] => await TestingBenchmark.RunAsync(rest),
     ["cel"] => ExpressionBenchmark.Run(),
     _ => Usage(),
 };
@@ -31,6 +33,8 @@ static int Usage()
     Console.Error.WriteLine("       mk-bench controller-manager [--nodes 5000] [--pods 100000] [--changes 2] [--program PATH]");
     Console.Error.WriteLine(
         "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services,machines] [--rounds 10] [--idle-seconds 60] [--state /var/lib/mk-bench] [--mk PATH-OF-mk] [--package PATH-OF-deb]");
+    Console.Error.WriteLine(
+        "       mk-bench testing [--only first,further,search] [--rounds 5] [--peer PATH-OF-kube-apiserver] [--etcd PATH] [--host PATH-OF-mk-testing-host]");
     Console.Error.WriteLine("       mk-bench cel");
     return 2;
 }

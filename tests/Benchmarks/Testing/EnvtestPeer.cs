@@ -1,0 +1,59 @@
+using System.Diagnostics;
+using MiniKube.Benchmarks.Api;
+
+namespace MiniKube.Benchmarks.Testing;
+
+/// <summary>etcd and kube-apiserver, started one after the other and without disk syncs, as envtest starts them.</summary>
+internal sealed record EnvtestPeer(string Etcd, string ApiServer)
+{
+    private const int ApiPort = 36443;
+    private const string ClientUrl = "http://127.0.0.1:32379";
+
+    /// <summary>The time until the API server is ready, without making certificates; and the memory of both programs then.</summary>
+    public async Task<(double Seconds, double Megabytes)> MeasureAsync()
+    {
+        var folder = Directory.CreateTempSubdirectory("mk-bench-").FullName;
+        string[] flags =
+        [
+            $"--data-dir={folder}/etcd", $"--listen-client-urls={ClientUrl}", $"--advertise-client-urls={ClientUrl}",
+            "--listen-peer-urls=http://localhost:0", "--unsafe-no-fsync=true",
+        ];
+        var clock = Stopwatch.StartNew();
+        using var etcd = Process.Start(new ProcessStartInfo(Etcd, flags) { RedirectStandardError = true })!;
+        try
+        {
+            etcd.BeginErrorReadLine();
+            await WaitForHealthAsync(etcd);
+            var seconds = clock.Elapsed.TotalSeconds;
+            await using var server = new MeasuredServer(ApiServer, ApiPort, folder, [ClientUrl]);
+            seconds += await server.StartAsync();
+            etcd.Refresh();
+            return (seconds, server.ResidentMegabytes + (etcd.WorkingSet64 / (1024.0 * 1024)));
+        }
+        finally
+        {
+            etcd.Kill();
+            await etcd.WaitForExitAsync();
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private async Task WaitForHealthAsync(Process etcd)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        for (; !etcd.HasExited; await Task.Delay(20))
+        {
+            try
+            {
+                await http.GetStringAsync($"{ClientUrl}/health");
+                return;
+            }
+            catch (HttpRequestException)
+            {
+                // Not yet.
+            }
+        }
+
+        throw new IOException($"{Etcd} has ended with {etcd.ExitCode}");
+    }
+}
