@@ -1,4 +1,7 @@
-namespace MiniKube.Node.Simulator.Pods;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.Machinery.Api.Rules;
 
 /// <summary>What a node says in one condition of a pod.</summary>
 public readonly record struct PodVerdict(bool Status, string? Reason = null, string? Message = null)

@@ -1,4 +1,6 @@
-namespace MiniKube.Node.Simulator.Pods;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.Machinery.Api.Rules;
 
 /// <summary>Derives the phase of a pod from the states of its containers.</summary>
 public static class PodPhases
