@@ -32,6 +32,8 @@ public sealed partial class HostedServiceTests
         ["MemoryTrim.cs"] = "only RunAsProcessAsync adds it",
         ["SpareThreads.cs"] = "adds threads while large requests run, and removes them again",
         ["HandshakeKeys.cs"] = "only the test host's command calls TrackIn",
+        ["ServeCommand.cs"] = "is a command of the test host's Program.cs",
+        ["UpCommand.cs"] = "is a command of the test host's Program.cs",
         ["NodeShutdown.cs"] = "listens for the shutdown of the machine, which has only one kubelet",
     };
 
