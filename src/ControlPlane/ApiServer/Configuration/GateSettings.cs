@@ -45,8 +45,9 @@ internal static class GateSettings
             _ when KnownGates.LockedOn.Contains(name) => isEnabled ? null : $"{refusal}, feature is locked to true",
             _ when KnownGates.LockedOff.Contains(name) => isEnabled ? $"{refusal}, feature is locked to false" : null,
             _ when KnownGates.On.Contains(name) => isEnabled ? null : $"{refusal}, feature is always enabled in MiniKube",
-            _ when KnownGates.Off.Contains(name) => isEnabled ? $"{refusal}, feature is not supported by MiniKube" : null,
-            _ when KnownGates.Missing.Contains(name) || KnownGates.OfOthers.Contains(name) => null,
+            _ when KnownGates.Off.Contains(name) || KnownGates.Missing.Contains(name) =>
+                isEnabled ? $"{refusal}, feature is not supported by MiniKube" : null,
+            _ when KnownGates.OfOthers.Contains(name) => null,
             "AllBeta" => $"{refusal}, beta features cannot be switched in MiniKube",
             _ => $"unrecognized feature gate: {name}",
         };

@@ -59,8 +59,7 @@ internal static class KnownGates
         TopologyAwareWorkloadScheduling UserNamespacesHostNetworkSupport VolumeLimitScaling WorkloadAwarePreemption WorkloadWithJob
         """);
 
-    /// <summary>Features that are enabled by default in Kubernetes, but that this server lacks. Both the default and the actual
-    /// state are accepted.</summary>
+    /// <summary>Features that are enabled by default in Kubernetes, but that this server lacks.</summary>
     public static FrozenSet<string> Missing { get; } = Names("""
         APIServerIdentity ComponentFlagz ComponentStatusz ConstrainedImpersonation ContextualLogging DetectCacheInconsistency
         LoggingBetaOptions UnknownVersionInteroperabilityProxy

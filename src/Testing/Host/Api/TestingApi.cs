@@ -8,7 +8,8 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Testing.Host.Api;
 
-/// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON. Throw a <see cref="StatusException"/> to refuse.</summary>
+/// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON. Throw a <see cref="StatusException"/> to refuse.
+/// </summary>
 /// <param name="rest">What follows the route in the path: <c>7</c> in <c>/testing/faults/7</c>, or empty.</param>
 internal delegate Task<object> TestingHandler(Exchange exchange, string rest);
 

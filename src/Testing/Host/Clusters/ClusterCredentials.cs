@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Tls;
@@ -8,6 +9,8 @@ namespace MiniKube.Testing.Host.Clusters;
 /// <summary>The certificates, keys and kubeconfigs of a cluster, in the files that <c>mk up</c> uses.</summary>
 internal static class ClusterCredentials
 {
+    private const string HostUser = "system:mk-testing-host";
+
     /// <summary>Keeps the files that exist.</summary>
     public static void Ensure(ClusterPaths paths, string server)
     {
@@ -20,6 +23,12 @@ internal static class ClusterCredentials
             PemFiles.WritePrivate(paths.PkiFile("sa.key"), key.ExportPkcs8PrivateKeyPem() + "\n");
         }
 
-        new ClusterPki(paths, TimeProvider.System).Ensure(new PkiPlan { ServerUrl = server, ApiServerNames = [], StoreNames = [], Nodes = [] });
+        var plan = new PkiPlan { ServerUrl = server, ApiServerNames = [], StoreNames = [], Nodes = [] };
+        new ClusterPki(paths, TimeProvider.System).Ensure(plan);
     }
+
+    /// <summary>The host acts as a user of its own, so that a fault for the administrator does not hit it.</summary>
+    public static KubeClient HostClient(ClusterPaths paths) => KubeClient.FromConfig(
+        KubeConfigFile.Load(paths.AdminKubeconfig) with { ImpersonateUser = HostUser, ImpersonateGroups = ["system:masters"] },
+        new KubeClientOptions { UserAgent = "mk-testing-host" });
 }

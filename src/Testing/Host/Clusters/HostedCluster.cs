@@ -25,7 +25,7 @@ internal sealed class HostedCluster : IAsyncDisposable
     private HostedCluster(ClusterPaths paths, ILoggerFactory logs)
     {
         Paths = paths;
-        Admin = KubeClient.FromKubeConfig(paths.AdminKubeconfig, new KubeClientOptions { UserAgent = "mk-testing-host" });
+        Admin = ClusterCredentials.HostClient(paths);
         _components = new RunningComponents(logs);
     }
 
@@ -48,6 +48,7 @@ internal sealed class HostedCluster : IAsyncDisposable
         try
         {
             await cluster.StartComponentsAsync(settings, ports, logs, cancellationToken);
+            _ = cluster._components.StopOnFailureAsync();
             return cluster;
         }
         catch

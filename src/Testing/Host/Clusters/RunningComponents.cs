@@ -10,6 +10,7 @@ internal sealed class RunningComponents(ILoggerFactory logs) : IAsyncDisposable
 {
     private readonly Stack<IHost> _hosts = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task? _stopped;
 
     /// <summary>Completes when a component has ended. <see cref="StopAsync"/> then throws the reason.</summary>
     public Task Ended => _ended.Task;
@@ -42,10 +43,26 @@ internal sealed class RunningComponents(ILoggerFactory logs) : IAsyncDisposable
         throw new InvalidOperationException("a component ended while the cluster was starting");
     }
 
-    /// <summary>Stops all components, and then throws the error of the lowest one that has failed, because it explains the others.</summary>
-    public async Task StopAsync()
+    /// <summary>Stops all components, once. If one had failed before, this throws the error of the lowest, because it explains the others.
+    /// </summary>
+    public Task StopAsync()
     {
-        var failed = Task.CompletedTask;
+        lock (_hosts) return _stopped ??= Task.Run(StopInOrderAsync);
+    }
+
+    /// <summary>Makes a failure visible at once: requests then fail, and the log ends with the reason.</summary>
+    public async Task StopOnFailureAsync()
+    {
+        await Ended;
+        await DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>On a busy machine, a component can miss its time limit for stopping. That must not fail a test.</summary>
+    private async Task StopInOrderAsync()
+    {
+        var (hadFailed, failed) = (Ended.IsCompleted, Task.CompletedTask);
         while (_hosts.TryPop(out var host))
         {
             var stopping = host.StopAsync();
@@ -54,8 +71,15 @@ internal sealed class RunningComponents(ILoggerFactory logs) : IAsyncDisposable
             if (stopping.IsFaulted) failed = stopping;
         }
 
+        if (failed.Exception?.InnerException?.Message is not { } reason) return;
+        var log = logs.CreateLogger("host");
+        if (!hadFailed)
+        {
+            HostLog.UncleanStop(log, reason);
+            return;
+        }
+
+        HostLog.ComponentFailed(log, reason);
         await failed;
     }
-
-    public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.Store;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Testing.Host.Clusters;
@@ -32,7 +31,7 @@ internal static class EnvtestPrograms
         var paths = new ClusterPaths(folder.Path);
         var server = EnvtestCredentials.Create(options, paths);
         await using var components = new RunningComponents(logs);
-        await using var admin = KubeClient.FromKubeConfig(paths.AdminKubeconfig, new KubeClientOptions { UserAgent = "mk-testing-host" });
+        await using var admin = ClusterCredentials.HostClient(paths);
         var parts = new ClusterParts(paths, admin, logs);
         var workers = options.Nodes is { } nodes ? Workers(nodes, server, parts) : null;
 

@@ -62,10 +62,12 @@ internal static class UpCommand
         await cluster.StopAsync();
     }
 
-    /// <summary>Its pods are deleted with it, because the garbage collector of pods would take a minute.</summary>
+    /// <summary>Its pods are deleted with it, because the garbage collector of pods would take a minute. A user's Node stays.</summary>
     private static async Task DeleteNodeAsync(KubeClient admin, string name, CancellationToken cancellationToken)
     {
-        await IgnoringMissingAsync(admin.Resource<Machinery.Api.Types.Core.Node>().DeleteAsync(null, name, null, cancellationToken));
+        var nodes = admin.Resource<Machinery.Api.Types.Core.Node>();
+        if (await nodes.FindAsync(null, name, cancellationToken) is { } node && !SimulatedNodes.IsSimulated(node)) return;
+        await IgnoringMissingAsync(nodes.DeleteAsync(null, name, null, cancellationToken));
         var onNode = new ListOptions { FieldSelector = $"spec.nodeName={name}" };
         var pods = await admin.Resource<Pod>().ListAsync(null, onNode, cancellationToken);
         foreach (var pod in pods.Items)

@@ -46,6 +46,6 @@ internal sealed class SpareCluster<T>(Func<T, Task> discard) : IAsyncDisposable
         }
     }
 
-    private async Task DiscardAsync(Task<T> spare) =>
-        await Task.Run(async () => await discard(await spare), CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private async Task DiscardAsync(Task<T> spare) => await Task.Run(async () => await discard(await spare), CancellationToken.None)
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

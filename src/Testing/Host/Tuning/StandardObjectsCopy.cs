@@ -6,7 +6,7 @@ namespace MiniKube.Testing.Host.Tuning;
 
 /// <summary>The stored form of the objects that every API server creates in an empty store. A new cluster gets them in one transaction
 /// instead of two hundred, and its server then finds nothing missing. Objects that depend on a cluster's keys or ports are not among
-/// them, nor are namespaces, whose UIDs identify a cluster.</summary>
+/// them, nor are namespaces, whose UIDs identify a cluster, nor the aggregated roles, which a controller changes.</summary>
 internal sealed class StandardObjectsCopy
 {
     /// <summary>For <c>--max-txn-ops</c> of the store.</summary>
@@ -33,6 +33,7 @@ internal sealed class StandardObjectsCopy
         var root = storage.Keys.Root;
         var stored = await storage.Client.RangeAsync(root, StorageKeys.EndOf(root), 0, 0, serializable: true, cancellationToken);
         var puts = stored.Kvs.Where(pair => folders.Any(folder => pair.Key.ToStringUtf8().StartsWith(folder, StringComparison.Ordinal)))
+            .Where(pair => pair.Value.Span.IndexOf("\"aggregationRule\""u8) < 0)
             .Select(pair => new RequestOp { RequestPut = new PutRequest { Key = pair.Key, Value = pair.Value } });
         _puts = new TxnRequest { Success = { puts } };
     }

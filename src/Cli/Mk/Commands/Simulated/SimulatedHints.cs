@@ -12,8 +12,6 @@ internal static class SimulatedHints
     {
         var (mk, paths, state) = (Installation.Command, cluster.Paths, StateFlag(cluster.Paths));
         var kubectl = hasKubectl ? "kubectl" : mk;
-        // With KUBECONFIG, the commands below would go to another cluster.
-        if (Environment.GetEnvironmentVariable("KUBECONFIG") is { Length: > 0 }) context = null;
         var (select, note) = context switch
         {
             null => ($"export KUBECONFIG={Installation.Quote(paths.AdminKubeconfig)}", ""),

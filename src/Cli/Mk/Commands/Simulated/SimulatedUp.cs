@@ -27,15 +27,20 @@ internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan
         {
             cluster = await StartAsync(wanted, cancellationToken);
         }
-        catch (ClusterException) when (wanted.Simulation != (saved ?? fresh).Simulation && HasHostEnded())
+        catch (ClusterException) when (Differ(wanted, saved ?? fresh) && HasHostEnded())
         {
             await RestoreAsync(saved ?? wanted with { Simulation = fresh.Simulation }, wasRunning, cancellationToken);
             throw;
         }
 
-        var context = await SimulatedContext.AddAsync(paths, progress, cancellationToken);
+        // Whoever sets KUBECONFIG does not read ~/.kube/config here, and other shells must keep their current context.
+        var context = Environment.GetEnvironmentVariable("KUBECONFIG") is { Length: > 0 }
+            ? null
+            : await SimulatedContext.AddAsync(paths, progress, cancellationToken);
         await Console.Out.WriteAsync(SimulatedHints.Text(cluster, context, progress.Elapsed, Programs.Find("kubectl") is not null));
     }
+
+    private static bool Differ(ClusterSpec one, ClusterSpec other) => (one.Simulation, one.Nodes) != (other.Simulation, other.Nodes);
 
     private LocalCluster Open(ClusterSpec spec) => new(spec, paths, time) { Timeout = timeout };
 

@@ -1,0 +1,13 @@
+using Microsoft.Extensions.Logging;
+
+namespace MiniKube.Testing.Host;
+
+/// <summary>The messages of the host itself.</summary>
+internal static partial class HostLog
+{
+    [LoggerMessage(Level = LogLevel.Error, Message = "The cluster has stopped, because a component failed: {Reason}")]
+    public static partial void ComponentFailed(ILogger log, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "A component did not stop cleanly: {Reason}")]
+    public static partial void UncleanStop(ILogger log, string reason);
+}
