@@ -3,7 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 namespace MiniKube.Testing.Host.Faults;
 
 /// <summary>The way of an event: from the cache's queue to <c>_held</c>, and when no fault objects, to <c>_ready</c>.</summary>
-internal sealed partial class FaultyWatch : IWatchQueue
+internal sealed partial class FaultyWatch : IWatchEvents
 {
     /// <summary>Beyond this, events stay in the cache's queue, which ends the watch when it is full. The client then resumes.</summary>
     private const int MaxHeld = 100_000;
@@ -11,7 +11,7 @@ internal sealed partial class FaultyWatch : IWatchQueue
     private readonly Queue<WatchItem> _held = new();
     private readonly Queue<WatchItem> _ready = new();
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private IWatchQueue? _source;
+    private IWatchEvents? _source;
     private Task<bool>? _arrival;
     private bool _sourceHasEnded;
 

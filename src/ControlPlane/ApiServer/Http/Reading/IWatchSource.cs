@@ -13,4 +13,4 @@ public interface IWatchSource
 
 /// <param name="First">The events that precede those of the queue: all objects, or the changes that the client has missed.</param>
 /// <param name="Listed">The revision of the objects; 0 if they are not sent.</param>
-public readonly record struct StartedWatch(IWatchQueue Queue, IReadOnlyList<WatchItem> First, long Listed);
+public readonly record struct StartedWatch(IWatchEvents Queue, IReadOnlyList<WatchItem> First, long Listed);

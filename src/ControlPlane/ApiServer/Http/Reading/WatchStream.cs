@@ -43,7 +43,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     }
 
     /// <param name="isInterrupted">Whether to return although there are more events. A slow client's queue is never empty.</param>
-    public async Task SendQueuedAsync(IWatchQueue watcher, Func<bool> isInterrupted)
+    public async Task SendQueuedAsync(IWatchEvents watcher, Func<bool> isInterrupted)
     {
         BodySender.Reserve(_output, watcher.QueuedBytes + (watcher.QueuedBytes / 16)); // with room for each event's envelope
         while (watcher.TryRead(out WatchItem item))

@@ -50,7 +50,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         {
             if (query is { Revision: > 0 and var since, SendInitialEvents: not true })
                 await caches.BackfillAsync(cache, since, stop.Token);
-            using IWatchQueue watcher = await BeginAsync(request, query, filter, output, stop.Token);
+            using IWatchEvents watcher = await BeginAsync(request, query, filter, output, stop.Token);
             request.Admitted?.Dispose();
             using IDisposable? tracked = readers?.Track(request, () => watcher.HeldBytes);
             await PumpAsync(request, watcher, output, query, cache, stop.Token);
@@ -76,7 +76,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 
     /// <summary>Starts a watch and sends its first events. They refer to all objects of that moment, so they must not be a variable of
     /// the method that runs for as long as the watch.</summary>
-    private async Task<IWatchQueue> BeginAsync(ApiRequest request, ListQuery query, ObjectFilter filter, WatchStream output,
+    private async Task<IWatchEvents> BeginAsync(ApiRequest request, ListQuery query, ObjectFilter filter, WatchStream output,
         CancellationToken stop)
     {
         KindCache cache = caches.For(request.Resource);
@@ -117,7 +117,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
     internal static WatchItem[] Additions(ObjectFilter filter, SortedObjects objects) =>
         [.. filter.Select(objects).Select(o => new WatchItem(WatchItemType.Added, o, o.ResourceVersion))];
 
-    private async Task PumpAsync(ApiRequest request, IWatchQueue watcher, WatchStream output, ListQuery query, KindCache cache,
+    private async Task PumpAsync(ApiRequest request, IWatchEvents watcher, WatchStream output, ListQuery query, KindCache cache,
         CancellationToken stop)
     {
         string connection = output.Connection;

@@ -7,7 +7,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage.Cache;
 /// behind is ended, and what its client has not received is dropped: the client resumes by resourceVersion. Disposing the watcher ends the
 /// watch.
 /// </summary>
-public sealed class CacheWatcher : IWatchQueue
+public sealed class CacheWatcher : IWatchEvents
 {
     private const int Capacity = 1000;
     private const long MaxBytes = 8 << 20;

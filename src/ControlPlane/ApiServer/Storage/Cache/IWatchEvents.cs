@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Storage.Cache;
 
 /// <summary>The events that a watch has yet to send. It has one reader. Disposing it ends the watch.</summary>
-public interface IWatchQueue : IDisposable
+public interface IWatchEvents : IDisposable
 {
     bool IsEmpty { get; }
 
