@@ -5,7 +5,7 @@ namespace MiniKube.Testing.Tests.Library;
 
 public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>, IDisposable
 {
-    private readonly TestCluster _cluster = shared.Cluster;
+    private TestCluster Cluster => shared.Cluster;
     private readonly string _folder = Directory.CreateTempSubdirectory("manifests-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -21,23 +21,23 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
         Write("README.md", "not a manifest");
         Write("patches/patch.yaml", "- op: remove\n");
 
-        var applied = await _cluster.ApplyAsync(_folder);
+        var applied = await Cluster.ApplyAsync(_folder);
 
         Assert.Equal("Namespace CustomResourceDefinition Thing", string.Join(' ', applied.Select(item => item["kind"])));
-        Assert.NotNull(await _cluster.FindAsync("thing.order.example.com/first", "later"));
+        Assert.NotNull(await Cluster.FindAsync("thing.order.example.com/first", "later"));
     }
 
     [Fact]
     public async Task Applying_again_updates_and_keeps_any_text()
     {
         const string Text = "\"quoted\" <b> ü \U0001F600 \\ \u2028";
-        await _cluster.ApplyAsync("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: again}\ndata: {old: x}");
-        var read = await _cluster.GetAsync("cm/again");
+        await Cluster.ApplyAsync("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: again}\ndata: {old: x}");
+        var read = await Cluster.GetAsync("cm/again");
         read["data"] = new JsonObject { ["new"] = Text };
 
-        await _cluster.ApplyAsync(read.ToJsonString());
+        await Cluster.ApplyAsync(read.ToJsonString());
 
-        var (key, value) = Assert.Single((await _cluster.GetAsync("configmaps/again"))["data"]!.AsObject());
+        var (key, value) = Assert.Single((await Cluster.GetAsync("configmaps/again"))["data"]!.AsObject());
         Assert.Equal(("new", Text), (key, (string?)value));
     }
 
@@ -45,17 +45,17 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
     public async Task Objects_are_listed_patched_and_deleted_by_the_names_of_kubectl()
     {
         const string Generated = "{apiVersion: v1, kind: ConfigMap, metadata: {generateName: job-, labels: {test: names}}}";
-        var name = $"cm/{(await _cluster.ApplyAsync(Generated, "kube-public"))[0]["metadata"]!["name"]}";
-        Assert.Empty(await _cluster.ListAsync("cm", labelSelector: "test=names"));
-        Assert.Equal("ConfigMap", (string?)Assert.Single(await _cluster.ListAsync("cm", TestCluster.AllNamespaces, "test=names"))["kind"]);
+        var name = $"cm/{(await Cluster.ApplyAsync(Generated, "kube-public"))[0]["metadata"]!["name"]}";
+        Assert.Empty(await Cluster.ListAsync("cm", labelSelector: "test=names"));
+        Assert.Equal("ConfigMap", (string?)Assert.Single(await Cluster.ListAsync("cm", TestCluster.AllNamespaces, "test=names"))["kind"]);
 
-        await _cluster.PatchAsync(name, """{"data": {"a": "1", "b": "2"}}""", "kube-public");
-        var patched = await _cluster.PatchAsync(name, """[{"op": "remove", "path": "/data/a"}]""", "kube-public");
+        await Cluster.PatchAsync(name, """{"data": {"a": "1", "b": "2"}}""", "kube-public");
+        var patched = await Cluster.PatchAsync(name, """[{"op": "remove", "path": "/data/a"}]""", "kube-public");
         Assert.Equal("""{"b":"2"}""", patched["data"]!.ToJsonString());
 
-        await _cluster.DeleteAsync(name, "kube-public");
-        Assert.Null(await _cluster.FindAsync(name, "kube-public"));
-        var missing = await Assert.ThrowsAsync<TestClusterException>(() => _cluster.GetAsync(name, "kube-public"));
+        await Cluster.DeleteAsync(name, "kube-public");
+        Assert.Null(await Cluster.FindAsync(name, "kube-public"));
+        var missing = await Assert.ThrowsAsync<TestClusterException>(() => Cluster.GetAsync(name, "kube-public"));
         Assert.Equal((HttpStatusCode.NotFound, "NotFound"), (missing.StatusCode, missing.Reason));
     }
 
@@ -66,8 +66,8 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
     public async Task A_malformed_document_is_named_and_nothing_is_applied(string document, string error)
     {
         Write("bad.yaml", $"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: never}}\n---\n{document}\n");
-        await AssertRefusedAsync(() => _cluster.ApplyAsync(_folder), error);
-        Assert.Null(await _cluster.FindAsync("cm/never"));
+        await AssertRefusedAsync(() => Cluster.ApplyAsync(_folder), error);
+        Assert.Null(await Cluster.FindAsync("cm/never"));
     }
 
     [Theory]
@@ -75,13 +75,13 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
     [InlineData("{apiVersion: v1, kind: ConfigMap, metadata: {name: A}}", "the given text, document 1 (ConfigMap A): ")]
     [InlineData("{apiVersion: a.b/v1, kind: Nope, metadata: {name: a}}", "no matches for kind \"Nope\" in version \"a.b/v1\"")]
     [InlineData("# nothing\n", "no objects")]
-    public Task A_refused_object_is_named(string text, string error) => AssertRefusedAsync(() => _cluster.ApplyAsync(text), error);
+    public Task A_refused_object_is_named(string text, string error) => AssertRefusedAsync(() => Cluster.ApplyAsync(text), error);
 
     [Fact]
     public async Task A_definition_whose_names_are_taken_fails_at_once()
     {
-        await _cluster.ApplyAsync(Definition("taken.example.com", "ones", "Same"));
-        await AssertRefusedAsync(() => _cluster.ApplyAsync(Definition("taken.example.com", "twos", "Same")), "names are not accepted");
+        await Cluster.ApplyAsync(Definition("taken.example.com", "ones", "Same"));
+        await AssertRefusedAsync(() => Cluster.ApplyAsync(Definition("taken.example.com", "twos", "Same")), "names are not accepted");
     }
 
     [Fact]
@@ -89,12 +89,12 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
     {
         Write("kustomization.yaml", "resources: [bases/a.yaml]\n");
         Write("bases/a.yaml", "");
-        var empty = await Assert.ThrowsAsync<FileNotFoundException>(() => _cluster.ApplyAsync(_folder));
+        var empty = await Assert.ThrowsAsync<FileNotFoundException>(() => Cluster.ApplyAsync(_folder));
         Assert.EndsWith("name one of them: bases.", empty.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<FileNotFoundException>(() => _cluster.ApplyAsync("config/nowhere"));
-        await Assert.ThrowsAsync<ArgumentException>(() => _cluster.GetAsync("web"));
-        await Assert.ThrowsAsync<ArgumentException>(() => _cluster.DeleteAsync("cm/.."));
-        await AssertRefusedAsync(() => _cluster.FindAsync("deploymnt/web"), "the server doesn't have a resource type \"deploymnt\"");
+        await Assert.ThrowsAsync<FileNotFoundException>(() => Cluster.ApplyAsync("config/nowhere"));
+        await Assert.ThrowsAsync<ArgumentException>(() => Cluster.GetAsync("web"));
+        await Assert.ThrowsAsync<ArgumentException>(() => Cluster.DeleteAsync("cm/.."));
+        await AssertRefusedAsync(() => Cluster.FindAsync("deploymnt/web"), "the server doesn't have a resource type \"deploymnt\"");
     }
 
     private static async Task AssertRefusedAsync(Func<Task> action, string error) =>
