@@ -16,11 +16,15 @@ public sealed class ExploreResult
     /// <summary>The names of the faults that were tried, each in a run of its own.</summary>
     public IReadOnlyList<string> Faults { get; internal init; } = [];
 
-    /// <summary>The faults that had no effect, because their run did not get to their point. Nothing was tested by them.</summary>
+    /// <summary>The faults that had no effect, because their run did not get to their point, or they hit a write that was not needed.
+    /// Nothing was tested by them.</summary>
     public IReadOnlyList<string> NotFired { get; internal init; } = [];
 
     /// <summary>The faults whose run failed, but not when it was repeated with more patience. They are not findings.</summary>
     public IReadOnlyList<string> Unconfirmed { get; internal init; } = [];
+
+    /// <summary>What went wrong in the further runs without faults that follow a failure. A finding like it may need no fault.</summary>
+    public IReadOnlyList<string> FailuresWithoutFaults { get; internal init; } = [];
 
     /// <summary>The fields that were not compared because they differ between runs without faults, such as a random password.</summary>
     public IReadOnlyList<string> Noise { get; internal init; } = [];
@@ -39,6 +43,7 @@ public sealed class ExploreResult
             .Append(Report.Count(Faults.Count, "run")).Append(" with a fault.\n");
         for (var i = 0; i < Findings.Count; i++) text.Append("\nFinding ").Append(i + 1).Append(": ").Append(Findings[i]).Append('\n');
         return text.Append('\n').Section("Faults that never fired", NotFired).Section("Failures that did not happen again", Unconfirmed)
+            .Section("Later runs without faults went wrong too", [.. FailuresWithoutFaults.SelectMany(problem => problem.Split('\n'))])
             .Section("Not compared, because they differ even without faults", Noise).ToString().TrimEnd();
     }
 }

@@ -17,7 +17,7 @@ public sealed class PodRule : IAsyncDisposable
     {
         try
         {
-            await _cluster.Api.SendAsync(HttpMethod.Delete, _path, null, cancellationToken).ConfigureAwait(false);
+            await _cluster.SendStepAsync(HttpMethod.Delete, _path, null, cancellationToken).ConfigureAwait(false);
         }
         catch (TestClusterException e) when (e.StatusCode == HttpStatusCode.NotFound)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Text.Json.Nodes;
 
 namespace MiniKube.Testing;
 
@@ -28,6 +29,14 @@ public sealed partial class TestCluster
 
     /// <summary>Makes the same user as one of another cluster.</summary>
     internal Task<TestUser> CopyUserAsync(TestUser user, CancellationToken cancellationToken) => user.CreateIn(this, cancellationToken);
+
+    /// <summary>Sends a request that copies of this cluster repeat.</summary>
+    internal async Task<JsonNode> SendStepAsync(HttpMethod method, string path, JsonNode? body, CancellationToken cancellationToken)
+    {
+        var response = await Api.SendAsync(method, path, body, cancellationToken).ConfigureAwait(false);
+        _steps.Enqueue((copy, token) => copy.SendStepAsync(method, path, body, token));
+        return response;
+    }
 
     private static async Task RepeatAsync(Func<TestCluster, CancellationToken, Task> step, TestCluster copy,
         CancellationToken cancellationToken)

@@ -19,11 +19,18 @@ public sealed partial class TestCluster
     /// <param name="userName">The name that the API server sees. That of <see cref="KubeconfigPath"/> is <c>kubernetes-admin</c>.</param>
     /// <param name="fault">What goes wrong.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<InjectedFault> InjectAsync(string userName, Fault fault, CancellationToken cancellationToken = default)
+    public Task<InjectedFault> InjectAsync(string userName, Fault fault, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(userName);
         ArgumentNullException.ThrowIfNull(fault);
+        return InjectAsync(userName, fault, allowUnserved: false, cancellationToken);
+    }
+
+    /// <param name="allowUnserved">Whether the fault may name a resource that is defined later.</param>
+    internal async Task<InjectedFault> InjectAsync(string userName, Fault fault, bool allowUnserved, CancellationToken cancellationToken)
+    {
         var body = fault.ToJson(userName);
+        if (allowUnserved) body["allowUnserved"] = true;
         var added = await Api.SendAsync(HttpMethod.Post, "/testing/faults", body, cancellationToken).ConfigureAwait(false);
         return new InjectedFault(this, $"{added["id"]}", userName, fault);
     }

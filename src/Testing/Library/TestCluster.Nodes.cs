@@ -28,7 +28,7 @@ public sealed partial class TestCluster
             ["name"] = name,
             ["labelSelector"] = labelSelector,
         };
-        var rule = await Api.SendAsync(HttpMethod.Post, "/testing/pod-rules", request, cancellationToken).ConfigureAwait(false);
+        var rule = await SendStepAsync(HttpMethod.Post, "/testing/pod-rules", request, cancellationToken).ConfigureAwait(false);
         return new PodRule(this, $"/testing/pod-rules/{rule["id"]}");
     }
 
@@ -43,7 +43,7 @@ public sealed partial class TestCluster
         ArgumentException.ThrowIfNullOrEmpty(name);
         var all = new JsonObject();
         foreach (var (key, value) in labels ?? new Dictionary<string, string>()) all[key] = value;
-        return Api.SendAsync(HttpMethod.Post, "/testing/nodes", new JsonObject { ["name"] = name, ["labels"] = all }, cancellationToken);
+        return SendStepAsync(HttpMethod.Post, "/testing/nodes", new JsonObject { ["name"] = name, ["labels"] = all }, cancellationToken);
     }
 
     /// <summary>Makes a node stop reporting, as if its machine had failed. The controllers notice it after 50 seconds, and evict its pods
@@ -61,6 +61,6 @@ public sealed partial class TestCluster
     {
         ArgumentNullException.ThrowIfNull(name);
         var state = new JsonObject { ["dead"] = isDead };
-        return Api.SendAsync(HttpMethod.Put, $"/testing/nodes/{Selection.Escape(name)}", state, cancellationToken);
+        return SendStepAsync(HttpMethod.Put, $"/testing/nodes/{Selection.Escape(name)}", state, cancellationToken);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class FaultReader(ServerParts server, ClusterState cluster, Time
         CheckFields(spec, kind);
         CheckTrigger(spec);
         await server.Storage.Served.CatchUpAsync(cancellationToken);
-        var target = Target(spec.Resource, spec.Namespace, spec.Name, Verbs(spec.Verbs, kind.Verbs, "verbs"), kind.IsOfWatches);
+        var target = Target(spec, spec.Resource, spec.Namespace, spec.Name, Verbs(spec.Verbs, kind.Verbs, "verbs"), kind.IsOfWatches);
         var plan = new FaultPlan("", spec, target, Counted(spec, kind, target), await cluster.RevisionAsync(cancellationToken))
         {
             Delay = Duration(spec.Delay, "delay"),
@@ -68,20 +68,22 @@ internal sealed class FaultReader(ServerParts server, ClusterState cluster, Time
 
     /// <summary>Unless it says otherwise, a fault that selects writes counts those, and any other fault counts all.</summary>
     private FaultTarget Counted(FaultSpec spec, FaultKind kind, FaultTarget target) => HasOwnTrigger(spec)
-        ? Target(spec.AtResource, spec.AtNamespace, spec.AtName,
+        ? Target(spec, spec.AtResource, spec.AtNamespace, spec.AtName,
             Verbs(spec.AtVerb is { } verb ? [verb] : null, FaultKinds.Writes, "atVerb"), isOfWatches: false)
         : (target.Verbs ?? kind.Verbs).Intersect(FaultKinds.Writes, StringComparer.Ordinal).Any() ? target
         : new FaultTarget();
 
-    private FaultTarget Target(string? resource, string? ns, string? name, IReadOnlyList<string>? verbs, bool isOfWatches)
+    private FaultTarget Target(FaultSpec spec, string? resource, string? ns, string? name, IReadOnlyList<string>? verbs, bool isOfWatches)
     {
         Require(name is null || !name[..^1].Contains('*', StringComparison.Ordinal), $"name \"{name}\": * is only allowed at the end");
         if (resource?.Split('/', 2) is not [var word, ..] parts) return new FaultTarget(Namespace: ns, Name: name, Verbs: verbs);
         var own = server.Storage.Served.Current.Types;
         IReadOnlyList<ResourceType> all =
             [.. own, .. server.Services.GetRequiredService<AggregatedApis>().Current.SelectMany(api => api.Resources)];
-        var type = all.Find(word) ?? throw ApiErrors.BadRequest($"the server doesn't have a resource type \"{word}\"");
         var subresource = parts.ElementAtOrDefault(1);
+        if (spec.AllowUnserved == true && all.Find(word) is null && word.Split('.', 2) is [var plural, var group])
+            return new FaultTarget(new(group, plural), subresource, ns, name, verbs);
+        var type = all.Find(word) ?? throw ApiErrors.BadRequest($"the server doesn't have a resource type \"{word}\"");
         Require(subresource is null or "" || type.Subresources.Any(s => s.Name == subresource),
             $"{type.GroupResource} has no subresource \"{subresource}\"");
         Require(ns is null || type.Namespaced, $"{type.GroupResource} is not namespaced");

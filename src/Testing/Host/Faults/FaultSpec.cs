@@ -38,6 +38,10 @@ internal sealed record FaultSpec(string Kind, string User)
     public string? AtName { get; init; }
 
     public bool? OnlyChanges { get; init; }
+
+    /// <summary>Accepts a resource that is not served yet, named as <c>PLURAL.GROUP</c>. The search sets it, because an operator may
+    /// install its own definitions.</summary>
+    public bool? AllowUnserved { get; init; }
 }
 
 /// <summary>The phases of a fault, in their order.</summary>

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
+using Mvccpb;
 
 namespace MiniKube.Testing.Host.Journal;
 
@@ -113,37 +114,54 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
 
             var hasVersion = entry.Verb is "patch" or "delete" && exchange.Body.AsSpan().IndexOf("resourceVersion"u8) >= 0;
             entry = entry with { Conditional = hasVersion || entry.Verb == "update" };
-            if (entry.Code < 300 && !context.DryRun) entry = await WithChangeAsync(entry, context, before);
+            if (entry.Code < 300 && !context.DryRun) return await RecordChangeAsync(entry, context, before);
         }
 
         return journal.Add(entry);
     }
 
-    /// <summary>Asks the store whether the object has changed since the request began.</summary>
-    private async Task<JournalEntry> WithChangeAsync(JournalEntry entry, RequestContext context, long before)
+    /// <summary>Asks the store how the object has changed since the request began.</summary>
+    private async Task<JournalEntry> RecordChangeAsync(JournalEntry entry, RequestContext context, long before)
     {
         var hasSucceeded = entry.Code != NoResponse;
-        if (context.Resource.Virtual is not null) return entry with { Changed = hasSucceeded && entry.Resource == "bindings" };
-        if (entry.Subresource == "token") return entry;
-        if (entry.Heartbeat) return entry with { Changed = hasSucceeded };
+        if (context.Resource.Virtual is not null || entry.Subresource == "token")
+            return journal.Add(entry with { Changed = hasSucceeded && entry.Resource == "bindings" });
+        if (entry.Heartbeat) return journal.Add(entry with { Changed = hasSucceeded });
         try
         {
             var key = storage.Keys.Key(context.Resource, context.Namespace, context.Name);
             var (stored, now) = await storage.Client.GetAsync(key, 0, CancellationToken.None);
-            var revision = stored?.ModRevision ?? now;
-            if (entry.Verb == "deletecollection")
+            if (stored is not null)
             {
-                await storage.Caches.TryReachAsync(now);
-                revision = storage.Caches.For(context.Resource).Snapshot().LastChange;
+                var isCreated = hasSucceeded && entry is { Verb: "create", Subresource: "" };
+                return journal.Add(entry with { Changed = isCreated }, await RevisionsAsync(key, stored, before));
             }
 
-            return revision > before && (hasSucceeded || stored is not null) ? entry with { Changed = true, Revision = revision } : entry;
+            // The object is gone, or the request was for a collection.
+            if (entry.Verb == "deletecollection" && await storage.Caches.TryReachAsync(now))
+                now = storage.Caches.For(context.Resource).Snapshot().LastChange;
+            return journal.Add(hasSucceeded && now > before ? entry with { Changed = true, Revision = now } : entry);
         }
         catch (Exception e) when (e is RpcException or StatusException or ObjectDisposedException)
         {
-            // The cluster is stopping, or the resource is no longer served.
-            return entry with { Changed = hasSucceeded };
+            // The cluster is stopping, the history was compacted, or the resource is no longer served.
+            return journal.Add(entry with { Changed = hasSucceeded });
         }
+    }
+
+    /// <summary>The revisions of a key after a given one, the oldest first. Another client may have written it since this request did.
+    /// </summary>
+    private async Task<List<long>> RevisionsAsync(string key, KeyValue newest, long after)
+    {
+        List<long> revisions = [];
+        for (var stored = newest; stored is not null && stored.ModRevision > after;)
+        {
+            revisions.Insert(0, stored.ModRevision);
+            if (stored.Version == 1 || stored.ModRevision == after + 1) break;
+            stored = (await storage.Client.GetAsync(key, revisions[0] - 1, CancellationToken.None)).Value;
+        }
+
+        return revisions;
     }
 
     private static JournalEntry EntryOf(Exchange e, string verb) => new(e.User.Name, Cut(e.Http.Request.Headers.UserAgent.ToString()), verb,

@@ -74,14 +74,14 @@ internal sealed class RequestJournal(TimeProvider time)
 
     public void CountInFlight(int change) => Interlocked.Add(ref _inFlight, change);
 
-    /// <summary>Gives the entry its number and time. A revision belongs to the first write that reports it; a later one has changed
-    /// nothing.</summary>
-    public JournalEntry Add(JournalEntry entry)
+    /// <summary>Gives the entry its number and time.</summary>
+    /// <param name="revisions">The revisions at which the object changed during the request, the oldest first. Each belongs to one write:
+    /// this one gets the oldest that no other has, and has changed nothing if there is none.</param>
+    public JournalEntry Add(JournalEntry entry, IReadOnlyList<long>? revisions = null)
     {
         lock (_gate)
         {
-            if (entry.Revision is { } revision && !_revisions.Add(revision) && entry.Verb is "update" or "patch")
-                entry = entry with { Changed = false, Revision = null };
+            if (revisions?.FirstOrDefault(_revisions.Add) is > 0 and var own) entry = entry with { Changed = true, Revision = own };
             var (queue, max) = entry.Heartbeat ? (_heartbeats, MaxHeartbeats) : (_writes, MaxWrites);
             if (queue.Count == max && queue.Dequeue().Revision is { } dropped) _revisions.Remove(dropped);
             queue.Enqueue(entry = entry with { Sequence = Interlocked.Increment(ref _sequence), Time = time.GetUtcNow() });

@@ -16,6 +16,10 @@ internal sealed partial class Run
     /// <summary>A fault is released after the usual number of writes of a whole run, and these.</summary>
     private const int SpareWritesWhileHeld = 20;
 
+    /// <summary>A restarted operator has this part of the patience to act. A fault lasts at most this part of the scenario's timeout.
+    /// </summary>
+    private const double ShareOfPatience = 0.2, ShareOfWaitTimeout = 0.25;
+
     private InjectedFault? _fault;
     private Task _handling = Task.CompletedTask;
 
@@ -76,9 +80,47 @@ internal sealed partial class Run
 
     /// <summary>Returns when everything has happened that can happen while the fault lasts. With a stale cache even a correct operator may
     /// write in a loop, so this also returns after a while without rest.</summary>
-    private async Task HoldAsync(CancellationToken cancellationToken) =>
-        await _observer.RestAsync(_experiment.HoldPeriod, _experiment.HoldPeriod * MaxHoldPeriods, watcher: null,
-            _experiment.UsualWrites + SpareWritesWhileHeld, cancellationToken);
+    private async Task HoldAsync(CancellationToken cancellationToken)
+    {
+        // The waits of the scenario do not slow down on a busy machine, and the fault must not make them time out.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        if (_cluster.Options.WaitTimeout > TimeSpan.Zero) limit.CancelAfter(_cluster.Options.WaitTimeout * ShareOfWaitTimeout);
+        try
+        {
+            await _observer.RestAsync(_experiment.HoldPeriod, _experiment.HoldPeriod * MaxHoldPeriods, watcher: null,
+                _experiment.UsualWrites + SpareWritesWhileHeld, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The fault has lasted long enough.
+        }
+    }
+
+    /// <summary>Whether the operator has had its chance to do harm. The state can be as expected before that: after a lost response, it
+    /// may make a duplicate when it tries again.</summary>
+    /// <param name="waited">For how long the cluster has been at rest since the scenario ended.</param>
+    private async Task<bool> HasReactedAsync(TimeSpan waited, CancellationToken cancellationToken)
+    {
+        if (_trial is null) return true;
+        if (waited < _experiment.HoldPeriod) return false;
+        if (_trial.Handling is Handling.Restart or Handling.RestartAtRest or Handling.Rewind)
+            return waited >= Options.Patience * ShareOfPatience;
+        if (_trial.Handling != Handling.None) return true;
+        var attempts = (await _observer.WritesAsync(_start, cancellationToken)).FindAll(_trial.Point.IsAttempt);
+
+        // A later point of the same kind looks like a retry, so this is as patient as for a restart.
+        var hit = attempts.Where(write => write.Changed).ElementAtOrDefault(_trial.Point.Ordinal - 1);
+        return attempts.Exists(IsRefusedByFault)
+            || (hit is not null && hit != attempts[^1] && waited >= Options.Patience * ShareOfPatience);
+    }
+
+    /// <summary>Whether the fault has refused a request that changed nothing when it was sent again.</summary>
+    private bool HasMissed(List<Write> writes) => _trial is { Handling: Handling.None, Point: var point }
+        && writes.Where(point.IsAttempt).SkipWhile(write => !IsRefusedByFault(write)).FirstOrDefault(write => write.Reason is null)
+            is { Changed: false };
+
+    private bool IsRefusedByFault(Write write) => (_trial?.Fault?.Kind, write.Reason) is ("unavailable", "ServiceUnavailable")
+        or ("conflict", "Conflict");
 
     /// <summary>Waits for rest. If the fault holds something back, waits for its release and then for rest again.</summary>
     private async Task<Rest> SettleAsync(TimeSpan quiet, TimeSpan timeout, CancellationToken cancellationToken)

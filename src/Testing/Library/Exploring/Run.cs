@@ -49,7 +49,7 @@ internal sealed partial class Run
     private async Task<Outcome> ExecuteAsync(CancellationToken cancellationToken)
     {
         _start = await _observer.SequenceAsync(cancellationToken);
-        if (_trial?.Fault is { } fault) _fault = await _cluster.InjectAsync(_user, fault, cancellationToken);
+        if (_trial?.Fault is { } fault) _fault = await _cluster.InjectAsync(_user, fault, allowUnserved: true, cancellationToken);
         _cluster.RestInSearch = (quiet, timeout, token) =>
             SettleAsync(_experiment.IsConfirming && quiet < Options.Patience ? Options.Patience : quiet, timeout, token);
         _supervisor.Start();
@@ -103,18 +103,23 @@ internal sealed partial class Run
     private async Task<(State?, Failure?)> FinishAsync(CancellationToken cancellationToken)
     {
         State? state = null;
-        var (sequence, unchanged, waited) = (-1L, TimeSpan.Zero, TimeSpan.Zero);
+        var (sequence, unchanged, waited, isExpected) = (-1L, TimeSpan.Zero, TimeSpan.Zero, false);
         while (unchanged < Options.Patience)
         {
             var rest = await SettleAsync(Options.QuietPeriod, Options.Timeout, cancellationToken);
             if (!rest.AtRest) return (null, NeverAtRest(rest));
             (unchanged, waited) = (unchanged + Options.QuietPeriod, waited + Options.QuietPeriod);
-            if (rest.Sequence == sequence) continue;
             var previous = state;
-            (sequence, state) = (rest.Sequence, await _observer.StateAsync(_experiment.RandomNames, cancellationToken));
-            if (IsExpected(state) && await CheckAsync(cancellationToken) is null) return (state, null);
+            if (state is null || rest.Sequence != sequence)
+            {
+                (sequence, state) = (rest.Sequence, await _observer.StateAsync(_experiment.RandomNames, cancellationToken));
+                isExpected = IsExpected(state) && await CheckAsync(cancellationToken) is null;
+            }
+
+            if (isExpected && await HasReactedAsync(waited, cancellationToken)) return (state, null);
             _idle();
-            if (previous is null || state.DifferencesFrom(previous, _experiment.Noise) is not [_, ..] changes) continue;
+            if (previous is null || previous == state || state.DifferencesFrom(previous, _experiment.Noise) is not [_, ..] changes)
+                continue;
             if (waited > Options.Timeout)
                 return (null, new(FindingKind.NeverAtRest, $"the state keeps changing:\n  {string.Join("\n  ", changes)}"));
             unchanged = TimeSpan.Zero;
@@ -155,9 +160,12 @@ internal sealed partial class Run
         if (await _observer.RestAsync(IdlePeriod, Options.Timeout, null, null, cancellationToken) is { AtRest: true }) _idle();
     }
 
-    private async Task<Outcome> OutcomeAsync(State? state, Failure? failure, CancellationToken cancellationToken) =>
-        new(_user, await HasFiredAsync(cancellationToken), state, failure, await _observer.WritesAsync(_start, cancellationToken),
-            await _observer.ReadsAsync(_user, cancellationToken), _supervisor.Output);
+    private async Task<Outcome> OutcomeAsync(State? state, Failure? failure, CancellationToken cancellationToken)
+    {
+        var writes = await _observer.WritesAsync(_start, cancellationToken);
+        var fired = await HasFiredAsync(cancellationToken) && !HasMissed(writes);
+        return new(_user, fired, state, failure, writes, await _observer.ReadsAsync(_user, cancellationToken), _supervisor.Output);
+    }
 
     private static Failure? NeverAtRest(Rest rest) => rest.AtRest ? null : new(FindingKind.NeverAtRest, rest.Message ?? "");
 }

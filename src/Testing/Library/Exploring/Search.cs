@@ -25,8 +25,7 @@ internal sealed class Search(Experiment experiment)
         var (reference, second) = await RecordAsync(cancellationToken);
         var trials = new TrialPlan(reference, second).Select(Options);
         List<(Trial Trial, Outcome Outcome)> runs = [.. trials.Zip(await RunAllAsync(_experiment, trials, cancellationToken))];
-        if (runs.Exists(run => FailureOf(run.Outcome) is not null))
-            foreach (var control in await RunAllAsync(_experiment, new Trial?[Controls], cancellationToken)) LearnNoise(Require(control));
+        var warnings = runs.Exists(run => FailureOf(run.Outcome) is not null) ? await RunControlsAsync(cancellationToken) : [];
 
         var (findings, unconfirmed) = (new List<Finding>(), new List<string>());
         var groups = runs.Where(run => FailureOf(run.Outcome) is not null).GroupBy(run => FailureOf(run.Outcome)!.Group).ToList();
@@ -45,6 +44,7 @@ internal sealed class Search(Experiment experiment)
             Faults = [.. trials.Select(trial => trial.Name)],
             NotFired = [.. runs.Where(run => !run.Outcome.Fired).Select(run => run.Trial.Name)],
             Unconfirmed = unconfirmed,
+            FailuresWithoutFaults = warnings,
             Noise = [.. _experiment.Noise.Select(field => field.ToString()).Order(StringComparer.Ordinal)],
         };
     }
@@ -72,6 +72,7 @@ internal sealed class Search(Experiment experiment)
             }
 
             LearnNoise(second);
+            RequireAlike(second);
             _experiment = _experiment with { HoldPeriod = HoldPeriod(second) };
             return (first, second);
         }
@@ -87,12 +88,13 @@ internal sealed class Search(Experiment experiment)
         return TimeSpan.FromTicks(Math.Clamp((longest * 1.5).Ticks, Options.QuietPeriod.Ticks, Options.Patience.Ticks));
     }
 
+    private void LearnNoise(Outcome run) =>
+        _experiment = _experiment with { Noise = _experiment.Noise.Union(run.State!.FieldsThatDiffer(_experiment.Expected!)).ToHashSet() };
+
     /// <exception cref="TestClusterException">The run has other objects than the first.</exception>
-    private void LearnNoise(Outcome run)
+    private void RequireAlike(Outcome run)
     {
-        var expected = _experiment.Expected!;
-        _experiment = _experiment with { Noise = _experiment.Noise.Union(run.State!.FieldsThatDiffer(expected)).ToHashSet() };
-        if (run.State.DifferencesFrom(expected, _experiment.Noise) is [_, ..] differences)
+        if (run.State!.DifferencesFrom(_experiment.Expected!, _experiment.Noise) is [_, ..] differences)
             throw run.Error("Two runs without faults end differently. The operator has a race, or the scenario must wait for it between "
                 + $"its steps. If this is intended, add the objects to ExploreOptions.Ignore.\n  {string.Join("\n  ", differences)}");
     }
@@ -105,23 +107,34 @@ internal sealed class Search(Experiment experiment)
         ? new(FindingKind.DifferentState, string.Join('\n', differences))
         : run.Failure;
 
-    /// <summary>A final state has been confirmed by the patience of its own run. Other failures can be due to the load of the search, so
-    /// they must happen again now that it is over.</summary>
-    /// <returns>For each group, the run that confirms it, or null.</returns>
+    /// <summary>Repeats runs of each group with more patience, now that the load of the search is over. The fault must fire again, and
+    /// the run must fail in the same kind of way.</summary>
+    /// <returns>For each group, the run that was repeated with that result, or null.</returns>
     private async Task<(Trial Trial, Outcome Outcome)?[]> ConfirmAsync(List<List<(Trial Trial, Outcome Outcome)>> groups,
         CancellationToken cancellationToken)
     {
-        var confirmed = groups.Select(g => g[0].Outcome is { State: not null, Fired: true } ? g[0] : ((Trial, Outcome)?)null).ToArray();
-        var patient = _experiment with { IsConfirming = true, Options = Options with { Timeout = Options.Timeout * 2 } };
+        var confirmed = new (Trial Trial, Outcome Outcome)?[groups.Count];
+        var options = Options with { Timeout = Options.Timeout * 2, Patience = Options.Patience * 2 };
+        var patient = _experiment with { IsConfirming = true, Options = options };
         for (var attempt = 0; attempt < MaxConfirmations; attempt++)
         {
-            var open = Enumerable.Range(0, groups.Count).Where(i => confirmed[i] is null && attempt < groups[i].Count).ToList();
-            var trials = open.ConvertAll(i => groups[i][attempt].Trial);
-            foreach (var (i, trial, outcome) in open.Zip(trials, await RunAllAsync(patient, trials, cancellationToken)))
-                if (FailureOf(outcome) is not null) confirmed[i] = (trial, outcome);
+            var open = Enumerable.Range(0, groups.Count).Where(i => confirmed[i] is null && attempt <= groups[i].Count).ToList();
+            var runs = open.ConvertAll(i => groups[i][attempt % groups[i].Count]);
+            var outcomes = await RunAllAsync(patient, runs.ConvertAll(run => run.Trial), cancellationToken);
+            foreach (var (i, run, again) in open.Zip(runs, outcomes))
+                if (again.Fired && FailureOf(again)?.Kind == FailureOf(run.Outcome)!.Kind) confirmed[i] = run;
         }
 
         return confirmed;
+    }
+
+    /// <summary>Learns more noise from further runs without faults.</summary>
+    /// <returns>How they have gone wrong.</returns>
+    private async Task<List<string>> RunControlsAsync(CancellationToken cancellationToken)
+    {
+        var controls = await RunAllAsync(_experiment, new Trial?[Controls], cancellationToken);
+        foreach (var control in controls.Where(control => control.State is not null)) LearnNoise(control);
+        return [.. controls.Select(FailureOf).OfType<Failure>().Select(failure => failure.Problem).Distinct()];
     }
 
     /// <summary>Runs that only wait make room for others, up to <see cref="ExploreOptions.Parallelism"/>.</summary>

@@ -9,17 +9,23 @@ internal sealed record Point(string User, bool IsStep, string Verb, string Resou
     /// <summary>Which of the matching writes it is, counted from 1.</summary>
     public int Ordinal { get; init; } = 1;
 
-    public bool Matches(Write write) => write.Changed
-        && (write.User, write.Verb, write.Resource, write.Subresource) == (User, Verb, Resource, Subresource)
+    public bool Matches(Write write) => write.Changed && IsAttempt(write);
+
+    /// <summary>Whether the request is like this write, whatever its result.</summary>
+    public bool IsAttempt(Write write) =>
+        (write.User, write.Verb, write.Resource, write.Subresource) == (User, Verb, Resource, Subresource)
         && (Namespace is null || Namespace == write.Namespace)
-        && (Name is null || (Name.EndsWith('*') ? write.Name.StartsWith(Name[..^1], StringComparison.Ordinal) : write.Name == Name));
+        && (Name is null || write.Name.Length == 0
+            || (Name.EndsWith('*') ? write.Name.StartsWith(Name[..^1], StringComparison.Ordinal) : write.Name == Name));
 
     /// <summary>Makes a fault start at this write.</summary>
     public Fault Starts(Fault fault) => fault.AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", Name, Namespace, IsStep ? User : null)
         .CountingOnlyChanges();
 
     /// <summary>Makes a fault hit this write and no other.</summary>
-    public Fault IsHitBy(Fault fault) => Starts(fault.On($"{Resource}/{Subresource}", Name, Namespace).ForVerbs(Verb));
+    /// <param name="after">An earlier point, after which this write is the next one that matches. Null to count the matching writes.</param>
+    public Fault IsHitBy(Fault fault, Point? after = null) =>
+        (after ?? this).Starts(fault.On($"{Resource}/{Subresource}", Name, Namespace).ForVerbs(Verb));
 
     public override string ToString() => $"{(IsStep ? "the scenario's " : "")}{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')} "
         + $"{Namespace ?? "*"}/{Name ?? "*"}".Trim('/') + (Ordinal > 1 ? FormattableString.Invariant($" #{Ordinal}") : "");
@@ -28,7 +34,7 @@ internal sealed record Point(string User, bool IsStep, string Verb, string Resou
 /// <summary>What a run has to do about its fault.</summary>
 internal enum Handling
 {
-    /// <summary>Nothing: the fault hits one request.</summary>
+    /// <summary>The fault hits one request. The operator gets time to try again.</summary>
     None,
 
     /// <summary>Restart the operator as soon as it is cut off.</summary>

@@ -26,7 +26,7 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     {
         var points = _changes.Where(write => write.User == reference.User || write.IsOfUser)
             .Select(w => (Write: w, Point: PointOf(w))).ToList();
-        foreach (var trial in points.SelectMany(p => OfRequests(p.Write, p.Point))) yield return trial;
+        foreach (var trial in points.SelectMany((p, i) => OfRequests(p.Write, p.Point, i > 0 ? points[i - 1] : null))) yield return trial;
         var watched = reference.Reads.Where(reads => reads.Watches > 0 && !Heartbeats.Contains(reads.Resource));
         foreach (var reads in watched.OrderBy(reads => reads.Resource, StringComparer.Ordinal))
         {
@@ -38,7 +38,7 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
         }
     }
 
-    private static IEnumerable<Trial> OfRequests(Write write, Point point)
+    private IEnumerable<Trial> OfRequests(Write write, Point point, (Write Write, Point Point)? previous)
     {
         if (point.IsStep)
         {
@@ -48,8 +48,14 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
 
         yield return new($"crash after {point}", point, Handling.Restart, point.IsHitBy(Fault.CrashAfterWrite()));
         yield return new($"lost response to {point}", point, Handling.None, point.IsHitBy(Fault.LoseResponse()));
-        yield return new($"error at {point}", point, Handling.None, point.IsHitBy(Fault.Unavailable()));
-        if (write.Conditional) yield return new($"conflict at {point}", point, Handling.None, point.IsHitBy(Fault.Conflict(touch: true)));
+
+        // A request is refused before it is known to change anything. If the operator also sends this one without need, the fault waits
+        // for the previous point, so that it does not hit one of those.
+        var isRepeated = reference.Writes.Concat(second.Writes).Any(w => w is { Changed: false, Reason: null } && point.IsAttempt(w));
+        var after = isRepeated && previous is { } earlier && !point.IsAttempt(earlier.Write) ? earlier.Point : null;
+        yield return new($"error at {point}", point, Handling.None, point.IsHitBy(Fault.Unavailable(), after));
+        if (write.Conditional)
+            yield return new($"conflict at {point}", point, Handling.None, point.IsHitBy(Fault.Conflict(touch: true), after));
     }
 
     /// <summary>If the resource does not change before the next point, a fault from there has the same effect.</summary>

@@ -44,6 +44,27 @@ public sealed class ExploreTests(BareCluster shared) : IClassFixture<BareCluster
     }
 
     [Fact]
+    public async Task A_duplicate_from_a_late_retry_is_found_in_a_resource_that_the_scenario_defines()
+    {
+        var retrying = Operator(async (client, stop) =>
+        {
+            var database = new Database { Metadata = new() { GenerateName = "a-" } };
+            while (!(await Task.WhenAny(client.CustomObjects.CreateNamespacedCustomObjectAsync(database, "example.com", "v1", "default",
+                "databases", cancellationToken: stop))).IsCompletedSuccessfully)
+                await Task.Delay(TimeSpan.FromSeconds(1), stop);
+        });
+
+        var result = await shared.Cluster.ExploreAsync(retrying, async (cluster, stop) =>
+        {
+            await cluster.ApplyAsync("config/crd.yaml", cancellationToken: stop);
+            await cluster.ApplyAsync("config/directory.yaml", cancellationToken: stop);
+            await cluster.WaitForListAsync("databases", databases => databases.Count > 0, cancellationToken: stop);
+        }, Options with { Only = "lost response *", Patience = TimeSpan.FromSeconds(3) });
+
+        Assert.Equal("databases.example.com default/a-*: found 2, expected 1", Assert.Single(result.Findings).Problem);
+    }
+
+    [Fact]
     public async Task The_check_sees_what_is_ignored()
     {
         var options = Options with

@@ -82,5 +82,15 @@ public sealed class JournalTests(BareCluster shared) : IClassFixture<BareCluster
         Assert.Equal(2, journal.Writes()[0].Sequence);
     }
 
+    [Fact]
+    public void Each_revision_belongs_to_one_write_even_if_a_later_write_is_recorded_first()
+    {
+        var (journal, write) = (new RequestJournal(TimeProvider.System), new JournalEntry("u", "", "update", "pods", "", "default", "a"));
+
+        Assert.Equal(11, journal.Add(write, [11]).Revision);
+        Assert.Equal(10, journal.Add(write, [10, 11]).Revision);
+        Assert.False(journal.Add(write, [10, 11]).Changed);
+    }
+
     private Task<JsonNode> GetAsync(string route) => _cluster.Api.SendAsync(HttpMethod.Get, $"/testing/{route}", null, default);
 }
