@@ -10,8 +10,7 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Tes
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100), MaxBackoff = TimeSpan.FromSeconds(2);
 
     private readonly Queue<string> _output = new();
-    private CancellationTokenSource? _stop;
-    private Task _running = Task.CompletedTask;
+    private Started? _started;
     private int _starts, _exits;
 
     /// <summary>How often the operator has ended by itself.</summary>
@@ -28,26 +27,23 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Tes
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
     {
-        var stop = (_stop = new CancellationTokenSource()).Token;
-        _running = Task.Run(() => KeepRunningAsync(stop), CancellationToken.None);
+        var stop = new CancellationTokenSource();
+        var token = stop.Token;
+        _started = new(stop, Task.Run(() => KeepRunningAsync(token), CancellationToken.None));
     }
 
     /// <exception cref="TestClusterException">The operator ignores its token.</exception>
     public async Task StopAsync()
     {
-        using var stop = Interlocked.Exchange(ref _stop, null);
-        if (stop is null) return;
-        var stopping = Task.WhenAll(stop.CancelAsync(), _running);
-        await stopping.WaitAsync(experiment.Options.Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Interlocked.Exchange(ref _started, null) is not { } started) return;
+        using var stop = started.Stop;
+        var stopping = Task.WhenAll(stop.CancelAsync(), started.Running);
+        await stopping.WaitAsync(experiment.Options.Timeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!stopping.IsCompleted)
             throw new TestClusterException("The operator goes on after its token was cancelled, so the search cannot crash or stop it.");
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync();
-        _stop?.Dispose();
-    }
+    public async ValueTask DisposeAsync() => await StopAsync();
 
     private async Task KeepRunningAsync(CancellationToken stop)
     {
@@ -98,4 +94,6 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Tes
             _output.Enqueue(line.Length > MaxLineLength ? line[..MaxLineLength] : line);
         }
     }
+
+    private sealed record Started(CancellationTokenSource Stop, Task Running);
 }
