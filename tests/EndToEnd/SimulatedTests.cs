@@ -30,6 +30,7 @@ public sealed class SimulatedTests : IAsyncLifetime
         var revision = await MustAsync("kubectl create configmap note --from-literal=a=first -o jsonpath={.metadata.resourceVersion}");
         await MustAsync("""kubectl patch configmap note -p '{"data":{"a":"second"}}'""");
         Assert.Equal("first", await MustAsync($"mk get configmap note --at {revision} -o jsonpath={{.data.a}}"));
+        await MustAsync("mk get namespace default --at 0s");
         (await RunAsync("mk ssh node-1")).MustFail().MustSay("does not work on the simulated cluster");
         (await RunAsync("mk exec deployment/web -- true")).MustFail().MustSay("is a simulated node");
         await KillNodeInConsoleAsync();

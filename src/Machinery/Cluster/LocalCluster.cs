@@ -55,8 +55,8 @@ public sealed class LocalCluster
     /// <summary>Opens the cluster that was started from a state folder.</summary>
     /// <exception cref="ClusterException">There is none.</exception>
     public static LocalCluster Open(ClusterPaths paths, TimeProvider time) =>
-        new(ClusterSpec.Load(paths) ?? throw new ClusterException($"no cluster found in {paths.Root}; start one with `mk up`"), paths,
-            time);
+        new(ClusterSpec.Load(paths) ?? throw new ClusterException(
+            $"no cluster found in {paths.Root}; start one with `mk up`, or without root with `mk up --simulated`"), paths, time);
 
     /// <param name="name">On a machine of <c>mk init</c>, the machine's name can be left out: <c>store</c>.</param>
     /// <exception cref="ClusterException">There is no process of that name.</exception>

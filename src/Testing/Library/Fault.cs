@@ -126,6 +126,8 @@ public sealed class Fault : IEquatable<Fault>
         return number.ToString(CultureInfo.InvariantCulture);
     }
 
-    private Fault With(string flag, string? value) =>
-        new(Kind, string.IsNullOrEmpty(value) ? _flags.Remove(flag) : _flags.SetItem(flag, value));
+    /// <summary>An empty selector is refused, because it would widen the fault to everything.</summary>
+    private Fault With(string flag, string? value) => value is ""
+        ? throw new ArgumentException($"The fault's {flag} must not be empty.")
+        : new(Kind, value is null ? _flags.Remove(flag) : _flags.SetItem(flag, value));
 }

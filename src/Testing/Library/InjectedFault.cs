@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using MiniKube.Testing.Waiting;
 
 namespace MiniKube.Testing;
 
@@ -51,7 +52,7 @@ public sealed class InjectedFault : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(times);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(timeout ?? _cluster.Options.WaitTimeout);
+        deadline.CancelAfter((timeout ?? _cluster.Options.WaitTimeout).OrInfinite());
         FaultStatus status;
         try
         {

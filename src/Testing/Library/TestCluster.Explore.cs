@@ -1,4 +1,5 @@
 using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Waiting;
 
 namespace MiniKube.Testing;
 
@@ -18,8 +19,9 @@ public sealed partial class TestCluster
     public async Task WaitForRestAsync(TimeSpan? quietPeriod = null, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
-        var (quiet, limit) = (quietPeriod ?? TimeSpan.FromSeconds(1), timeout ?? Options.WaitTimeout);
+        var (quiet, limit) = (quietPeriod ?? TimeSpan.FromSeconds(1), (timeout ?? Options.WaitTimeout).OrInfinite());
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(quiet, TimeSpan.Zero, nameof(quietPeriod));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(quiet, TimeSpan.FromHours(1), nameof(quietPeriod));
         if (limit != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(timeout));
         var waiting = RestInSearch?.Invoke(quiet, limit, cancellationToken)
             ?? new Observer(Api, []).RestAsync(quiet, limit, watcher: null, maxWrites: null, cancellationToken);

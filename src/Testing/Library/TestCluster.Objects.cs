@@ -83,6 +83,7 @@ public sealed partial class TestCluster
 
     private static JsonNode ParsePatch(string patch)
     {
+        ArgumentNullException.ThrowIfNull(patch);
         try
         {
             return Json.Parse(patch);

@@ -49,6 +49,7 @@ public sealed class InstallationTests : IDisposable
     [Theory]
     [InlineData("see `mk logs store-1`, or run `mk up`", "see `./mk logs store-1`, or run `sudo ./mk up`")]
     [InlineData("restart it first: mk stop a && mk start a", "restart it first: sudo ./mk stop a && sudo ./mk start a")]
+    [InlineData("`mk up`, or `mk up --simulated`", "`sudo ./mk up`, or `./mk up --simulated`")]
     [InlineData("mk store backups; mk status", "./mk store backups; ./mk status")]
     [InlineData("`mk drill list`, `mk drill run all`", "`./mk drill list`, `sudo ./mk drill run all`")]
     [InlineData("started by an older mk; see /var/lib/mk or \"mk up\"", "started by an older mk; see /var/lib/mk or \"mk up\"")]

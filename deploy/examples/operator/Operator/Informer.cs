@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Text.Json;
 using k8s;
 using k8s.Models;
@@ -30,7 +31,7 @@ public sealed class Informer<T>(IKubernetes client, string group, string plural,
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
             {
-                await Console.Error.WriteLineAsync($"watching {plural}: {e.Message}");
+                Trace.WriteLine($"watching {plural}: {e.Message}");
             }
 
             await Task.Delay(100, cancellationToken);

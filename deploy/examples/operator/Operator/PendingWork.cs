@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Threading.Channels;
 
 namespace Databases;
@@ -21,7 +22,7 @@ public sealed class PendingWork
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
             {
-                await Console.Error.WriteLineAsync($"reconciling {name}: {e.Message}");
+                Trace.WriteLine($"reconciling {name}: {e.Message}");
                 var failures = _failures[name] = _failures.GetValueOrDefault(name) + 1;
                 _ = AddLaterAsync(name, TimeSpan.FromMilliseconds(25 << Math.Min(failures, 6)), cancellationToken);
             }

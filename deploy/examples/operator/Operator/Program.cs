@@ -1,4 +1,7 @@
+using System.Diagnostics;
 using Databases;
+
+Trace.Listeners.Add(new ConsoleTraceListener(useErrorStream: true));
 
 // Without KUBECONFIG, this uses ~/.kube/config, or the service account of its pod.
 var kubeconfig = Environment.GetEnvironmentVariable("KUBECONFIG");

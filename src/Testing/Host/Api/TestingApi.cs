@@ -68,6 +68,7 @@ internal sealed class TestingApi(ServerParts server)
         if (!decision.IsAllowed) throw Refusals.Forbidden(attributes, decision.Reason);
         if (!_routes.TryGetValue((http.Request.Method, segments[0]), out var handler))
             throw _routes.Keys.Any(key => key.Route == segments[0]) ? ApiErrors.MethodNotAllowed() : ApiErrors.PathNotFound();
+        if (http.Request.Query.ContainsKey("dryRun")) throw ApiErrors.BadRequest($"dryRun is not supported below {Prefix}");
         await TestingJson.WriteAsync(http, await handler(exchange, segments.ElementAtOrDefault(1) ?? ""));
     }
 }

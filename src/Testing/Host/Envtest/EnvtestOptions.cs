@@ -34,7 +34,7 @@ internal sealed record EnvtestOptions
             variable => environment(variable) is { Length: > 0 } value ? value : null);
         return bound.Options switch
         {
-            null => bound,
+            null => bound with { Text = bound.Text.Replace("\"--nodes\" flag", "--nodes (MK_ENVTEST_NODES)", StringComparison.Ordinal) },
             { Nodes: < 0 } => new(null, 1, "Error: --nodes (MK_ENVTEST_NODES) must not be negative"),
             var options => bound with { Options = options with { Server = ClusterFlags.WithPatience(AsOriginal(options.Server)) } },
         };

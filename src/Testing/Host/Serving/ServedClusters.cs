@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Node.Simulator;
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Clusters;
 using MiniKube.Testing.Host.Tuning;
@@ -14,7 +15,9 @@ internal sealed record ServedCluster(string Id, HostedCluster Cluster, ClusterLo
 /// <summary>The clusters of a host. Each has a folder of its own, which is deleted with it.</summary>
 internal sealed class ServedClusters : IAsyncDisposable
 {
-    private const int MaxPortAttempts = 5;
+    private const int MaxPortAttempts = 5, LogLinesInErrors = 20;
+
+    private static readonly TimeSpan StartLimitForNode = TimeSpan.FromMilliseconds(200);
 
     private static readonly int MaxStarts = Environment.ProcessorCount + 1;
 
@@ -28,6 +31,9 @@ internal sealed class ServedClusters : IAsyncDisposable
     private int _lastId;
 
     public ServedClusters(string folder) => (_folder, _spare) = (folder, new(served => StopAsync(served.Id)));
+
+    /// <summary>A flag can keep a cluster from ever being ready. The limit is far above a start on an overloaded machine.</summary>
+    public TimeSpan StartLimit { get; init; } = TimeSpan.FromMinutes(3);
 
     public ServedCluster? Find(string id) => _running.GetValueOrDefault(id);
 
@@ -94,15 +100,21 @@ internal sealed class ServedClusters : IAsyncDisposable
     {
         var id = Interlocked.Increment(ref _lastId).ToString(CultureInfo.InvariantCulture);
         var (paths, log) = (new ClusterPaths(Path.Combine(_folder, id)), new ClusterLog());
+        var limit = StartLimit + (StartLimitForNode * Math.Clamp(settings.Nodes, 0, SimulatorOptions.MaxNodes));
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(limit);
         try
         {
-            var cluster = await HostedCluster.StartAsync(settings, paths, ClusterPorts.Free(), log, cancellationToken);
+            var cluster = await HostedCluster.StartAsync(settings, paths, ClusterPorts.Free(), log, deadline.Token);
             return _running[id] = new ServedCluster(id, cluster, log);
         }
-        catch
+        catch (Exception e)
         {
             HostFolder.Delete(paths.Root);
-            throw;
+            if (!deadline.IsCancellationRequested || cancellationToken.IsCancellationRequested) throw;
+            throw new TimeoutException(string.Create(CultureInfo.InvariantCulture,
+                $"The cluster is not ready after {limit.TotalSeconds:0} s. The end of its log:\n")
+                + string.Join('\n', log.Lines().TakeLast(LogLinesInErrors)), e);
         }
     }
 }

@@ -57,8 +57,10 @@ internal static class UpCommand
         await using var cluster = await HostedCluster.StartAsync(SettingsOf(nodes, simulation), paths, ports, logs, cancellationToken);
         for (var n = most; n > nodes; n--) await DeleteNodeAsync(cluster.Admin, $"node-{n}", cancellationToken);
         SaveNodeCount(paths, nodes);
+        var clock = new ClockLease(cluster.Admin, TimeProvider.System);
+        await clock.RenewAsync(cancellationToken);
         SimulatedFolder.MarkReady(paths);
-        await cluster.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAny(cluster.Ended, clock.RunAsync(cancellationToken));
         await cluster.StopAsync();
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 
 namespace MiniKube.Testing.Connecting;
@@ -10,7 +11,12 @@ internal static class ClusterRequest
         ArgumentOutOfRangeException.ThrowIfNegative(options.Nodes);
         if (options.WaitTimeout != Timeout.InfiniteTimeSpan)
             ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
-        if (options.ControllerManagerFlags.Any(flag => flag?.Split('=')[0] == "--controllers"))
+        RequireTexts(options.Controllers);
+        RequireTexts(options.DisabledControllers);
+        RequireTexts(options.ApiServerFlags);
+        RequireTexts(options.SchedulerFlags);
+        RequireTexts(options.ControllerManagerFlags);
+        if (options.ControllerManagerFlags.Any(flag => flag.Split('=')[0] == "--controllers"))
             throw new ArgumentException("Use Controllers and DisabledControllers instead of the flag --controllers.", nameof(options));
         return new JsonObject
         {
@@ -30,5 +36,11 @@ internal static class ClusterRequest
     private static List<string> Controllers(TestClusterOptions options) =>
         [.. options.Controllers.Except(options.DisabledControllers), .. options.DisabledControllers.Select(name => $"-{name}")];
 
-    private static JsonArray Texts(IEnumerable<string?> texts) => [.. texts.Select(text => JsonValue.Create(text ?? ""))];
+    private static void RequireTexts(IReadOnlyList<string>? texts, [CallerArgumentExpression(nameof(texts))] string name = "")
+    {
+        if (texts?.Any(string.IsNullOrWhiteSpace) != false)
+            throw new ArgumentException("The list must not be null, or have an empty item.", name);
+    }
+
+    private static JsonArray Texts(IEnumerable<string> texts) => [.. texts.Select(text => JsonValue.Create(text))];
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using MiniKube.Testing.Waiting;
 
 namespace MiniKube.Testing.Exploring;
 
@@ -84,7 +85,7 @@ internal sealed partial class Run
     {
         // The waits of the scenario do not slow down on a busy machine, and the fault must not make them time out.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (_cluster.Options.WaitTimeout > TimeSpan.Zero) limit.CancelAfter(_cluster.Options.WaitTimeout * ShareOfWaitTimeout);
+        if (_cluster.Options.WaitTimeout.OrInfinite() > TimeSpan.Zero) limit.CancelAfter(_cluster.Options.WaitTimeout * ShareOfWaitTimeout);
         try
         {
             await _observer.RestAsync(_experiment.HoldPeriod, _experiment.HoldPeriod * MaxHoldPeriods, watcher: null,

@@ -40,7 +40,6 @@ internal sealed partial class Run
         var user = await (options.User is null
             ? cluster.CreateUserAsync("operator", ["system:masters"], cancellationToken)
             : cluster.CopyUserAsync(options.User, cancellationToken));
-        if (options.Setup is not null) await options.Setup(cluster, cancellationToken);
         var observer = new Observer(cluster.Api, options.Ignore);
         await using var supervisor = new Supervisor(experiment, cluster, user, observer);
         return await new Run(experiment, cluster, observer, supervisor, user.Name, trial, idle).ExecuteAsync(cancellationToken);
@@ -48,6 +47,8 @@ internal sealed partial class Run
 
     private async Task<Outcome> ExecuteAsync(CancellationToken cancellationToken)
     {
+        if (Options.Setup is not null && await CallAsync(Options.Setup, FindingKind.ScenarioFailed, cancellationToken) is { } failed)
+            throw new TestClusterException($"ExploreOptions.Setup fails: {failed.Problem}");
         _start = await _observer.SequenceAsync(cancellationToken);
         if (_trial?.Fault is { } fault) _fault = await _cluster.InjectAsync(_user, fault, allowUnserved: true, cancellationToken);
         _cluster.RestInSearch = (quiet, timeout, token) =>
@@ -90,7 +91,10 @@ internal sealed partial class Run
             await Task.Delay(PollInterval, cancellationToken);
         }
 
-        throw (await OutcomeAsync(null, null, cancellationToken)).Error(_supervisor.Exits >= MaxExitsAtStart
+        var outcome = await OutcomeAsync(null, null, cancellationToken);
+        throw outcome.Error(outcome.Writes.FirstOrDefault(w => w.User == _user && w.Reason == "Forbidden") is { } refused
+            ? $"The operator does not start, and {_user} lacks a permission: {refused}."
+            : _supervisor.Exits >= MaxExitsAtStart
             ? "The operator keeps ending before it watches anything. It must run until it is cancelled or killed."
             : "The operator neither lists nor watches anything. Does it use the kubeconfig that it is given?");
     }

@@ -28,7 +28,8 @@ internal sealed class Search(Experiment experiment)
         var warnings = runs.Exists(run => FailureOf(run.Outcome) is not null) ? await RunControlsAsync(cancellationToken) : [];
 
         var (findings, unconfirmed) = (new List<Finding>(), new List<string>());
-        var groups = runs.Where(run => FailureOf(run.Outcome) is not null).GroupBy(run => FailureOf(run.Outcome)!.Group).ToList();
+        var groups = runs.Where(run => FailureOf(run.Outcome) is not null).OrderBy(run => run.Trial.Handling)
+            .GroupBy(run => FailureOf(run.Outcome)!.Group).ToList();
         var confirmed = await ConfirmAsync([.. groups.Select(group => group.ToList())], cancellationToken);
         foreach (var (group, first) in groups.Zip(confirmed))
         {

@@ -19,32 +19,35 @@ internal sealed record Point(string User, bool IsStep, string Verb, string Resou
             || (Name.EndsWith('*') ? write.Name.StartsWith(Name[..^1], StringComparison.Ordinal) : write.Name == Name));
 
     /// <summary>Makes a fault start at this write.</summary>
-    public Fault Starts(Fault fault) => fault.AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", Name, Namespace, IsStep ? User : null)
-        .CountingOnlyChanges();
+    public Fault Starts(Fault fault) => fault
+        .AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", OrAny(Name), OrAny(Namespace), IsStep ? User : null).CountingOnlyChanges();
 
     /// <summary>Makes a fault hit this write and no other.</summary>
     /// <param name="after">An earlier point, after which this write is the next one that matches. Null to count the matching writes.</param>
     public Fault IsHitBy(Fault fault, Point? after = null) =>
-        (after ?? this).Starts(fault.On($"{Resource}/{Subresource}", Name, Namespace).ForVerbs(Verb));
+        (after ?? this).Starts(fault.On($"{Resource}/{Subresource}", OrAny(Name), OrAny(Namespace)).ForVerbs(Verb));
 
     public override string ToString() => $"{(IsStep ? "the scenario's " : "")}{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')} "
         + $"{Namespace ?? "*"}/{Name ?? "*"}".Trim('/') + (Ordinal > 1 ? FormattableString.Invariant($" #{Ordinal}") : "");
+
+    private static string? OrAny(string? selector) => selector is "" ? null : selector;
 }
 
-/// <summary>What a run has to do about its fault.</summary>
+/// <summary>What a run has to do about its fault. Faults that are easier to understand come first, and give a finding its title.
+/// </summary>
 internal enum Handling
 {
-    /// <summary>The fault hits one request. The operator gets time to try again.</summary>
-    None,
+    /// <summary>Stop the operator when it is cut off, and start it when the cluster is at rest.</summary>
+    RestartAtRest,
 
     /// <summary>Restart the operator as soon as it is cut off.</summary>
     Restart,
 
-    /// <summary>Stop the operator when it is cut off, and start it when the cluster is at rest.</summary>
-    RestartAtRest,
-
     /// <summary>Release the fault when the cluster is at rest.</summary>
     Release,
+
+    /// <summary>The fault hits one request. The operator gets time to try again.</summary>
+    None,
 
     /// <summary>Release it, and wait until the operator watches again.</summary>
     ReleaseAndRelist,

@@ -31,7 +31,7 @@ internal static class ManifestFiles
         return folders.Select(folder => Path.GetFullPath(path, folder)).FirstOrDefault(Path.Exists) ?? throw new FileNotFoundException(
             Path.IsPathRooted(path)
                 ? $"The path \"{path}\" does not exist."
-                : $"The path \"{path}\" does not exist in {folders[0]}, nor in {AppContext.BaseDirectory} or a folder above it.", path);
+                : $"The path \"{path}\" does not exist in the current folder, nor in {AppContext.BaseDirectory} or a folder above it.", path);
     }
 
     private static List<string> Expand(string path)
@@ -44,6 +44,6 @@ internal static class ManifestFiles
             + (below.Length > 0 ? $", and subfolders are not read; name one of them: {below}." : "."), path);
     }
 
-    private static bool IsManifest(string file) => Path.GetExtension(file) is ".yaml" or ".yml" or ".json"
+    private static bool IsManifest(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yaml" or ".yml" or ".json"
         && Path.GetFileNameWithoutExtension(file) is not ("kustomization" or "kustomizeconfig");
 }

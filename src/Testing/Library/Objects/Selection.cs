@@ -63,15 +63,19 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
         + (string.IsNullOrEmpty(Labels) ? "" : $" with labels {Labels}") + (Namespace is null ? "" : $" in namespace {Namespace}");
 
     /// <summary>A segment of a path. <c>.</c> and <c>..</c> would lead elsewhere.</summary>
-    public static string Escape(string name) => name is "" or "." or ".."
+    public static string Escape(string name) => name is "" or "." or ".." || name.Contains('/', StringComparison.Ordinal)
         ? throw new ArgumentException($"\"{name}\" is not a valid name.", nameof(name))
         : Uri.EscapeDataString(name);
+
+    private static bool IsOfNamespace(char c) => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-';
 
     private static string EscapeField(string value) => string.Concat(value.Select(c => c is '\\' or ',' or '=' ? $"\\{c}" : $"{c}"));
 
     private static async Task<Selection> FindAsync(ApiConnection api, string query, string? namespaceName,
         CancellationToken cancellationToken)
     {
+        if (namespaceName != TestCluster.AllNamespaces && namespaceName?.All(IsOfNamespace) == false)
+            throw new ArgumentException($"\"{namespaceName}\" is not a valid name of a namespace.", nameof(namespaceName));
         var type = await api.SendAsync(HttpMethod.Get, $"/testing/resources?{query}", null, cancellationToken).ConfigureAwait(false);
         var isInNamespace = (bool)type["namespaced"]! && namespaceName != TestCluster.AllNamespaces;
         return new Selection(type, !isInNamespace ? null : string.IsNullOrEmpty(namespaceName) ? "default" : namespaceName);

@@ -29,7 +29,7 @@ internal sealed class Wait(Selection selection, string goal, Func<IReadOnlyList<
     public async Task<bool> RunAsync(ApiConnection api, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(timeout);
+        deadline.CancelAfter(timeout.OrInfinite());
         while (true)
         {
             var isLast = deadline.IsCancellationRequested;

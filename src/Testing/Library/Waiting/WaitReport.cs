@@ -10,6 +10,7 @@ namespace MiniKube.Testing.Waiting;
 internal sealed class WaitReport(ApiConnection api, Wait wait)
 {
     private const int MaxObjects = 3, MaxLines = 10;
+    private const string LibraryUser = "mk-testing";
 
     private readonly StringBuilder _text = new();
 
@@ -22,9 +23,10 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
         if (wait.Error is { } error) Add("The predicate threw", $"{error.GetType().Name}: {error.Message}".Split('\n'));
         try
         {
-            await AddObjectsAsync(cancellationToken).ConfigureAwait(false);
+            await AddRefusalsAsync(cancellationToken).ConfigureAwait(false);
             await AddEventsAsync(cancellationToken).ConfigureAwait(false);
             await AddWritesAsync(cancellationToken).ConfigureAwait(false);
+            await AddObjectsAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (TestClusterException e)
         {
@@ -47,13 +49,13 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
             + $"{subject.Text("kind").ToLowerInvariant()}/{subject.Text("name")}, from {author}: {happening.Text("message")}";
     }
 
-    private static string RequestLine(JsonNode request)
+    private static string RequestLine(JsonNode request, bool explains)
     {
         var time = request["time"]!.GetValue<DateTimeOffset>().UtcDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
         var target = $"{request.Text("resource")}/{request.Text("subresource")}".TrimEnd('/') + $" {NameOf(request)}".TrimEnd('/', ' ');
         var agent = request.Text("userAgent") is { Length: > 0 } own && own != request.Text("user") ? $" ({own})" : "";
         var outcome = request.At("reason") is not null || (int)request["code"]! >= 400
-            ? $": {request.Text("code")} {request.Text("reason")}: {request.Text("message")}".TrimEnd(':', ' ')
+            ? $": {request.Text("code")} {request.Text("reason")}: {(explains ? request.Text("message") : "")}".TrimEnd(':', ' ')
             : request.Text("changed") == "true" ? "" : ": no change";
         return $"{time} {request.Text("verb")} {target} by {request.Text("user")}{agent}{outcome}";
     }
@@ -78,17 +80,22 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
         AddLast("Warnings about other objects", events[false].Where(happening => happening.Text("type") == "Warning").Select(EventLine));
     }
 
-    /// <summary>An operator that does nothing has often been refused, by RBAC, validation or a webhook.</summary>
+    /// <summary>An operator that does nothing has often been refused, by RBAC, validation or a webhook. The test has seen the refusals of
+    /// its own calls as exceptions.</summary>
+    private async Task AddRefusalsAsync(CancellationToken cancellationToken)
+    {
+        var refused = await GetAsync("/testing/writes?refused=true", cancellationToken).ConfigureAwait(false);
+        AddLast("Refused requests", refused.Where(r => r.Text("code") is not ("404" or "409") && r.Text("user") != LibraryUser).Reverse()
+            .DistinctBy(request => (request.Text("user"), request.Text("verb"), request.Text("resource"), request.Text("code"))).Reverse()
+            .Select(request => RequestLine(request, explains: true)));
+    }
+
     private async Task AddWritesAsync(CancellationToken cancellationToken)
     {
         var resource = $"{Selection.Type.Text("plural")}.{Selection.Type.Text("group")}".TrimEnd('.');
         var query = Parameter("resource", resource) + Parameter("namespace", Selection.Namespace) + Parameter("name", Selection.Name);
         var writes = await GetAsync($"/testing/writes?limit={MaxLines + 1}{query}", cancellationToken).ConfigureAwait(false);
-        AddLast("Writes", writes.Select(RequestLine).DefaultIfEmpty("none"));
-        var refused = await GetAsync("/testing/writes?refused=true", cancellationToken).ConfigureAwait(false);
-        AddLast("Refused requests", refused.Where(request => request.Text("code") is not ("404" or "409")).Reverse()
-            .DistinctBy(request => (request.Text("user"), request.Text("verb"), request.Text("resource"), request.Text("code"))).Reverse()
-            .Select(RequestLine));
+        AddLast("Writes", writes.Select(write => RequestLine(write, explains: false)).DefaultIfEmpty("none"));
 
         static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
     }

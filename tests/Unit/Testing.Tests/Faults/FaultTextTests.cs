@@ -31,6 +31,14 @@ public sealed class FaultTextTests
         Assert.Contains(message, Assert.Throws<FormatException>(() => Fault.Parse(text)).Message, StringComparison.Ordinal);
 
     [Fact]
+    public void An_empty_selector_does_not_select_everything()
+    {
+        Assert.Throws<ArgumentException>(() => Fault.Unavailable().On(""));
+        Assert.Throws<ArgumentException>(() => Fault.Unavailable().ForVerbs());
+        Assert.Throws<ArgumentException>(() => Fault.Unavailable().ForUserAgent(""));
+    }
+
+    [Fact]
     public void The_library_and_the_host_know_the_same_faults_and_flags()
     {
         Assert.Equal(FaultKinds.All.Select(kind => kind.Name), FaultText.Kinds);

@@ -14,7 +14,7 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
     public async Task A_folder_is_applied_in_an_order_that_works_without_subfolders_and_kustomize()
     {
         Write("a.yaml", "apiVersion: order.example.com/v1\nkind: Thing\nmetadata: {name: first, namespace: later}\n");
-        Write("b.yml", Definition("order.example.com", "things", "Thing"));
+        Write("b.YML", Definition("order.example.com", "things", "Thing"));
         Write("c.json",
             """{"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "later"}}]}""");
         Write("kustomization.yaml", "resources: [a.yaml]\n");
@@ -94,6 +94,8 @@ public sealed class ApplyTests(BareCluster shared) : IClassFixture<BareCluster>,
         await Assert.ThrowsAsync<FileNotFoundException>(() => Cluster.ApplyAsync("config/nowhere"));
         await Assert.ThrowsAsync<ArgumentException>(() => Cluster.GetAsync("web"));
         await Assert.ThrowsAsync<ArgumentException>(() => Cluster.DeleteAsync("cm/.."));
+        await Assert.ThrowsAsync<ArgumentException>(() => Cluster.ListAsync("pods", "app=web"));
+        await Assert.ThrowsAsync<ArgumentException>(() => Cluster.KillNodeAsync("node/node-1"));
         await AssertRefusedAsync(() => Cluster.FindAsync("deploymnt/web"), "the server doesn't have a resource type \"deploymnt\"");
     }
 

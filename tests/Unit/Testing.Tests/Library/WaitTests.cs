@@ -32,7 +32,7 @@ public sealed class WaitTests(BareCluster shared) : IClassFixture<BareCluster>
     {
         var listed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var watching = _cluster.WaitForListAsync("cm", all => !listed.TrySetResult() && all.Count == 1, labelSelector: "test=life");
-        var filled = _cluster.WaitForAsync("cm/life", map => (string?)map["data"]!["a"] == "1");
+        var filled = _cluster.WaitForAsync("cm/life", map => (string?)map["data"]!["a"] == "1", timeout: TimeSpan.MaxValue);
         await listed.Task;
         await _cluster.ApplyAsync("{apiVersion: v1, kind: ConfigMap, metadata: {name: life, labels: {test: life}, finalizers: [a.b/c]}}");
         Assert.Equal("life", (string?)Assert.Single(await watching)["metadata"]!["name"]);

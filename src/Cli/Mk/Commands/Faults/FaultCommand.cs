@@ -26,9 +26,9 @@ internal static class FaultCommand
           crash          a write is applied, and then nothing of the client gets through
 
         Examples:
-          mk fault add lag --user=operator --resource=pods --delay=2s
+          mk fault add lag --serviceaccount=shop:operator --resource=pods --delay=2s
           mk fault add expire --serviceaccount=shop:operator --duration=30s
-          mk fault add conflict --user=operator --resource=deploy/status --times=2
+          mk fault add conflict --user=alice --resource=deploy/status --times=2
           mk fault add crash --user=kubernetes-admin --user-agent=manager --at-write=3
         """;
 
@@ -61,8 +61,27 @@ internal static class FaultCommand
             var fault = flags.Read(arguments, arguments.GetRequiredValue(kind), client);
             var added = await SendAsync(session, HttpMethod.Post, "", fault, cancellation);
             await Console.Out.WriteLineAsync($"fault {added["id"]} added");
+            if (!await HasMadeRequestsAsync(session, client, cancellation))
+                await Console.Error.WriteLineAsync($"Warning: the user \"{client}\" has not listed, watched or written anything yet. "
+                    + "`kubectl auth whoami` shows the name of a client; a service account needs --serviceaccount.");
             return 0;
         });
+    }
+
+    /// <summary>A fault for a misspelled user would never fire. True if that cannot be told.</summary>
+    private static async Task<bool> HasMadeRequestsAsync(ApiSession session, string user, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await HasItemsAsync("reads?") || await HasItemsAsync("writes?limit=1&");
+        }
+        catch (StatusException)
+        {
+            return true;
+        }
+
+        async Task<bool> HasItemsAsync(string route) => await session.GetAsync($"/testing/{route}user={Uri.EscapeDataString(user)}",
+            cancellationToken) is var list && list["items"] is not JsonArray { Count: 0 };
     }
 
     private static Command List()
