@@ -131,11 +131,19 @@ public class DatabaseOperator
             await Client.CoreV1.CreateNamespacedPodAsync(new() { Metadata = metadata, Spec = new() { Containers = [server] } }, Namespace,
                 cancellationToken: cancellationToken);
         }
-        else if (pod.Spec.Containers[0].Image != server.Image)
+        else if (pod.Spec.Containers[0].Image != server.Image && await IsCurrentAsync(database, cancellationToken))
         {
             var patch = new V1Patch(new V1Pod { Spec = new() { Containers = [server] } }, V1Patch.PatchType.StrategicMergePatch);
             await Client.CoreV1.PatchNamespacedPodAsync(patch, pod.Name(), Namespace, cancellationToken: cancellationToken);
         }
+    }
+
+    /// <summary>After a restart, the cache can be older than what the operator has done, and must not cause a downgrade.</summary>
+    private async Task<bool> IsCurrentAsync(Database database, CancellationToken cancellationToken)
+    {
+        var live = await Client.CustomObjects.GetNamespacedCustomObjectAsync<Database>("example.com", "v1", Namespace, "databases",
+            database.Name(), cancellationToken);
+        return live.Spec == database.Spec;
     }
 
     private static V1OwnerReference Owner(Database database) =>

@@ -10,7 +10,7 @@ metadata:
   name: database-operator
   namespace: default
 rules:
-  - {apiGroups: [example.com], resources: [databases], verbs: [list, watch]}
+  - {apiGroups: [example.com], resources: [databases], verbs: [get, list, watch]}
   - {apiGroups: [example.com], resources: [databases/status], verbs: [update]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, patch]}
   - {apiGroups: [""], resources: [secrets], verbs: [get, create]}

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Testing.Host.Clusters;
 using MiniKube.Testing.Host.Serving;
+using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Envtest;
 
@@ -39,6 +40,7 @@ internal static class EnvtestPrograms
         var embedding = parts.Embedding(started.SetResult) with { Ready = ready.Task };
         await components.StartAsync(services => services.AddApiServer(server, embedding));
         await components.UntilAsync(started.Task.WaitAsync, cancellationToken);
+        await components.UntilAsync(stop => WatchWarmup.RunAsync(admin, stop), cancellationToken);
         if (workers is not null)
         {
             await components.StartAsync(workers.AddTo);
