@@ -44,6 +44,14 @@ public sealed class RecoveryTests
         Assert.Equal((1ul, "elected as the only voter"), (won.Leader, won.Reason));
     }
 
+    [Fact]
+    public async Task A_new_only_voter_becomes_leader_without_a_tick()
+    {
+        await using var cluster = new TestCluster(1) { TickInterval = TimeSpan.FromHours(1) };
+        await cluster.StartAllAsync();
+        await TestCluster.EventuallyAsync(() => cluster.Hosts[1].LeaderChanges.Any(change => change.Leader == 1));
+    }
+
     private static async Task<TestCluster> StoppedAsync()
     {
         var cluster = new TestCluster(1, snapshotCount: 30);

@@ -28,6 +28,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public InProcessNetwork Network { get; }
 
+    public TimeSpan TickInterval { get; init; } = TimeSpan.FromMilliseconds(40);
+
     public ImmutableArray<Member> Founders { get; }
 
     public Dictionary<ulong, ConsensusHost> Hosts { get; } = [];
@@ -50,7 +52,7 @@ internal sealed class TestCluster : IAsyncDisposable
             ClusterId = 77,
             Self = member,
             Founders = joins ? [] : Founders,
-            TickInterval = TimeSpan.FromMilliseconds(40),
+            TickInterval = TickInterval,
             SnapshotCount = _snapshotCount,
             CatchUpEntries = 5,
             EntriesInMemory = 1,
