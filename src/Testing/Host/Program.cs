@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Testing.Host.Envtest;
 using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Standalone;
@@ -9,6 +10,7 @@ return args switch
     ["etcd", .. var flags] => EnvtestPrograms.RunStore(flags),
     ["kube-apiserver", .. var flags] => await EnvtestPrograms.RunApiServerAsync(flags),
     ["up", .. var flags] => await UpCommand.RunAsync(flags),
+    ["--version"] => new FlagResult<object>(null, 0, $"mk-testing-host v{FlagBinder.Version}").Report(),
     _ => Usage(),
 };
 

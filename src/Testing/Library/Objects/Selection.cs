@@ -36,8 +36,8 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
         CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(type);
-        return await FindAsync(api, $"name={Uri.EscapeDataString(type)}", namespaceName, cancellationToken).ConfigureAwait(false)
-            with { Labels = labels };
+        var found = await FindAsync(api, $"name={Uri.EscapeDataString(type)}", namespaceName, cancellationToken).ConfigureAwait(false);
+        return found with { Labels = labels };
     }
 
     /// <param name="namespaceName">For an object that does not name its namespace.</param>
