@@ -95,7 +95,12 @@ public sealed class PeriodicCorruptCheckTests
             [new() { Id = 2, PeerUrls = [] }, new() { Id = 3, PeerUrls = [] }, .. consensus.Members.Members], []);
         await PutAsync(consensus);
         var peers = new Peers((await state.HashAsync(0, default))!, second, third, _time);
-        if (losesValues) values.Clear();
+        if (losesValues)
+        {
+            values.Clear();
+            values.ForgetCleared();
+        }
+
         var parts = new StoreParts(consensus, state, new WatchHub(), new MetricRegistry());
         await new PeriodicCorruptCheck(TimeSpan.Zero, parts, _time, NullLogger.Instance).CheckAsync(peers, default);
         return state.Alarms.All.SingleOrDefault()?.MemberID;
@@ -140,6 +145,8 @@ public sealed class PeriodicCorruptCheckTests
         public void Remove(long id, int length) => _values.Remove(id, length);
 
         public void Clear() => _values.Clear();
+
+        public void ForgetCleared() => _values.ForgetCleared();
 
         public void Dispose() => _values.Dispose();
     }

@@ -43,6 +43,7 @@ public sealed class FaultTextTests
     {
         Assert.Equal(FaultKinds.All.Select(kind => kind.Name), FaultText.Kinds);
         var members = typeof(FaultSpec).GetProperties().Select(member => JsonNamingPolicy.KebabCaseLower.ConvertName(member.Name));
-        Assert.Equal(["kind", "user", .. FaultText.Flags], members);
+        // Only the search sets the last one.
+        Assert.Equal(["kind", "user", .. FaultText.Flags, "allow-unserved"], members);
     }
 }
