@@ -9,6 +9,9 @@ internal interface IMonitorGuard
     /// <summary>How often discovery is read if no definition changes.</summary>
     TimeSpan DiscoveryPeriod { get; }
 
+    /// <summary>How long after a definition has changed discovery is read. It changes a few times before its resource is served.</summary>
+    TimeSpan Settling => TimeSpan.FromSeconds(1);
+
     /// <summary>Call it after reading discovery, before the other methods.</summary>
     Task RefreshAsync(KubeClient client, CancellationToken cancellationToken);
 
@@ -23,6 +26,10 @@ internal interface IMonitorGuard
 internal sealed class NoMonitorGuard : IMonitorGuard
 {
     public TimeSpan DiscoveryPeriod => TimeSpan.FromSeconds(30);
+
+    /// <summary>Shorter than the time after which a test takes its cluster to be at rest. Otherwise the first objects of a new definition
+    /// would be collected after that.</summary>
+    public TimeSpan Settling => TimeSpan.FromMilliseconds(50);
 
     public Task RefreshAsync(KubeClient client, CancellationToken cancellationToken) => Task.CompletedTask;
 

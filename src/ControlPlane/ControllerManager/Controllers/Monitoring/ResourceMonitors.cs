@@ -24,8 +24,6 @@ internal sealed class ResourceMonitors(KubeClient client, IMonitorGuard guard, A
     ILogger log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
-    /// <summary>A definition changes a few times before its resource is served.</summary>
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestSync = TimeSpan.FromSeconds(30);
     private static readonly GroupResource[] Definitions =
         [BuiltInResources.Of<CustomResourceDefinition>().GroupResource, BuiltInResources.Of<APIService>().GroupResource];
@@ -101,7 +99,7 @@ internal sealed class ResourceMonitors(KubeClient client, IMonitorGuard guard, A
         try
         {
             await _changes.Reader.WaitToReadAsync(either.Token);
-            await Task.Delay(Settling, time, cancellationToken);
+            await Task.Delay(guard.Settling, time, cancellationToken);
             _changes.Reader.TryRead(out _);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
