@@ -10,11 +10,10 @@ internal sealed record ClusterPorts(int Api, int Store, int StorePeer)
 
     /// <summary>Ports that are free now. Another program can take one before it is used, so a start that fails for this is repeated.
     /// </summary>
-    /// <param name="api">The port of the API server, or 0 for any.</param>
-    public static ClusterPorts Free(int api = 0)
+    public static ClusterPorts Free()
     {
         var free = LoopbackPorts.Free(3);
-        return new(api == 0 ? free[0] : api, free[1], free[2]);
+        return new(free[0], free[1], free[2]);
     }
 
     /// <summary>Whether a component has failed because its port is taken.</summary>
