@@ -1,4 +1,6 @@
+using MiniKube.Benchmarks;
 using MiniKube.Benchmarks.Api;
+using MiniKube.Benchmarks.Charts;
 using MiniKube.Benchmarks.Cluster;
 using MiniKube.Benchmarks.Controllers;
 using MiniKube.Benchmarks.Expressions;
@@ -8,6 +10,7 @@ using MiniKube.Benchmarks.Testing;
 
 return args switch
 {
+    ["chart", .. var rest] => await BenchmarkCommand.RunAsync<ChartOptions>("chart", rest, ChartCommand.RunAsync),
     [.., "--help" or "-h"] => Usage(),
     ["store", .. var rest] => await StoreBenchmark.RunAsync(StoreBenchmarkOptions.Parse(rest)),
     ["apiserver", .. var rest] => await ApiBenchmark.RunAsync(ApiBenchmarkOptions.Parse(rest)),
@@ -36,5 +39,6 @@ static int Usage()
     Console.Error.WriteLine(
         "       mk-bench testing [--only first,further,search] [--rounds 5] [--peer PATH-OF-kube-apiserver] [--etcd PATH] [--host PATH-OF-mk-testing-host]");
     Console.Error.WriteLine("       mk-bench cel");
+    Console.Error.WriteLine("       mk-bench chart --ratios FILE,... [--title TEXT]");
     return 2;
 }
