@@ -11,8 +11,8 @@ using MiniKube.Benchmarks.Testing;
 return args switch
 {
     ["chart", .. var rest] => await BenchmarkCommand.RunAsync<ChartOptions>("chart", rest, ChartCommand.RunAsync),
+    ["store", .. var rest] => await BenchmarkCommand.RunAsync<StoreBenchmarkOptions>("store", rest, StoreBenchmark.RunAsync),
     [.., "--help" or "-h"] => Usage(),
-    ["store", .. var rest] => await StoreBenchmark.RunAsync(StoreBenchmarkOptions.Parse(rest)),
     ["apiserver", .. var rest] => await ApiBenchmark.RunAsync(ApiBenchmarkOptions.Parse(rest)),
     ["cluster", .. var rest] => await ClusterBenchmark.RunAsync(ClusterBenchmarkOptions.Parse(rest)),
     ["scheduler", "large", .. var rest] => await LargeClusterBenchmark.RunAsync(rest),
@@ -25,8 +25,7 @@ return args switch
 
 static int Usage()
 {
-    Console.Error.WriteLine(
-        "usage: mk-bench store [--quick] [--workloads put-1,get,watch,memory,restart,failover] [--seconds 4] [--warm-up 15] [--rounds 3] [--folder DIR] [--store PATH-OF-mk-store] [--etcd PATH] [--only ours|etcd] [--restart-mib 1024] [--kills 50] [--timeline] [--pauses]");
+    Console.Error.WriteLine("usage: mk-bench store [--quick] [--etcd PATH] [--workloads cold,get,...]; --help lists all its options");
     Console.Error.WriteLine(
         "       mk-bench apiserver [--rows get,list,selector,pages,patch,watch,create,crds] [--stores etcd,mk-store]"
         + " [--seconds 2] [--rounds 5] [--warm-up 8] [--peer PATH-OF-kube-apiserver] [--apiserver PATH-OF-mk-apiserver,...]");

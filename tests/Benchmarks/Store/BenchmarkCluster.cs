@@ -18,6 +18,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     private readonly string _folder;
     private readonly int _firstPort;
     private readonly Process?[] _processes;
+    private readonly string?[] _lastErrors;
     private readonly GrpcChannel[] _channels;
     private readonly List<string> _urls = [];
 
@@ -27,6 +28,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         _folder = folder;
         _firstPort = firstPort;
         _processes = new Process?[members];
+        _lastErrors = new string?[members];
         for (var i = 0; i < members; i++) _urls.Add(Url(i, peer: false));
         _channels = [.. _urls.Select(u => GrpcChannels.Open(u, new ChannelSettings { PingInterval = null }))];
     }
@@ -48,9 +50,17 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     public static async Task<BenchmarkCluster> StartAsync(string program, string folder, int firstPort, int members = 3)
     {
         var cluster = new BenchmarkCluster(program, folder, firstPort, members);
-        for (var i = 0; i < members; i++) cluster.Start(i);
-        for (var i = 0; i < members; i++) await cluster.WaitAsync(i);
-        return cluster;
+        try
+        {
+            for (var i = 0; i < members; i++) cluster.Start(i);
+            for (var i = 0; i < members; i++) await cluster.WaitAsync(i);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
     }
 
     public void Start(int member)
@@ -65,7 +75,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         };
         var process = Process.Start(info)!;
         process.OutputDataReceived += (_, _) => { };
-        process.ErrorDataReceived += (_, _) => { };
+        process.ErrorDataReceived += (_, line) => _lastErrors[member] = line.Data ?? _lastErrors[member];
         process.BeginErrorReadLine();
         process.BeginOutputReadLine();
         _processes[member] = process;
@@ -116,6 +126,8 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
             catch (RpcException)
             {
                 await Task.Delay(pauseMilliseconds);
+                if (Array.FindIndex(_processes, p => p is { HasExited: true }) is >= 0 and var ended)
+                    throw new IOException($"{_program}: member {ended} exited with {_processes[ended]!.ExitCode}: {_lastErrors[ended]}");
             }
         }
 

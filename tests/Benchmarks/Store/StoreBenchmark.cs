@@ -1,9 +1,13 @@
+using System.ComponentModel;
+using System.Net.Sockets;
+using Grpc.Core;
+using MiniKube.Benchmarks.Charts;
 using MiniKube.Benchmarks.Store.Load;
 
 namespace MiniKube.Benchmarks.Store;
 
 /// <summary>
-/// Ours against Debian's etcd: the same clients, the same disk, three members each. The two take turns in every round of
+/// Ours against an etcd: the same clients, the same disk, three members each. The two take turns in every round of
 /// every row, and the median of the rounds counts, for each number.
 /// </summary>
 internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
@@ -12,8 +16,9 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
     private const int OurPort = 21920;
     private const int Watchers = 100;
 
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(0.5);
     private static readonly string Watch = $"watch-{Watchers}";
+    private static readonly string[] Cold = [ColdBenchmark.Linearizable, ColdBenchmark.Serializable, "memory-after-gets"];
 
     private static readonly CallWorkload[] Calls =
     [
@@ -24,39 +29,88 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
         CallWorkload.Prefix(16).Separate(), CallWorkload.Prefix(100).Separate(),
     ];
 
+    private readonly StoreTable _table = new(Console.Out);
+
+    /// <summary>The names that <c>--workloads</c> selects from.</summary>
+    public static IEnumerable<string> Workloads =>
+        [.. Cold, .. Calls.Select(c => c.Name), Watch, "memory-85k", "restart", "failover"];
+
     public static async Task<int> RunAsync(StoreBenchmarkOptions options)
     {
-        if (options.Pauses && !Environment.IsPrivilegedProcess)
-        {
-            Console.Error.WriteLine("error: --pauses takes a real-time priority, which needs root");
-            return 2;
-        }
-
-        Directory.CreateDirectory(options.Folder);
         try
         {
-            StoreTable.Head();
-            var benchmark = new StoreBenchmark(options);
-            if (Calls.Select(c => c.Name).Append(Watch).Any(options.Includes)) await benchmark.RunSharedAsync();
-            if (options.Includes("memory"))
-                await benchmark.RunCostAsync("memory", "resident, 85k keys", "MB", MemoryBenchmark.MeasureAsync);
-            if (options.Includes("restart"))
-                await benchmark.RunCostAsync("restart", $"restart, {options.RestartMebibytes} MiB", "s",
-                    (p, f, n) => RestartBenchmark.MeasureAsync(p, f, n, options));
-            if (options.Includes("failover")) await benchmark.RunFailoverAsync();
-            return 0;
+            var scratch = Directory.CreateDirectory(Path.Combine(options.Folder, $"mk-bench-{Guid.NewGuid():N}"));
+            try
+            {
+                await new StoreBenchmark(options with { Folder = scratch.FullName }).RunRowsAsync();
+                return 0;
+            }
+            finally
+            {
+                scratch.Delete(recursive: true);
+            }
         }
-        finally
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or Win32Exception or TimeoutException
+            or SocketException or RpcException)
         {
-            Directory.Delete(options.Folder, recursive: true);
+            await Console.Error.WriteLineAsync($"Error: {e.Message}");
+            return 1;
         }
+    }
+
+    private async Task RunRowsAsync()
+    {
+        WriteRatios(); // a path that cannot be written fails before anything is measured
+        _table.Head(options.Only == "ours" ? null : await EtcdVersion.ReadAsync(options.Etcd));
+        if (Cold.Any(options.Includes)) await RunColdAsync();
+        if (Calls.Select(c => c.Name).Append(Watch).Any(options.Includes)) await RunSharedAsync();
+        if (options.Includes("memory-85k")) await RunCostAsync("memory", "memory with 85,000 keys", "MB", MemoryBenchmark.MeasureAsync);
+        if (options.Includes("restart"))
+            await RunCostAsync("restart", $"restart, {options.RestartMebibytes} MiB", "s",
+                (p, f, n) => RestartBenchmark.MeasureAsync(p, f, n, options));
+        if (options.Includes("failover")) await RunFailoverAsync();
+        WriteRatios();
+    }
+
+    private void WriteRatios()
+    {
+        if (options.Ratios is { } path) RatioFile.Write(path, _table.Ratios);
+    }
+
+    /// <summary>The rows of a cluster that has just started. Every round has new clusters.</summary>
+    private async Task RunColdAsync()
+    {
+        List<ColdResult> theirs = [], own = [];
+        var folder = Path.Combine(options.Folder, "cold");
+        for (var round = 0; round < options.Rounds; round++)
+        {
+            if (options.Only != "ours")
+                theirs.Add(await StolenTime.AvoidAsync(() => ColdBenchmark.MeasureAsync(options.Etcd, folder, EtcdPort)));
+            if (options.Only != "etcd")
+                own.Add(await StolenTime.AvoidAsync(() => ColdBenchmark.MeasureAsync(options.Binary, folder, OurPort)));
+        }
+
+        Rates(ColdBenchmark.Linearizable, r => r.Linearizable);
+        Rates(ColdBenchmark.Serializable, r => r.Serializable);
+        _table.Costs(StoreTable.MemoryAfterGets, "MB", Memory(theirs), Memory(own));
+
+        void Rates(string name, Func<ColdResult, Measurement> row)
+        {
+            _table.Rates(name, Measurement.Median([.. theirs.Select(row)]), Measurement.Median([.. own.Select(row)]));
+            if (options.Timeline) _table.Timelines(theirs.Select(row), own.Select(row));
+        }
+
+        static double? Memory(List<ColdResult> rounds) =>
+            rounds.Count == 0 ? null : rounds.Select(r => r.Megabytes).Order().ElementAt(rounds.Count / 2);
     }
 
     /// <summary>The rows that share one cluster of each kind.</summary>
     private async Task RunSharedAsync()
     {
         await using var etcd = options.Only == "ours" ? null : await StartAsync(options.Etcd, "etcd", EtcdPort);
+        if (etcd is not null) await WarmUpAsync(etcd);
         await using var ours = options.Only == "etcd" ? null : await StartAsync(options.Binary, "ours", OurPort);
+        if (ours is not null) await WarmUpAsync(ours);
         using var pauses = options.Pauses ? new MachinePauses() : null;
         foreach (var workload in Calls.Where(w => options.Includes(w.Name)))
             await RunRateAsync(workload.Name, etcd, ours,
@@ -65,16 +119,17 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
             await RunRateAsync(Watch, etcd, ours, (cluster, duration) => WatchLoad.MeasureAsync(cluster, Watchers, WarmUp, duration));
     }
 
-    private async Task<BenchmarkCluster> StartAsync(string program, string name, int port)
+    private Task<BenchmarkCluster> StartAsync(string program, string name, int port) =>
+        BenchmarkCluster.StartAsync(program, Path.Combine(options.Folder, name), port);
+
+    private async Task WarmUpAsync(BenchmarkCluster cluster)
     {
-        var cluster = await BenchmarkCluster.StartAsync(program, Path.Combine(options.Folder, name), port);
         await CallLoad.RunAsync(cluster, CallWorkload.Fill("bench/", CallWorkload.KeySpace), new Window(0, long.MaxValue));
         await CallLoad.RunAsync(cluster, CallWorkload.Fill("many/", CallWorkload.PrefixKeys), new Window(0, long.MaxValue));
         CallWorkload[] mix = [CallWorkload.Put(16), CallWorkload.Create(50), CallWorkload.Get(4, serializable: false),
             CallWorkload.Get(4, serializable: true), CallWorkload.Prefix(1)];
         var window = Window.After(TimeSpan.Zero, TimeSpan.FromSeconds(options.WarmUp));
         await Task.WhenAll(mix.Select(w => CallLoad.RunAsync(cluster, w, window)));
-        return cluster;
     }
 
     private async Task RunRateAsync(string name, BenchmarkCluster? etcd, BenchmarkCluster? ours,
@@ -91,9 +146,9 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
         }
 
         var (middle, ownMiddle) = (Measurement.Median(theirs), Measurement.Median(own));
-        StoreTable.Rates(name, middle, ownMiddle);
-        if (options.Pauses) StoreTable.Pauses(middle, ownMiddle);
-        if (options.Timeline) StoreTable.Timelines(theirs, own);
+        _table.Rates(name, middle, ownMiddle);
+        if (options.Pauses) _table.Pauses(middle, ownMiddle);
+        if (options.Timeline) _table.Timelines(theirs, own);
     }
 
     private async Task RunCostAsync(string folder, string name, string unit, Func<string, string, int, Task<double>> measure)
@@ -104,7 +159,7 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
         var ours = options.Only == "etcd"
             ? (double?)null
             : await measure(options.Binary, Path.Combine(options.Folder, folder, "ours"), OurPort);
-        StoreTable.Costs(name, unit, etcd, ours);
+        _table.Costs(name, unit, etcd, ours);
         Directory.Delete(Path.Combine(options.Folder, folder), recursive: true);
     }
 
@@ -116,7 +171,7 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
         var ours = options.Only == "etcd"
             ? null
             : await FailoverBenchmark.MeasureAsync(options.Binary, Path.Combine(options.Folder, "failover-ours"), OurPort, options.Kills);
-        StoreTable.Costs($"failover p50, {options.Kills} kills", "ms", etcd?.P50, ours?.P50);
-        StoreTable.Costs($"failover p99, {options.Kills} kills", "ms", etcd?.P99, ours?.P99);
+        _table.Costs($"failover p50, {options.Kills} kills", "ms", etcd?.P50, ours?.P50);
+        _table.Costs($"failover p99, {options.Kills} kills", "ms", etcd?.P99, ours?.P99);
     }
 }

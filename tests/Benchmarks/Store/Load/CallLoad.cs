@@ -3,8 +3,8 @@ namespace MiniKube.Benchmarks.Store.Load;
 /// <summary>Clients that each make one call after the other, spread over the members. The same for every kind of store.</summary>
 internal static class CallLoad
 {
-    /// <summary>How many connections clients share by default, at most. Each has a thread of its own.</summary>
-    public const int MaxConnections = 12;
+    /// <summary>By default, clients share one connection to each member, as in etcd's client. Each has a thread of its own.</summary>
+    public const int MaxConnections = 3;
 
     public static async Task<Measurement> MeasureAsync(BenchmarkCluster cluster, CallWorkload workload, TimeSpan warmUp, TimeSpan duration,
         MachinePauses? pauses)

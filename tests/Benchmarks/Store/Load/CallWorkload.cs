@@ -20,10 +20,17 @@ internal sealed record CallWorkload(string Name, int Clients, RequestTemplate Re
     public int MaxConnections { get; private init; } = CallLoad.MaxConnections;
 
     /// <summary>
-    /// The same calls by clients with a connection each: every request is one write and every answer one read, as with separate processes.
-    /// Clients that share connections send and receive many calls at a time, which spares the server most of its system calls.
+    /// The same calls by clients with a connection each, as with separate processes. The server then cannot read several requests, or send
+    /// several responses, with one system call.
     /// </summary>
     public CallWorkload Separate() => this with { Name = $"separate-{Name}", MaxConnections = Clients };
+
+    /// <summary>Ends after a number of calls of all clients together.</summary>
+    public CallWorkload Limited(int calls)
+    {
+        Func<long> Take(Func<long> keys) => () => Interlocked.Decrement(ref calls) >= 0 ? keys() : -1;
+        return this with { Keys = connection => Take(Keys(connection)) };
+    }
 
     /// <summary>Puts to random keys out of ten thousand.</summary>
     public static CallWorkload Put(int clients) => new($"put-{clients}", clients, PutTo("bench/"), RandomKeys);

@@ -9,10 +9,18 @@ namespace MiniKube.Benchmarks.Store.Load;
 /// It does next to nothing besides framing, because it shares the machine with what it measures. A call failed when its
 /// stream ends without a message: responses' header blocks are not decoded.
 /// </summary>
+/// <remarks>
+/// Servers get the same work as from etcd's Go client: requests are not gathered, calls have a deadline, and data is answered with a window
+/// update and a ping unless a ping is under way (grpc-go estimates the bandwidth with these). Unlike in grpc-go, windows start large.
+/// </remarks>
 internal abstract class Http2Connection : IDisposable
 {
     private const int FrameHeader = 9;
     private const int WindowStep = 32 << 20;
+
+    /// <summary>POST, http, and the six fields that <see cref="FirstHeaders"/> puts into the peer's table.</summary>
+    private static readonly byte[] LaterHeaders = [0x83, 0x86, 0xc3, 0xc2, 0xc1, 0xc0, 0xbf, 0xbe];
+    private static readonly byte[] Deadline = [0, .. Text("grpc-timeout"), .. Text("29999950u")];
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly Uri _server;
     private readonly byte[] _firstHeaders;
@@ -23,6 +31,7 @@ internal abstract class Http2Connection : IDisposable
     private int _nextStream = 1;
     private long _sendWindow = 65535;
     private int _unacknowledged;
+    private bool _isPinging;
 
     protected Http2Connection(Uri server, string path)
     {
@@ -41,18 +50,23 @@ internal abstract class Http2Connection : IDisposable
     /// <summary>Whether another message of that size may be sent now; the peer's window for the connection decides.</summary>
     protected bool HasRoom(int message) => _sendWindow >= message + 5;
 
-    /// <summary>Puts a call with its one message into the buffer; <see cref="Flush"/> sends it. Returns its stream.</summary>
+    /// <summary>Sends a call with its one message, in a write of its own. Returns its stream.</summary>
+    /// <param name="ends">False for a stream that stays open, and has no deadline.</param>
     protected int Call(ReadOnlySpan<byte> message, bool ends)
     {
         int stream = _nextStream;
         _nextStream += 2;
-        AppendFrame(1, 4, stream, stream == 1 ? _firstHeaders : [0x83, 0x86, 0xc1, 0xc0, 0xbf, 0xbe]);
+        byte[] headers = stream == 1 ? _firstHeaders : LaterHeaders, deadline = ends ? Deadline : [];
+        WriteHeader(Reserve(FrameHeader), headers.Length + deadline.Length, 1, 4, stream);
+        Append(headers);
+        Append(deadline);
         Span<byte> frame = Reserve(FrameHeader + 5 + message.Length);
         WriteHeader(frame, message.Length + 5, 0, (byte)(ends ? 1 : 0), stream);
         frame[FrameHeader] = 0;
         BinaryPrimitives.WriteInt32BigEndian(frame[(FrameHeader + 1)..], message.Length);
         message.CopyTo(frame[(FrameHeader + 5)..]);
         _sendWindow -= message.Length + 5;
+        Flush();
         return stream;
     }
 
@@ -93,7 +107,7 @@ internal abstract class Http2Connection : IDisposable
         switch (type)
         {
             case 0:
-                if ((_unacknowledged += payload.Length) >= WindowStep) Acknowledge();
+                if (!payload.IsEmpty) Acknowledge(payload.Length);
                 TakeData(stream, payload);
                 if ((flags & 1) != 0) TakeEnd(stream);
                 break;
@@ -103,16 +117,19 @@ internal abstract class Http2Connection : IDisposable
             case 3: throw new IOException($"{_server} reset stream {stream}, error {BinaryPrimitives.ReadInt32BigEndian(payload)}");
             case 4 when (flags & 1) == 0: AppendFrame(4, 1, 0, []); break;
             case 6 when (flags & 1) == 0: AppendFrame(6, 1, 0, payload); break;
+            case 6: _isPinging = false; break;
             case 7: throw new IOException("the server is going away");
             case 8 when stream == 0: _sendWindow += BinaryPrimitives.ReadInt32BigEndian(payload); break;
             default: break;
         }
     }
 
-    private void Acknowledge()
+    private void Acknowledge(int bytes)
     {
+        if ((_unacknowledged += bytes) < WindowStep && _isPinging) return;
         AppendNumber(8, 0, _unacknowledged);
-        _unacknowledged = 0;
+        if (!_isPinging) AppendFrame(6, 0, 0, "estimate"u8);
+        (_unacknowledged, _isPinging) = (0, true);
     }
 
     private void AppendNumber(byte type, int stream, int number)
@@ -146,14 +163,12 @@ internal abstract class Http2Connection : IDisposable
         return _out.AsSpan(_outEnd - bytes, bytes);
     }
 
-    /// <summary>POST http, and four fields that go into the peer's table, where later calls of the connection refer to them.</summary>
-    private static byte[] FirstHeaders(string authority, string path)
-    {
-        byte[] Text(string text) => [(byte)text.Length, .. Encoding.ASCII.GetBytes(text)];
-        return
-        [
-            0x83, 0x86, 0x41, .. Text(authority), 0x44, .. Text(path), 0x5f, .. Text("application/grpc"), 0x40, .. Text("te"),
-            .. Text("trailers"),
-        ];
-    }
+    /// <summary>POST http, and six fields that go into the peer's table, where later calls of the connection refer to them.</summary>
+    private static byte[] FirstHeaders(string authority, string path) =>
+    [
+        0x83, 0x86, 0x41, .. Text(authority), 0x44, .. Text(path), 0x5f, .. Text("application/grpc"), 0x7a, .. Text("mk-bench"),
+        0x40, .. Text("te"), .. Text("trailers"), 0x40, .. Text("client-api-version"), .. Text("3.6"),
+    ];
+
+    private static byte[] Text(string text) => [(byte)text.Length, .. Encoding.ASCII.GetBytes(text)];
 }

@@ -23,7 +23,6 @@ internal sealed class WatchConnection(Uri server, RequestTemplate create) : Http
         var message = new byte[create.Size];
         create.Write(message, 0, 0);
         for (int i = 0; i < watchers; i++) _streams.Add(Call(message, ends: false), new MessageBuffer());
-        Flush();
         while (_created < watchers) Step();
     }
 
