@@ -12,8 +12,8 @@ return args switch
 {
     ["chart", .. var rest] => await BenchmarkCommand.RunAsync<ChartOptions>("chart", rest, ChartCommand.RunAsync),
     ["store", .. var rest] => await BenchmarkCommand.RunAsync<StoreBenchmarkOptions>("store", rest, StoreBenchmark.RunAsync),
+    ["apiserver", .. var rest] => await BenchmarkCommand.RunAsync<ApiBenchmarkOptions>("apiserver", rest, ApiBenchmark.RunAsync),
     [.., "--help" or "-h"] => Usage(),
-    ["apiserver", .. var rest] => await ApiBenchmark.RunAsync(ApiBenchmarkOptions.Parse(rest)),
     ["cluster", .. var rest] => await ClusterBenchmark.RunAsync(ClusterBenchmarkOptions.Parse(rest)),
     ["scheduler", "large", .. var rest] => await LargeClusterBenchmark.RunAsync(rest),
     ["scheduler", .. var rest] => await SchedulerBenchmark.RunAsync(rest),
@@ -26,9 +26,7 @@ return args switch
 static int Usage()
 {
     Console.Error.WriteLine("usage: mk-bench store [--quick] [--etcd PATH] [--workloads cold,get,...]; --help lists all its options");
-    Console.Error.WriteLine(
-        "       mk-bench apiserver [--rows get,list,selector,pages,patch,watch,create,crds] [--stores etcd,mk-store]"
-        + " [--seconds 2] [--rounds 5] [--warm-up 8] [--peer PATH-OF-kube-apiserver] [--apiserver PATH-OF-mk-apiserver,...]");
+    Console.Error.WriteLine("       mk-bench apiserver [--peer PATH-OF-kube-apiserver] [--etcd PATH] [--rows ROW,...] (see its --help)");
     Console.Error.WriteLine("       mk-bench scheduler [--nodes 3,100,1000] [--pods 2000] [--latency-ms 2] [--elsewhere 0]");
     Console.Error.WriteLine(
         "       mk-bench scheduler large [--nodes 5000] [--bound 100000] [--pods 3000] [--quiet-seconds 30] [--program PATH]");

@@ -1,49 +1,94 @@
-using System.Globalization;
+using MiniKube.Benchmarks.Charts;
 using MiniKube.Benchmarks.Store;
 
 namespace MiniKube.Benchmarks.Api;
 
-/// <summary>Our API server on our store and on Debian's etcd, next to a kube-apiserver if one is given. Each store has one member. The
+/// <summary>Our API server on our store and on etcd, next to a kube-apiserver if one is given. Each store has one member. The
 /// servers are loaded in turns of a few seconds, because the speed of a shared machine changes from one minute to the next.</summary>
 internal static class ApiBenchmark
 {
     private const int StorePort = 21930;
     private const int ServerPort = 21990;
 
-    private delegate IAsyncEnumerable<ApiResult[]> Workload(ApiWorkloads workloads);
+    /// <summary>Each item ends a turn, and contains what that turn has measured. All servers take the same number of turns.</summary>
+    private delegate IAsyncEnumerable<ApiResult[]> Workload(ApiLoad load);
 
     public static async Task<int> RunAsync(ApiBenchmarkOptions options)
     {
-        List<Column> columns = options.Peer is { } peer ? [new("peer on etcd", peer, "etcd")] : [];
+        if (!await PrintVersionsAsync(options)) return 2;
+        List<ApiColumn> columns = options.Peer.Length > 0 ? [new("peer on etcd", options.Peer, options.Etcd)] : [];
         columns.AddRange(from store in options.Stores
                          from build in options.Ours.Index()
-                         let name = options.Ours.Length == 1 ? "ours" : $"build {build.Index + 1}"
-                         select new Column($"{name} on {store}", build.Item, store == "etcd" ? store : $"{options.Bundle}/{store}"));
-        if (options.Rows is not ["crds"]) await MeasureInTurnsAsync(columns, options, w => w.OfPodsAsync());
-        // The definitions get new stores, because a faster server has created more pods by now.
-        if (options.Rows.Contains("crds")) await MeasureInTurnsAsync(columns, options, w => w.OfDefinitionsAsync());
-
-        Line("", columns.Select(c => c.Title).Append("last to first"));
-        foreach (var (row, first) in columns[0].Results.Index())
+                         let name = options.Ours.Count == 1 ? "ours" : $"build {build.Index + 1}"
+                         select new ApiColumn($"{name} on {store}", build.Item, store == "etcd" ? options.Etcd : options.Store));
+        try
         {
-            var ratio = columns[^1].Results[row].Value / first.Value;
-            var better = string.Create(CultureInfo.InvariantCulture, $"{(first.Unit == "/s" ? ratio : 1 / ratio):F1}x");
-            Line(first.Name, columns.Select(c => Text(c.Results[row])).Append(better));
-            if (first.Cost is not null) Line("  CPU µs: server, store, client", columns.Select(c => $"{c.Results[row].Cost}"));
+            await MeasureAsync(columns, options);
+            var table = new ApiTable(columns, options.Peer.Length > 0);
+            foreach (var line in table.Lines()) Console.WriteLine(line);
+            if (options.Ratios.Length > 0) RatioFile.Write(options.Ratios, table.Ratios);
+            return 0;
         }
-
-        return 0;
+        catch (Exception e) when (e is TimeoutException or HttpRequestException or InvalidDataException or IOException
+            or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"Error: {e.Message}");
+            return 1;
+        }
     }
 
-    private static async Task MeasureInTurnsAsync(List<Column> columns, ApiBenchmarkOptions options, Workload workload)
+    /// <returns>False if a program cannot be run.</returns>
+    private static async Task<bool> PrintVersionsAsync(ApiBenchmarkOptions options)
+    {
+        List<(string Flag, string Path)> programs = [.. options.Ours.Select(path => ("apiserver", path))];
+        if (options.Stores.Contains("mk-store")) programs.Add(("store", options.Store));
+        if (options.Peer.Length > 0) programs.Add(("peer", options.Peer));
+        if (options.Peer.Length > 0 || options.Stores.Contains("etcd")) programs.Add(("etcd", options.Etcd));
+        foreach (var (flag, path) in programs)
+        {
+            try
+            {
+                Console.WriteLine($"{flag,-10}{await ProgramVersion.OfAsync(path)} ({path})");
+            }
+            catch (ArgumentException e)
+            {
+                await Console.Error.WriteLineAsync($"Error: --{flag}: {e.Message}");
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Each workload gets new stores, because a faster server has created more pods by its end.</summary>
+    private static async Task MeasureAsync(List<ApiColumn> columns, ApiBenchmarkOptions options)
+    {
+        foreach (var (row, protobuf) in new[] { ("cold", true), ("cold-json", false) })
+        {
+            if (!options.HasAny(row)) continue;
+            Workload creates = load => GoWorkloads.OfColdCreatesAsync(load, protobuf);
+            // An unreported round lets the runtime optimize the code of this process.
+            await MeasureInTurnsAsync([new("", columns[^1].Program, columns[^1].Store)], options, creates);
+            for (var round = 0; round < options.Rounds; round++) await MeasureInTurnsAsync(columns, options, creates);
+        }
+
+        if (options.HasAny("first-list", "list-protobuf", "list-gzip"))
+            await MeasureInTurnsAsync(columns, options, GoWorkloads.OfListsAsync);
+        if (options.HasAny("get", "list", "selector", "pages", "patch", "watch", "watch-protobuf", "create"))
+            await MeasureInTurnsAsync(columns, options, load => new ApiWorkloads(load).OfPodsAsync());
+        if (options.HasAny("crds")) await MeasureInTurnsAsync(columns, options, load => new ApiWorkloads(load).OfDefinitionsAsync());
+    }
+
+    private static async Task MeasureInTurnsAsync(List<ApiColumn> columns, ApiBenchmarkOptions options, Workload workload)
     {
         var runs = columns.Select((column, i) => OnNewStoreAsync(column, i, options, workload).GetAsyncEnumerator()).ToList();
         try
         {
             for (var i = 0; await runs[i].MoveNextAsync(); i = (i + 1) % runs.Count)
             {
+                if (i == runs.Count - 1 && runs[i].Current is [var row, ..] && columns[i].Sorted(row.Name).Count == 0)
+                    await Console.Error.WriteLineAsync($"{DateTime.Now:T} measuring: {row.Name}");
                 columns[i].Results.AddRange(runs[i].Current);
-                if (i == runs.Count - 1 && runs[i].Current is [var row, ..]) await Console.Error.WriteLineAsync($"measured: {row.Name}");
             }
         }
         finally
@@ -53,14 +98,14 @@ internal static class ApiBenchmark
     }
 
     private static async IAsyncEnumerable<ApiResult[]> OnNewStoreAsync(
-        Column column, int index, ApiBenchmarkOptions options, Workload workload)
+        ApiColumn column, int index, ApiBenchmarkOptions options, Workload workload)
     {
         var folder = Directory.CreateTempSubdirectory("mk-bench-");
         try
         {
             await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (2 * index), members: 1);
             await using var server = new MeasuredServer(column.Program, ServerPort + index, folder.FullName, store.Urls);
-            await foreach (var turn in workload(new ApiWorkloads(server, store, options)))
+            await foreach (var turn in workload(new ApiLoad(server, store, options)))
             {
                 await WaitUntilIdleAsync(() => server.ProcessorTime + store.ProcessorTime());
                 yield return turn;
@@ -82,16 +127,5 @@ internal static class ApiBenchmark
             await Task.Delay(interval);
             if (processorTime() - before <= interval / 10) return;
         }
-    }
-
-    private static string Text(ApiResult result) =>
-        $"{result.Value.ToString(result.Value < 100 ? "F1" : "F0", CultureInfo.InvariantCulture)} {result.Unit}";
-
-    private static void Line(string name, IEnumerable<string> cells) =>
-        Console.WriteLine(name.PadRight(36) + string.Concat(cells.Select(c => c.PadLeft(22))));
-
-    private sealed record Column(string Title, string Program, string Store)
-    {
-        public List<ApiResult> Results { get; } = [];
     }
 }

@@ -1,35 +1,66 @@
-using System.Globalization;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Benchmarks.Api;
 
 /// <summary>The options of <c>mk bench apiserver</c>.</summary>
-/// <param name="Ours">One or more builds of our API server.</param>
-/// <param name="Peer">A kube-apiserver; null for none.</param>
-/// <param name="WarmUp">How long each rate runs before it is measured.</param>
-/// <param name="Duration">The length of each round.</param>
-/// <param name="Stores">The stores that our API server is measured on.</param>
-internal sealed record ApiBenchmarkOptions(
-    string Bundle, string[] Ours, string? Peer, TimeSpan WarmUp, TimeSpan Duration, int Rounds, string[] Rows, string[] Stores)
+internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
 {
-    private static readonly string[] AllRows = ["get", "list", "selector", "pages", "patch", "watch", "create", "crds"];
+    private const double MaxSeconds = 3600;
+
     private static readonly string[] AllStores = ["etcd", "mk-store"];
 
-    /// <exception cref="ArgumentException">A row or a store is unknown.</exception>
-    public static ApiBenchmarkOptions Parse(string[] args)
-    {
-        var values = args.Chunk(2).Where(a => a.Length == 2).ToDictionary(a => a[0], a => a[1]);
-        var bundle = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "bundle"));
-        return new(bundle, values.GetValueOrDefault("--apiserver", $"{bundle}/mk-apiserver").Split(','), values.GetValueOrDefault("--peer"),
-            Seconds("--warm-up", "8"), Seconds("--seconds", "2"),
-            int.Parse(values.GetValueOrDefault("--rounds", "5"), CultureInfo.InvariantCulture), Some("--rows", AllRows), Some("--stores", AllStores));
+    private static readonly string[] AllRows =
+    [
+        "cold", "cold-json", "first-list", "list-protobuf", "list-gzip", "get", "list", "selector", "pages", "patch", "watch",
+        "watch-protobuf", "create", "crds",
+    ];
 
-        TimeSpan Seconds(string name, string usual) =>
-            TimeSpan.FromSeconds(double.Parse(values.GetValueOrDefault(name, usual), CultureInfo.InvariantCulture));
+    public static string Bundle { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "bundle"));
 
-        string[] Some(string name, string[] all)
+    [Flag("rows", "What to measure.")]
+    public IReadOnlyList<string> Rows { get; init; } = AllRows;
+
+    [Flag("stores", "The stores that our API server is measured on.")]
+    public IReadOnlyList<string> Stores { get; init; } = AllStores;
+
+    [Flag("apiserver", "The paths of one or more builds of mk-apiserver.")]
+    public IReadOnlyList<string> Ours { get; init; } = [$"{Bundle}/mk-apiserver"];
+
+    [Flag("store", "The path of mk-store.")]
+    public string Store { get; init; } = $"{Bundle}/mk-store";
+
+    [Flag("peer", "The path of a kube-apiserver to compare with. It runs on etcd.")]
+    public string Peer { get; init; } = "";
+
+    [Flag("etcd", "The path of etcd.")]
+    public string Etcd { get; init; } = "etcd";
+
+    [Flag("warm-up", "How many seconds each rate of a warm server runs before it is measured.")]
+    public double WarmUpSeconds { get; init; } = 4;
+
+    [Flag("seconds", "The length of a round.")]
+    public double Seconds { get; init; } = 1.5;
+
+    [Flag("rounds", "How often each row is measured. The median counts.")]
+    public int Rounds { get; init; } = 3;
+
+    [Flag("ratios", "A file to write the ratios to, for mk bench chart. Requires --peer.")]
+    public string Ratios { get; init; } = "";
+
+    public bool HasAny(params string[] rows) => rows.Any(Rows.Contains);
+
+    public string? Validate() => BenchmarkCommand.Choose("rows", Rows, AllRows) ?? BenchmarkCommand.Choose("stores", Stores, AllStores)
+        ?? this switch
         {
-            var chosen = values.GetValueOrDefault(name)?.Split(',') ?? all;
-            return chosen.All(all.Contains) ? chosen : throw new ArgumentException($"{name} takes some of {string.Join(',', all)}");
-        }
-    }
+            { Rows.Count: 0 } => "--rows must not be empty",
+            { Stores.Count: 0 } => "--stores must not be empty",
+            { Ours.Count: 0 } => "--apiserver must not be empty",
+            { Rounds: < 1 } => "--rounds must be at least 1",
+            { Seconds: not (> 0 and <= MaxSeconds) } => $"--seconds must be greater than 0 and at most {MaxSeconds}",
+            { WarmUpSeconds: not (>= 0 and <= MaxSeconds) } => $"--warm-up must be between 0 and {MaxSeconds}",
+            { Ratios: not "", Peer: "" } => "--ratios requires --peer",
+            { Ratios: not "" } when !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(Ratios))) =>
+                $"--ratios: the folder of \"{Ratios}\" does not exist",
+            _ => null,
+        };
 }

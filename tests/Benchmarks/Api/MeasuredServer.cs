@@ -10,6 +10,9 @@ namespace MiniKube.Benchmarks.Api;
 /// <summary>An API server process, ours or the original with the same flags, and an ordinary HTTP/2 client of its administrator.</summary>
 internal sealed class MeasuredServer(string program, int port, string folder, IEnumerable<string> stores) : IAsyncDisposable
 {
+    public const string Json = "application/json";
+    public const string Protobuf = "application/vnd.kubernetes.protobuf";
+
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
 
     private readonly string _token = RandomNumberGenerator.GetHexString(32);
@@ -80,7 +83,8 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
     /// <exception cref="HttpRequestException">The request was refused.</exception>
     public async Task<string> SendAsync(HttpMethod method, string path, string? body = null)
     {
-        using var response = await OpenAsync(method, path, body);
+        var type = new MediaTypeHeaderValue(method == HttpMethod.Patch ? "application/merge-patch+json" : Json);
+        using var response = await OpenAsync(method, path, body is null ? null : new StringContent(body, type));
         await using var content = await response.Content.ReadAsStreamAsync();
         var head = new byte[512];
         var length = await content.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false);
@@ -88,16 +92,33 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
         return System.Text.Encoding.UTF8.GetString(head, 0, length);
     }
 
-    public async Task<HttpResponseMessage> OpenAsync(HttpMethod method, string path, string? body = null)
+    /// <param name="protobuf">Whether to ask for protobuf, with the header of a Go client.</param>
+    /// <param name="gzip">Whether to ask for compression. The caller decompresses the content.</param>
+    /// <exception cref="HttpRequestException">The request was refused.</exception>
+    /// <exception cref="InvalidDataException">The response has another type or encoding.</exception>
+    public async Task<HttpResponseMessage> OpenAsync(
+        HttpMethod method, string path, HttpContent? body = null, bool protobuf = false, bool gzip = false)
     {
-        var type = new MediaTypeHeaderValue(method == HttpMethod.Patch ? "application/merge-patch+json" : "application/json");
         using var request = new HttpRequestMessage(method, path)
         {
             Version = HttpVersion.Version20,
             Headers = { Authorization = new AuthenticationHeaderValue("Bearer", _token) },
-            Content = body is null ? null : new StringContent(body, type),
+            Content = body,
         };
-        return (await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode();
+        if (protobuf) request.Headers.TryAddWithoutValidation("Accept", $"{Protobuf},{Json}");
+        if (gzip) request.Headers.TryAddWithoutValidation("Accept-Encoding", "gzip");
+        var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        var headers = response.Content.Headers;
+        if (response.IsSuccessStatusCode && (!protobuf || headers.ContentType?.MediaType == Protobuf)
+            && (!gzip || headers.ContentEncoding.Contains("gzip")))
+            return response;
+        using (response)
+        {
+            var problem = $"{program} answered {method} {path} with {(int)response.StatusCode}, {headers.ContentType}";
+            throw response.IsSuccessStatusCode
+                ? new InvalidDataException($"{problem}, which is not the requested type or encoding")
+                : new HttpRequestException(problem);
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -4,7 +4,7 @@ namespace MiniKube.Benchmarks.Store.Load;
 internal static class WireFields
 {
     /// <summary>The next field; <paramref name="content"/> is empty for one that is not a string, bytes or message.</summary>
-    public static bool TryNext(ref ReadOnlySpan<byte> message, out int field, out ReadOnlySpan<byte> content)
+    public static bool TryNext(scoped ref ReadOnlySpan<byte> message, out int field, out ReadOnlySpan<byte> content)
     {
         field = 0;
         content = default;
@@ -27,7 +27,7 @@ internal static class WireFields
         return true;
     }
 
-    private static ulong Number(ref ReadOnlySpan<byte> message)
+    private static ulong Number(scoped ref ReadOnlySpan<byte> message)
     {
         ulong value = 0;
         for (int i = 0; ; i++)

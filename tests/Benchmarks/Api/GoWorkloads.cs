@@ -1,0 +1,58 @@
+using System.Diagnostics;
+using MiniKube.Benchmarks.Store.Load;
+
+namespace MiniKube.Benchmarks.Api;
+
+/// <summary>The rows of servers that have just started, and of lists in protobuf. They use <see cref="GoPods"/>.</summary>
+internal static class GoWorkloads
+{
+    private const int Pods = 5000;
+    private const double CreatesGoal = 2.5, ListGoal = 5;
+
+    /// <summary>One round on a new store. The time runs from the first success of <c>/readyz</c>.</summary>
+    public static async IAsyncEnumerable<ApiResult[]> OfColdCreatesAsync(ApiLoad load, bool protobuf)
+    {
+        var (pods, latencies) = (new GoPods(load), new double[Pods]);
+        await load.Server.StartAsync();
+        var (clock, start) = (Stopwatch.StartNew(), load.Cpu);
+        await load.CreateNamespaceAsync(GoPods.Namespace);
+        await ApiLoad.EachAsync(Pods, async i =>
+        {
+            var sent = Stopwatch.GetTimestamp();
+            await pods.CreateAsync(protobuf);
+            latencies[i] = Stopwatch.GetElapsedTime(sent).TotalMilliseconds;
+        });
+        var (elapsed, cost) = (clock.Elapsed, load.Cpu.Since(start, Pods));
+        var listed = await pods.CheckedListAsync();
+        await load.Server.StopAsync();
+        var creates = Measurement.Of([.. latencies], elapsed, TimeSpan.Zero);
+        var name = $"first 5,000 creates, {(protobuf ? "protobuf" : "JSON")}";
+        ApiResult[] rows =
+            [new($"{name}, {ApiLoad.Clients} clients", creates.Rate, "/s", cost, CreatesGoal), new($"{name}: p99", creates.P99, "ms")];
+        yield return protobuf ? [.. rows, new("first list after 5,000 creates, protobuf", listed, "ms", Goal: ListGoal)] : rows;
+    }
+
+    public static async IAsyncEnumerable<ApiResult[]> OfListsAsync(ApiLoad load)
+    {
+        var pods = new GoPods(load);
+        await load.Server.StartAsync();
+        await load.CreateNamespaceAsync(GoPods.Namespace);
+        await ApiLoad.EachAsync(Pods, _ => pods.CreateAsync(protobuf: true));
+        await pods.CheckedListAsync(); // warms up this process
+        yield return [];
+        for (var round = 0; round < load.Options.Rounds && load.Options.HasAny("first-list"); round++)
+        {
+            await load.Server.StartAsync();
+            yield return [new("first list of 5,000 after a restart, protobuf", await pods.CheckedListAsync(), "ms", Goal: ListGoal)];
+        }
+
+        if (!load.Options.HasAny("list-protobuf", "list-gzip")) yield break;
+        await ApiLoad.EachAsync(Pods, _ => pods.CreateAsync(protobuf: true));
+        await pods.CheckedListAsync();
+        await foreach (var turn in ListsAsync("list-protobuf", "list of 10,000, protobuf", gzip: false)) yield return turn;
+        await foreach (var turn in ListsAsync("list-gzip", "list of 10,000, protobuf and gzip", gzip: true)) yield return turn;
+
+        IAsyncEnumerable<ApiResult[]> ListsAsync(string row, string name, bool gzip) =>
+            load.RoundsAsync(row, () => load.RateAsync(name, clients: 2, ListGoal, _ => pods.ListAsync(gzip)));
+    }
+}
