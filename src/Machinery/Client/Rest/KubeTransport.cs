@@ -141,6 +141,7 @@ internal sealed class KubeTransport : IDisposable
         InitialHttp2StreamWindowSize = 1 << 20,
         AllowAutoRedirect = false,
         UseCookies = false,
+        RequestHeaderEncodingSelector = (name, _) => RepeatedHeaders.EncodingOf(name),
         ActivityHeadersPropagator = null,
         UseProxy = config.ProxyUrl is not null || config.DefaultProxy is not null,
         Proxy = config.ProxyUrl is null ? config.DefaultProxy : ProxyAt(config.ProxyUrl),
@@ -180,7 +181,7 @@ internal sealed class KubeTransport : IDisposable
     {
         var message = new HttpRequestMessage(request.Method, Address(request.PathAndQuery))
         {
-            Version = HttpVersion.Version20,
+            Version = _identity.RepeatsHeaders ? HttpVersion.Version11 : HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,
         };
         message.Headers.TryAddWithoutValidation("User-Agent", _options.UserAgent);

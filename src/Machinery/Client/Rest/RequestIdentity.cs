@@ -8,12 +8,18 @@ internal sealed class RequestIdentity(ClientConfig config, TimeProvider time)
 {
     private static readonly TimeSpan TokenPause = TimeSpan.FromSeconds(10);
     private readonly Lock _gate = new();
+    private readonly (string Name, string Value)[] _impersonation = RepeatedHeaders.Combine(Impersonation(config));
     private string? _token;
     private long _tokenRead;
 
-    public IEnumerable<(string Name, string Value)> Headers()
+    /// <summary>Whether a header has several values, which only HTTP/1.1 can carry.</summary>
+    public bool RepeatsHeaders => Array.Exists(_impersonation, header => RepeatedHeaders.HasSeveralLines(header.Value));
+
+    public IEnumerable<(string Name, string Value)> Headers() =>
+        Authorization() is { } authorization ? _impersonation.Prepend(("Authorization", authorization.ToString())) : _impersonation;
+
+    private static IEnumerable<(string Name, string Value)> Impersonation(ClientConfig config)
     {
-        if (Authorization() is { } authorization) yield return ("Authorization", authorization.ToString());
         if (config.ImpersonateUser is not { Length: > 0 } user) yield break;
         yield return ("Impersonate-User", user);
         foreach (var group in config.ImpersonateGroups) yield return ("Impersonate-Group", group);
