@@ -9,7 +9,8 @@ public sealed record SimulationSpec
     /// <summary>The <see cref="ClusterSpec.Layout"/> of such a cluster. Releases that do not know it refuse the state folder.</summary>
     public const string Layout = "simulated";
 
-    public const int MaxNodes = 1000;
+    /// <summary>The limit of the simulator: twice the size of the largest cluster that Kubernetes supports.</summary>
+    public const int MaxNodes = 10_000;
 
     /// <summary>The port of the API server on the loopback address. The next two are those of the store.</summary>
     public int ApiPort { get; init; }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -15,29 +16,33 @@ public static class StatusCommand
     public static Command Build(TimeProvider time)
     {
         var watch = new Option<bool>("--watch", "-w") { Description = "refresh the table every two seconds" };
+        var allNodes = new Option<bool>("--all-nodes")
+        {
+            Description = $"list every simulated node; by default, more than {NodeSummary.MaxListed} are summarized",
+        };
         var state = StateOption.Create();
         var command = new Command("status", "Show the state, resource usage, role and health of every process and machine")
         {
-            watch, state,
+            watch, allNodes, state,
         };
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             while (result.GetValue(watch))
             {
-                var (table, _) = await ReadAsync(cluster, Interval, time, cancellationToken);
+                var (table, _) = await ReadAsync(cluster, Interval, result.GetValue(allNodes), time, cancellationToken);
                 await StandardOutput.WriteAsync(Encoding.UTF8.GetBytes(TerminalText.Screen(table, time.GetUtcNow())), cancellationToken);
             }
 
-            var (text, isHealthy) = await ReadAsync(cluster, Sample, time, cancellationToken);
+            var (text, isHealthy) = await ReadAsync(cluster, Sample, result.GetValue(allNodes), time, cancellationToken);
             await Console.Out.WriteAsync(text);
             return isHealthy ? 0 : 1;
         });
         return command;
     }
 
-    private static async Task<(string Text, bool IsHealthy)> ReadAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time,
-        CancellationToken cancellationToken)
+    private static async Task<(string Text, bool IsHealthy)> ReadAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
+        TimeProvider time, CancellationToken cancellationToken)
     {
         if (cluster.Spec.Machine is not null)
         {
@@ -47,7 +52,7 @@ public static class StatusCommand
         }
 
         var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
-        var simulated = cluster.Spec.Simulation is null ? "" : Simulated.SimulatedTables.Text(cluster.Paths, processes);
+        var simulated = cluster.Spec.Simulation is null ? "" : Simulated.SimulatedTables.Text(cluster.Paths, processes, allNodes);
         return (StatusTable.Full(processes) + simulated, processes.All(p => p.IsHealthy));
     }
 }

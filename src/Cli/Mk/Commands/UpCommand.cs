@@ -11,7 +11,7 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <summary><c>mk up</c>.</summary>
 public sealed class UpCommand
 {
-    private readonly Option<int?> _nodes = Count("--nodes", "number of worker nodes", 3);
+    private readonly Option<int?> _nodes = Count("--nodes", $"number of worker nodes; with --simulated up to {SimulationSpec.MaxNodes}", 3);
     private readonly Option<int?> _stores = Count("--stores", "number of store members: 1, 3 or 5; can be raised later", 3);
     private readonly Option<int?> _apiServers = Count("--apiservers", "number of API servers behind the load balancer", 2);
     private readonly Option<int?> _schedulers = Count("--schedulers", "number of schedulers, of which one leads", 2);

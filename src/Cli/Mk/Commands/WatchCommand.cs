@@ -18,29 +18,42 @@ public static class WatchCommand
             Description = "output format: json, one document per line",
             HelpName = "FORMAT",
         };
+        var summarize = new Option<bool?>("--summarize")
+        {
+            Description = $"summarize more than {NodeSummary.MaxListed} simulated nodes (default true, but false with -o json)",
+        };
         var state = StateOption.Create();
-        var command = new Command("watch", "Watch all processes, what does not work, and what has happened; q quits") { output, state };
-        command.SetAction(async (result, cancellationToken) =>
+        var command = new Command("watch", "Watch all processes, what does not work, and what has happened; q quits")
+        {
+            output, summarize, state,
+        };
+        command.SetAction((result, cancellationToken) =>
         {
             var format = result.GetValue(output);
             if (format is not (null or "json")) throw new CommandException($"unknown output format \"{format}\"; the only one is json");
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             var verbs = result.RootCommandResult.Command.Subcommands.Select(c => c.Name).ToHashSet(StringComparer.Ordinal);
             if (cluster.Spec.Simulation is not null) verbs.RemoveWhere(Simulated.SimulatedCommands.IsRefused);
-            // A worker may not read pods.
-            await using var client = cluster.Spec.Machine is { IsControlPlane: false } ? null : cluster.Connect();
-            var objects = client is null ? null : new WatchedObjects(client, time);
-            var screen = new WatchScreen(objects,
-                cluster.Spec.HasContainers ? ViewDocument.InContainer : cluster.Spec is { Machine: null, Simulation: null } ? "./" : "");
-            Func<ClusterView, string> show = format is null
-                ? screen.Next
-                : v => ViewDocument.Of(v, verbs, cluster.Spec.HasContainers) + "\n";
-            var loops = new LoopGroup(time).Add("views", stop => PrintAsync(new ClusterObserver(cluster, time), show, stop));
-            if (format is null && objects is not null) loops.Add("objects", objects.RunAsync);
-            await RunAsync(loops, format is null && !Console.IsInputRedirected && !Console.IsOutputRedirected, cancellationToken);
-            return 0;
+            return WatchAsync(cluster, format, result.GetValue(summarize) ?? format is null, verbs, time, cancellationToken);
         });
         return command;
+    }
+
+    private static async Task WatchAsync(LocalCluster cluster, string? format, bool summarizes, HashSet<string> verbs, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        // A worker may not read pods.
+        await using var client = cluster.Spec.Machine is { IsControlPlane: false } ? null : cluster.Connect();
+        var objects = client is null ? null : new WatchedObjects(client, time) { Summarizes = summarizes };
+        var screen = new WatchScreen(objects,
+            cluster.Spec.HasContainers ? ViewDocument.InContainer : cluster.Spec is { Machine: null, Simulation: null } ? "./" : "");
+        Func<ClusterView, string> show = format is null
+            ? screen.Next
+            : v => ViewDocument.Of(v, verbs, cluster.Spec.HasContainers) + "\n";
+        var observer = new ClusterObserver(cluster, time) { Summarizes = summarizes };
+        var loops = new LoopGroup(time).Add("views", stop => PrintAsync(observer, show, stop));
+        if (format is null && objects is not null) loops.Add("objects", objects.RunAsync);
+        await RunAsync(loops, format is null && !Console.IsInputRedirected && !Console.IsOutputRedirected, cancellationToken);
     }
 
     private static async Task RunAsync(LoopGroup loops, bool readsKeys, CancellationToken cancellationToken)

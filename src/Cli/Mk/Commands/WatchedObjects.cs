@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -15,6 +16,7 @@ namespace MiniKube.Cli.Mk.Commands;
 internal sealed class WatchedObjects
 {
     private const int MaxNames = 6;
+    private static readonly IEqualityComparer<Node> Same = ReferenceEqualityComparer.Instance;
     private readonly InformerFactory _informers;
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
@@ -34,6 +36,9 @@ internal sealed class WatchedObjects
         });
     }
 
+    /// <summary>Whether many simulated nodes are counted instead of listed.</summary>
+    public bool Summarizes { get; init; }
+
     public Task RunAsync(CancellationToken cancellationToken) => _informers.RunAsync(cancellationToken);
 
     /// <summary>Those since the last call.</summary>
@@ -44,19 +49,33 @@ internal sealed class WatchedObjects
 
     public string Text()
     {
-        var pods = _pods.List().Where(p => !p.IsTerminal).ToLookup(p => p.Spec?.NodeName ?? "", StringComparer.Ordinal);
-        var nodes = _nodes.List().OrderBy(n => n.Name, StringComparer.Ordinal)
-            .Select(n => Row(n.Name, n.IsReady ? "Ready" : "NotReady"));
         var services = _slices.List().GroupBy(s => $"{s.Namespace}/{s.Labels.GetValueOrDefault(WellKnownLabels.ServiceName)}")
             .Select(g => $"{g.Key} {g.SelectMany(s => s.Endpoints ?? []).Count(e => e.Conditions?.Ready != false)}");
-        return TextTable.Format(["NODE", "STATUS", "READY", "PODS"], pods.Contains("") ? nodes.Append(Row("", "unscheduled")) : nodes)
+        return NodeTable(_nodes.List(), _pods.List(), Summarizes)
             + $"\nReady endpoints of Services: {Some(services.Order(StringComparer.Ordinal))}\n";
+    }
+
+    /// <summary>In a summary, simulated nodes of the same status share a row, except for the first that are not ready.</summary>
+    internal static string NodeTable(IReadOnlyCollection<Node> nodes, IEnumerable<Pod> all, bool summarizes)
+    {
+        var pods = all.Where(p => !p.IsTerminal).ToLookup(p => p.Spec?.NodeName ?? "", StringComparer.Ordinal);
+        var simulated = nodes.Where(SimulatedNodes.IsSimulated).ToList();
+        var named = simulated.Where(n => !n.IsReady).OrderBy(n => n.Name, StringComparer.Ordinal).Take(MaxNames);
+        List<Node> counted = summarizes && simulated.Count > NodeSummary.MaxListed ? [.. simulated.Except(named, Same)] : [];
+        var rows = nodes.Except(counted, Same).OrderBy(n => n.Name, StringComparer.Ordinal).Select(n => Row(n.Name, StatusOf(n)))
+            .Concat(counted.GroupBy(StatusOf).OrderBy(g => g.Key, StringComparer.Ordinal).Select(g =>
+                new[] { $"({g.Count()} more)", g.Key, Ready([.. g.SelectMany(n => pods[n.Name])]), "" }));
+        return TextTable.Format(["NODE", "STATUS", "READY", "PODS"], pods.Contains("") ? rows.Append(Row("", "unscheduled")) : rows);
 
         string[] Row(string node, string status) =>
         [
-            node, status, $"{pods[node].Count(p => p.IsReady)}/{pods[node].Count()}",
+            node, status, Ready([.. pods[node]]),
             Some(pods[node].Where(p => p.Namespace != "kube-system").Select(p => p.Name).Order(StringComparer.Ordinal)),
         ];
+
+        static string StatusOf(Node node) => node.IsReady ? "Ready" : "NotReady";
+
+        static string Ready(List<Pod> some) => $"{some.Count(p => p.IsReady)}/{some.Count}";
     }
 
     private static string? EvictionOf(Pod pod) => pod.Condition("DisruptionTarget") is { Status: "True" } target ? target.Message : null;

@@ -26,5 +26,6 @@ public static class Diagnosis
     /// <summary>The number of findings of each check that was possible, in the text format of Prometheus.</summary>
     public static string Metrics(IReadOnlyList<CheckResult> results) =>
         "# HELP mk_doctor_findings Findings of a check of `mk doctor`.\n# TYPE mk_doctor_findings gauge\n" + string.Concat(
-            results.Where(r => r.WasPossible).Select(r => $"mk_doctor_findings{{check=\"{r.Check.Alert}\"}} {r.Findings.Count}\n"));
+            results.Where(r => r.WasPossible)
+                .Select(r => $"mk_doctor_findings{{check=\"{r.Check.Alert}\"}} {r.Findings.Sum(f => f.Count)}\n"));
 }

@@ -15,7 +15,11 @@ public enum Severity
 /// <param name="Title">What is wrong, with its numbers.</param>
 /// <param name="Why">What follows from it.</param>
 /// <param name="Fix">The command that fixes it, or what to change.</param>
-public sealed record Finding(Severity Severity, string Title, string Why, string Fix);
+public sealed record Finding(Severity Severity, string Title, string Why, string Fix)
+{
+    /// <summary>How many findings this one stands for in the metrics.</summary>
+    public int Count { get; init; } = 1;
+}
 
 /// <summary>A question that the doctor asks.</summary>
 /// <param name="Name">What is as it should be if there are no findings.</param>

@@ -17,6 +17,10 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
     /// <summary>A process that takes longer to respond is reported as not responding.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
+    /// <summary>Whether views leave out the simulated nodes if there are more than <see cref="NodeSummary.MaxListed"/>. Their problems
+    /// and changes are then combined.</summary>
+    public bool Summarizes { get; init; }
+
     /// <summary>Runs until cancelled.</summary>
     /// <param name="show">Called once a second.</param>
     public Task RunAsync(Func<ClusterView, CancellationToken, Task> show, CancellationToken cancellationToken) =>
@@ -37,7 +41,7 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
         foreach (var observer in observers) loops.Add(observer.Spec.Name, observer.RunAsync);
         if (machines is not null) loops.Add("machines", machines.RunAsync);
         var informers = cluster.Spec.Simulation is null ? null : new InformerFactory(client!, NullLoggerFactory.Instance, time);
-        var nodes = informers?.For<Node>().Lister;
+        var nodes = informers?.For<Node, Node>(SimulatedNodes.Essentials).Lister;
         if (informers is not null) loops.Add("simulated nodes", informers.RunAsync);
         await loops.Add("views", stop => ShowAsync(observers, machines, nodes, show, stop)).RunAsync(cancellationToken);
     }
@@ -46,7 +50,7 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
         Func<ClusterView, CancellationToken, Task> show, CancellationToken cancellationToken)
     {
         var connections = new ConnectionReader(cluster);
-        var timeline = new Timeline();
+        var timeline = new Timeline { Summarizes = Summarizes };
         // The first view is what all changes are relative to, so it has to be complete.
         await Task.WhenAll(observers.Select(o => o.FirstReading).Append(watch?.FirstReading ?? Task.CompletedTask))
             .WaitAsync(cancellationToken);
@@ -62,6 +66,7 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
                 (processes, open) = ([.. machines.SelectMany(m => m.Processes)], MachineProcesses.Connections(machines));
             var now = time.GetUtcNow();
             var (problems, changes) = timeline.Next(now, processes);
+            if (Summarizes && NodeSummary.IsNeeded(processes)) processes.RemoveAll(NodeSummary.IsNode);
             await show(new ClusterView(now, processes, open, problems, changes) { Machines = machines }, cancellationToken);
             await Task.Delay(Interval, time, cancellationToken);
         }

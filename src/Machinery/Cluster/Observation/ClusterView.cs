@@ -29,8 +29,7 @@ public sealed record Problem(string Title, string Fails, string Works, string Re
     /// <summary>Tells problems of different processes apart, while the title may change.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The commands that have to be typed on other machines, as in <c>on m2: mk start store-m2</c>; empty if there are none.
-    /// </summary>
+    /// <summary>The commands that the console cannot run, such as <c>on m2: mk start store-m2</c>; empty if there are none.</summary>
     public string RepairElsewhere { get; init; } = "";
 
     /// <summary>Whether something does not work. Otherwise there is only less redundancy.</summary>

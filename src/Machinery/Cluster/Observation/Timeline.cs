@@ -18,17 +18,25 @@ internal sealed class Timeline
     private Dictionary<string, Problem> _problems = [];
     private bool _hasBegun;
 
+    /// <summary>Whether many simulated nodes share their problem and their entries.</summary>
+    public bool Summarizes { get; init; }
+
     public (IReadOnlyList<Problem> Problems, IReadOnlyList<Change> Changes) Next(
         DateTimeOffset time, IReadOnlyList<ProcessStatus> processes)
     {
-        List<Change> changes = [.. processes.SelectMany(p => OfProcess(time, p))];
-        var problems = Problems.Find(processes).Select(p => p with { Since = Known(p)?.Since ?? FirstSeen(p) }).ToList();
+        var isSummary = Summarizes && NodeSummary.IsNeeded(processes);
+        var together = processes.ToLookup(p => isSummary && NodeSummary.IsNode(p));
+        List<Change> changes = [.. ChangesOf(together[false]), .. NodeSummary.Combine(ChangesOf(together[true]))];
+        var problems = (isSummary ? Problems.Summarize(processes) : Problems.Find(processes))
+            .Select(p => p with { Since = Known(p)?.Since ?? FirstSeen(p) }).ToList();
         changes.AddRange(Outages(time, problems));
         _problems = problems.ToDictionary(p => p.Id);
         foreach (var process in processes) _last[process.Process.Name] = process;
         if (!_hasBegun) changes = [.. changes.Where(c => c.Kind == ChangeKind.Fault).OrderBy(c => c.Time)];
         _hasBegun = true;
         return (problems, changes);
+
+        IEnumerable<Change> ChangesOf(IEnumerable<ProcessStatus> some) => some.SelectMany(p => OfProcess(time, p));
 
         DateTimeOffset FirstSeen(Problem problem) => _hasBegun || problem.Since == default ? time : problem.Since;
     }
@@ -112,7 +120,8 @@ internal sealed class Timeline
     {
         foreach (var problem in problems.Where(p => p.IsOutage && Known(p) is null))
             yield return new Change(time, ChangeKind.Outage, "", problem.Title);
-        foreach (var over in _problems.Values.Where(p => p.IsOutage && !problems.Any(now => now.Id == p.Id && now.IsOutage)))
+        var lasting = problems.Where(p => p.IsOutage).Select(p => p.Id).ToHashSet(StringComparer.Ordinal);
+        foreach (var over in _problems.Values.Where(p => p.IsOutage && !lasting.Contains(p.Id)))
             yield return new Change(time, ChangeKind.Recovery, "", $"Over after {(time - over.Since).TotalSeconds:0} s: {over.Title}");
     }
 }

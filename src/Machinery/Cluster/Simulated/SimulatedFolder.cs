@@ -47,11 +47,22 @@ public static class SimulatedFolder
     /// <summary>Called by the host when the cluster can be used.</summary>
     public static void MarkReady(ClusterPaths paths) => RegularFiles.Replace(ReadyFile(paths), Text(Environment.ProcessId));
 
-    internal static void ClearReady(ClusterPaths paths) => File.Delete(ReadyFile(paths));
+    /// <summary>Called by the host while it starts. <c>mk up</c> prints the text.</summary>
+    public static void ReportProgress(ClusterPaths paths, string text) => RegularFiles.Replace(ProgressFile(paths), text);
+
+    internal static string? ReadProgress(ClusterPaths paths) => RegularFiles.ReadEnd(ProgressFile(paths));
+
+    internal static void ClearReady(ClusterPaths paths)
+    {
+        File.Delete(ReadyFile(paths));
+        File.Delete(ProgressFile(paths));
+    }
 
     internal static bool IsReady(ClusterPaths paths, int pid) => RegularFiles.ReadEnd(ReadyFile(paths)) == Text(pid);
 
     private static string ReadyFile(ClusterPaths paths) => Path.Combine(paths.Run, "host.ready");
+
+    private static string ProgressFile(ClusterPaths paths) => Path.Combine(paths.Run, "host.progress");
 
     private static string Text(int pid) => pid.ToString(CultureInfo.InvariantCulture);
 

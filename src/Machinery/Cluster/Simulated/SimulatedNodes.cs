@@ -27,6 +27,13 @@ public sealed class SimulatedNodes(KubeClient client)
     public async Task<IReadOnlyList<Node>> ListAsync(CancellationToken cancellationToken) =>
         InOrder((await client.Resource<Node>().ListAsync(null, null, cancellationToken).ConfigureAwait(false)).Items);
 
+    /// <summary>No more of a node than its status needs.</summary>
+    internal static Node Essentials(Node node) => new()
+    {
+        Metadata = node.Identity with { Labels = Only(node.Labels, Label), Annotations = Only(node.Annotations, DeadAnnotation) },
+        Status = new NodeStatus { Conditions = [new NodeCondition { Type = "Ready", Status = node.ReadyStatus }] },
+    };
+
     public Task SetDeadAsync(string name, bool isDead, CancellationToken cancellationToken)
     {
         var metadata = new JsonObject { ["annotations"] = new JsonObject { [DeadAnnotation] = isDead ? DeadValue : null } };
@@ -57,4 +64,7 @@ public sealed class SimulatedNodes(KubeClient client)
             : IsDead(node) ? $"dead; start it with `mk start {node.Name}`"
             : node.IsReady ? "" : "not Ready",
     };
+
+    private static Dictionary<string, string>? Only(IReadOnlyDictionary<string, string> all, string key) =>
+        all.TryGetValue(key, out var value) ? new(StringComparer.Ordinal) { [key] = value } : null;
 }

@@ -11,10 +11,14 @@ namespace MiniKube.Machinery.Cluster.Simulated;
 /// restarts a process whose settings have changed.</summary>
 internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, TimeProvider time)
 {
+    private const int Workers = 16;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(4);
 
     private readonly ClusterPaths _paths = cluster.Paths;
     private readonly ClusterSpec _spec = cluster.Spec;
+    private long _progressShown = time.GetTimestamp();
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -23,7 +27,7 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
         _spec.Save(_paths);
         var host = cluster.Process(SimulatedLayout.Host);
         if (!host.IsRunning) SimulatedFolder.ClearReady(_paths);
-        await StartAsync(host, pid => SimulatedFolder.IsReady(_paths, pid), cancellationToken).ConfigureAwait(false);
+        await StartAsync(host, IsHostReady, cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("nodes", () => StartNodesAsync(cancellationToken), n => $"{n} simulated").ConfigureAwait(false);
         if (cluster.Processes.FirstOrDefault(p => p.Spec.Kind == ProcessKind.Console) is not { } console) return;
         // The console writes a new token when it listens.
@@ -39,6 +43,16 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
                 .ConfigureAwait(false);
             process.Forget();
         }
+    }
+
+    /// <summary>If it is not, prints every few seconds how far it has come.</summary>
+    private bool IsHostReady(int pid)
+    {
+        if (SimulatedFolder.IsReady(_paths, pid)) return true;
+        if (time.GetElapsedTime(_progressShown) < ProgressInterval) return false;
+        _progressShown = time.GetTimestamp();
+        if (SimulatedFolder.ReadProgress(_paths) is { } text) progress.Line("…", SimulatedLayout.Host, text);
+        return false;
     }
 
     /// <summary>This comes before the new spec is saved, so that an interruption leaves nothing that contradicts it.</summary>
@@ -84,7 +98,8 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
         var (nodes, begin) = (new SimulatedNodes(client), time.GetTimestamp());
         var all = await nodes.ListAsync(cancellationToken).ConfigureAwait(false);
         var dead = all.Where(SimulatedNodes.IsDead).Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var name in dead) await nodes.SetDeadAsync(name, false, cancellationToken).ConfigureAwait(false);
+        var limits = new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(dead, limits, (name, stop) => new(nodes.SetDeadAsync(name, false, stop))).ConfigureAwait(false);
         while (all.FirstOrDefault(n => dead.Contains(n.Name) && !n.IsReady) is { } late)
         {
             await PauseAsync(begin, late.Name, cancellationToken).ConfigureAwait(false);

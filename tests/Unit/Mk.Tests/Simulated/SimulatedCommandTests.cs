@@ -66,7 +66,7 @@ public sealed class SimulatedCommandTests : IDisposable
     [InlineData("--simulated --dual-stack", "--dual-stack does not apply")]
     [InlineData("--registry-mirror=none", "--registry-mirror does not apply")]
     [InlineData("--simulated=false", "has a simulated cluster")]
-    [InlineData("--nodes=1001", "between 0 and 1000")]
+    [InlineData("--nodes=10001", "between 0 and 10000")]
     [InlineData("--controllers=none --controllers=job-controller", "--controllers needs values")]
     public async Task Up_refuses_by_name_and_changes_nothing(string flags, string message)
     {

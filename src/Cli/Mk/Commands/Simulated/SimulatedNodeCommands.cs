@@ -26,8 +26,8 @@ internal static class SimulatedNodeCommands
         var nodes = new SimulatedNodes(client);
         var known = (await nodes.ListAsync(cancellationToken)).ToDictionary(n => n.Name, StringComparer.Ordinal);
         if (Array.Find(names, name => !known.ContainsKey(name)) is { } unknown)
-            throw new CommandException(
-                $"\"{unknown}\" not found; a simulated cluster has the processes {processes}, and the nodes that `mk status{state}` lists");
+            throw new CommandException($"\"{unknown}\" not found; a simulated cluster has the processes {processes}, "
+                + $"and the nodes that `mk status{state} --all-nodes` lists");
         if (verb is not ("kill" or "stop" or "start") || hasSignal)
             throw new CommandException($"{(hasSignal ? "--signal" : verb)} does not apply to a simulated node, which has no processes; "
                 + $"use `mk kill{state} {names[0]}` and `mk start{state} {names[0]}`");

@@ -21,10 +21,13 @@ internal static partial class ControlPlaneChecks
             "Pods and their traffic continue. Nothing can be read or changed.", "mk up");
     }
 
-    public static IEnumerable<Finding> ProcessesAreHealthy(Facts facts) => facts.Processes
-        .Where(p => !p.IsHealthy && !facts.Machines.Any(m => m.Name == p.Machine && m.Failure.Length > 0))
-        .Select(p => new Finding(Severity.Error, $"{p.Process.Name} is not healthy", p.Reason,
-            Where(p) + (CommandIn(p.Reason) ?? $"mk logs {p.Process.Name}")));
+    /// <summary>In a large simulated cluster, the nodes that are dead share a finding, and so do those that are not ready.</summary>
+    public static IEnumerable<Finding> ProcessesAreHealthy(Facts facts)
+    {
+        var isSummary = NodeSummary.IsNeeded(facts.Processes);
+        return facts.Processes.Where(p => !p.IsHealthy && !facts.Machines.Any(m => m.Name == p.Machine && m.Failure.Length > 0))
+            .GroupBy(p => isSummary && NodeSummary.IsNode(p) ? p.State : (object)p, (_, same) => Unhealthy([.. same]));
+    }
 
     /// <summary>What precedes a command for a process, if it has to be typed on another machine.</summary>
     public static string Where(ProcessStatus process) => process.IsRemote ? $"on {process.Machine}: " : "";
@@ -61,6 +64,16 @@ internal static partial class ControlPlaneChecks
             string.Create(CultureInfo.InvariantCulture, $"a limit of {g.Key.Cores:0.##} CPUs applies to {string.Join(", ", g)}"),
             "A throttled process misses heartbeats and falls behind its queue, which looks like Deployments that are lost.",
             $"echo {g.Key.Unlimited} > {g.Key.File}"));
+
+    private static Finding Unhealthy(List<ProcessStatus> same)
+    {
+        if (same is [var p])
+            return new Finding(Severity.Error, $"{p.Process.Name} is not healthy", p.Reason,
+                Where(p) + (CommandIn(p.Reason) ?? $"mk logs {p.Process.Name}"));
+        var (state, fix) = same[0].State == "running" ? ("not Ready", "mk logs host") : ("dead", "mk up");
+        var title = $"{same.Count} nodes are {state}: {NodeSummary.Names(same)}";
+        return new Finding(Severity.Error, title, "Their pods are not ready, and will be evicted.", fix) { Count = same.Count };
+    }
 
     /// <summary>The command that a text recommends in backticks, or null.</summary>
     private static string? CommandIn(string text) => RepairCommand().Match(text) is { Success: true } found ? found.Groups[1].Value : null;
