@@ -15,6 +15,9 @@ public sealed class SimulatorControl
     /// <summary>Completes when the default StorageClass exists, and all nodes that are not dead are ready.</summary>
     public Task Ready => _ready.Task;
 
+    /// <summary>The number of nodes that have reported, or are dead.</summary>
+    public int Nodes => _isAlive.Count;
+
     public bool Simulates(string node) => _isAlive.ContainsKey(node);
 
     /// <summary>Waits until the simulator has acted on a new node, or on a change of its annotation.</summary>

@@ -156,6 +156,8 @@ internal sealed class NodeLoop
         if (simulated.RenewAt <= now)
         {
             var leases = simulated.Client.Resource<Lease>();
+            // Nodes that start together would otherwise renew together for ever, and delay other requests each time.
+            var spread = simulated.RenewAt == default ? 0.5 + Random.Shared.NextDouble() : 1;
             var held = simulated.Lease ?? await leases.FindAsync(NodePlan.LeaseNamespace, node.Name, cancellationToken);
             var renewed = NodePlan.Renewed(held, node, Now);
             simulated.Lease = null; // It is read again if the write fails.
@@ -163,7 +165,7 @@ internal sealed class NodeLoop
                 ? await leases.CreateAsync(renewed, cancellationToken)
                 : await leases.UpdateAsync(renewed, cancellationToken);
             simulated.Lease = new Lease { Metadata = written.Metadata! with { ManagedFields = null } };
-            simulated.RenewAt = now + _options.LeaseInterval;
+            simulated.RenewAt = now + (_options.LeaseInterval * spread);
         }
 
         _queue.AddAfter(node.Name, simulated.RenewAt - _connections.Time.GetSteadyNow());

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Node.Simulator;
 using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Clusters;
@@ -25,6 +27,10 @@ internal sealed record ClusterSettings
     /// <summary>Shared by the new clusters of a host whose API servers have no flags of the user. Only the host sets this.</summary>
     [JsonIgnore]
     public StandardObjectsCopy? StandardObjects { get; init; }
+
+    /// <summary>Runs when only the store and the API server do. Gets the administrator's client. Only the host sets this.</summary>
+    [JsonIgnore]
+    public Func<KubeClient, SimulatorControl, CancellationToken, Task>? BeforeWorkers { get; init; }
 
     /// <summary>Flags that are added to those of the plan, or replace them. So are the next two.</summary>
     public IReadOnlyList<string> ApiServerFlags { get; init; } = [];

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.Machinery.Api.Types.Core;
@@ -13,6 +12,10 @@ namespace MiniKube.Testing.Host.Clusters;
 /// </summary>
 internal sealed class ClusterWorkers
 {
+    /// <summary>With more nodes, the controllers start when the nodes are ready. They then read each node once, and their writes do not
+    /// conflict with its registration.</summary>
+    private const int MaxNodesStartedWithControllers = 100;
+
     private readonly ClusterParts _parts;
     private readonly SchedulerOptions? _scheduler;
     private readonly ControllerManagerOptions? _controllers;
@@ -30,15 +33,21 @@ internal sealed class ClusterWorkers
         if (_simulator.Validate() is { } invalid) throw new FlagException(invalid);
     }
 
-    public void AddTo(IServiceCollection services)
+    /// <summary>Completes when a pod can be created in the default namespace, and the nodes are ready for it.</summary>
+    public async Task StartAsync(RunningComponents components, CancellationToken cancellationToken)
     {
-        if (_simulator is not null) _parts.Simulation.AddTo(services, _simulator);
-        if (_controllers is not null) services.AddControllerManager(_controllers);
-        if (_scheduler is not null) services.AddScheduler(_scheduler);
+        if (_simulator is not null) await components.StartAsync(services => _parts.Simulation.AddTo(services, _simulator));
+        if (_simulator?.Nodes > MaxNodesStartedWithControllers)
+            await components.UntilAsync(_parts.Simulation.Control.Ready.WaitAsync, cancellationToken);
+        await components.StartAsync(services =>
+        {
+            if (_controllers is not null) services.AddControllerManager(_controllers);
+            if (_scheduler is not null) services.AddScheduler(_scheduler);
+        });
+        await components.UntilAsync(ReadyAsync, cancellationToken);
     }
 
-    /// <summary>Completes when a pod can be created in the default namespace, and the nodes are ready for it.</summary>
-    public async Task ReadyAsync(CancellationToken cancellationToken)
+    private async Task ReadyAsync(CancellationToken cancellationToken)
     {
         if (IsEnabled("serviceaccount-controller")) await DefaultAccountAsync(cancellationToken);
         if (_simulator is not null) await _parts.Simulation.Control.Ready.WaitAsync(cancellationToken);

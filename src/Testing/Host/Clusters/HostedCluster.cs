@@ -87,8 +87,9 @@ internal sealed class HostedCluster : IAsyncDisposable
         await _components.StartAsync(services => services.AddApiServer(apiServer, embedding));
         await _components.UntilAsync(started.Task.WaitAsync, cancellationToken);
 
-        await _components.StartAsync(workers.AddTo);
-        await _components.UntilAsync(workers.ReadyAsync, cancellationToken);
+        if (settings.BeforeWorkers is { } prepare)
+            await _components.UntilAsync(stop => prepare(Admin, parts.Simulation.Control, stop), cancellationToken);
+        await workers.StartAsync(_components, cancellationToken);
         if (settings.StandardObjects is { } copy) await copy.ReadAsync(storage!, cancellationToken);
     }
 

@@ -41,11 +41,7 @@ internal static class EnvtestPrograms
         await components.StartAsync(services => services.AddApiServer(server, embedding));
         await components.UntilAsync(started.Task.WaitAsync, cancellationToken);
         await components.UntilAsync(stop => WatchWarmup.RunAsync(admin, stop), cancellationToken);
-        if (workers is not null)
-        {
-            await components.StartAsync(workers.AddTo);
-            await components.UntilAsync(workers.ReadyAsync, cancellationToken);
-        }
+        if (workers is not null) await workers.StartAsync(components, cancellationToken);
 
         ready.SetResult();
         await components.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

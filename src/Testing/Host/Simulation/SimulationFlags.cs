@@ -7,16 +7,25 @@ namespace MiniKube.Testing.Host.Simulation;
 internal static class SimulationFlags
 {
     private const int MaxNodesInUsualCidr = 256;
+    private const int MaxNodesWithUsualFlags = 1000;
 
     /// <summary>The larger range contains the usual one, so that a cluster can grow when it is started again.</summary>
     public static string ClusterCidr(int nodes) => nodes <= MaxNodesInUsualCidr ? ClusterNetwork.PodCidr : "10.128.0.0/9";
 
+    /// <summary>The Leases of 5,000 nodes add about 20 MB to the history each minute, so a large cluster keeps less of it.</summary>
     public static string[] OfApiServer(ClusterSettings settings) =>
-        settings.QuickEviction ? ["--default-not-ready-toleration-seconds=1", "--default-unreachable-toleration-seconds=1"] : [];
+    [
+        .. settings.Nodes > MaxNodesWithUsualFlags ? ["--history-retention=5m"] : Array.Empty<string>(),
+        .. settings.QuickEviction
+            ? ["--default-not-ready-toleration-seconds=1", "--default-unreachable-toleration-seconds=1"]
+            : Array.Empty<string>(),
+    ];
 
+    /// <summary>At the usual rate, a controller would need 100 seconds for one write to each of 5,000 nodes.</summary>
     public static string[] OfControllerManager(ClusterSettings settings) =>
     [
         $"--cluster-cidr={ClusterCidr(settings.Nodes)}",
+        .. settings.Nodes > MaxNodesWithUsualFlags ? ["--kube-api-qps=500", "--kube-api-burst=1000"] : Array.Empty<string>(),
         .. settings.QuickEviction ? ["--node-monitor-grace-period=5s", "--node-eviction-rate=100"] : Array.Empty<string>(),
     ];
 }

@@ -1,15 +1,8 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Hosting;
-using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Testing.Host.Clusters;
 
 namespace MiniKube.Testing.Host.Standalone;
@@ -27,6 +20,8 @@ internal sealed record UpOptions
 /// <summary>Runs the cluster of <c>mk up --simulated</c> until it is told to end, or a component fails. Its data stays.</summary>
 internal static class UpCommand
 {
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(500);
+
     public static async Task<int> RunAsync(string[] args)
     {
         var flags = FlagBinder.Bind<UpOptions>("mk-testing-host up", args, "MK_TESTING");
@@ -51,12 +46,7 @@ internal static class UpCommand
     {
         if (ClusterSpec.Load(paths) is not { Simulation: { } simulation, Nodes: var nodes })
             throw new ClusterException($"no simulated cluster found in {paths.Root}; start one with `mk up --simulated`");
-        var most = Math.Max(nodes, ReadNodeCount(paths));
-        SaveNodeCount(paths, most);
-        var ports = new ClusterPorts(simulation.ApiPort, simulation.StorePort, simulation.StorePeerPort);
-        await using var cluster = await HostedCluster.StartAsync(SettingsOf(nodes, simulation), paths, ports, logs, cancellationToken);
-        for (var n = most; n > nodes; n--) await DeleteNodeAsync(cluster.Admin, $"node-{n}", cancellationToken);
-        SaveNodeCount(paths, nodes);
+        await using var cluster = await StartAsync(paths, nodes, simulation, logs, cancellationToken);
         var clock = new ClockLease(cluster.Admin, TimeProvider.System);
         await clock.RenewAsync(cancellationToken);
         SimulatedFolder.MarkReady(paths);
@@ -64,39 +54,25 @@ internal static class UpCommand
         await cluster.StopAsync();
     }
 
-    /// <summary>Its pods are deleted with it, because the garbage collector of pods would take a minute. A user's Node stays.</summary>
-    private static async Task DeleteNodeAsync(KubeClient admin, string name, CancellationToken cancellationToken)
+    /// <summary>Meanwhile, tells <c>mk up</c> how far the start has come.</summary>
+    private static async Task<HostedCluster> StartAsync(ClusterPaths paths, int nodes, SimulationSpec simulation, ILoggerFactory logs,
+        CancellationToken cancellationToken)
     {
-        var nodes = admin.Resource<Machinery.Api.Types.Core.Node>();
-        if (await nodes.FindAsync(null, name, cancellationToken) is { } node && !SimulatedNodes.IsSimulated(node)) return;
-        await IgnoringMissingAsync(nodes.DeleteAsync(null, name, null, cancellationToken));
-        var onNode = new ListOptions { FieldSelector = $"spec.nodeName={name}" };
-        var pods = await admin.Resource<Pod>().ListAsync(null, onNode, cancellationToken);
-        foreach (var pod in pods.Items)
-            await IgnoringMissingAsync(
-                admin.Resource<Pod>().DeleteAsync(pod.Namespace, pod.Name, new() { GracePeriodSeconds = 0 }, cancellationToken));
-    }
-
-    private static async Task IgnoringMissingAsync(Task deletion)
-    {
-        try
+        var surplus = new SurplusNodes(paths, nodes);
+        Func<string> progress = () => "starting the store and the API server";
+        var settings = SettingsOf(nodes, simulation) with
         {
-            await deletion;
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            // Somebody else has deleted it.
-        }
+            BeforeWorkers = async (admin, simulator, stop) =>
+            {
+                if (surplus.Count > 0) progress = () => $"{surplus.Deleted} of {surplus.Count} nodes are deleted";
+                await surplus.DeleteAsync(admin, stop);
+                progress = () => $"{Math.Min(simulator.Nodes, nodes)} of {nodes} nodes are ready";
+            },
+        };
+        var ports = new ClusterPorts(simulation.ApiPort, simulation.StorePort, simulation.StorePeerPort);
+        var starting = HostedCluster.StartAsync(settings, paths, ports, logs, cancellationToken);
+        while (await Task.WhenAny(starting, Task.Delay(ProgressInterval, CancellationToken.None)) != starting)
+            SimulatedFolder.ReportProgress(paths, progress());
+        return await starting;
     }
-
-    /// <summary>The file has the number of nodes that earlier starts may have registered. Nodes that users have added are not among them.
-    /// </summary>
-    private static string NodeCountFile(ClusterPaths paths) => Path.Combine(paths.Root, "node-count");
-
-    private static int ReadNodeCount(ClusterPaths paths) =>
-        int.TryParse(RegularFiles.ReadEnd(NodeCountFile(paths)), CultureInfo.InvariantCulture, out var count) ? count : 0;
-
-    private static void SaveNodeCount(ClusterPaths paths, int count) => PemFiles.WritePublic(NodeCountFile(paths), Text(count) + "\n");
-
-    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 }
