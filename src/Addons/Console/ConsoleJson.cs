@@ -12,6 +12,7 @@ namespace MiniKube.Addons.Console;
 [JsonSerializable(typeof(Dictionary<string, Outcome>))]
 [JsonSerializable(typeof(DrillView))]
 [JsonSerializable(typeof(LogPart))]
+[JsonSerializable(typeof(NodeCards))]
 [JsonSerializable(typeof(ObjectsView))]
 [JsonSerializable(typeof(TimelineEntry))]
 internal sealed partial class ConsoleJson : JsonSerializerContext;

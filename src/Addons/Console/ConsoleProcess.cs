@@ -25,8 +25,8 @@ internal static class ConsoleProcess
         var traffic = new TrafficFeed(objects, cluster, pages, TimeProvider.System);
         var clients = new ClientFeed(client, objects, pages, TimeProvider.System);
         var drills = new DrillCommands(options, pages, TimeProvider.System, log);
-        using var commands = new ProcessCommands(options, cluster, log);
-        var handler = new RequestHandler(new Access(token, options.Port), pages, commands, drills,
+        using var commands = new ProcessCommands(options, cluster, objects, log);
+        var handler = new RequestHandler(new Access(token, options.Port), pages, commands, drills, objects,
             new ProcessLogs(options.LogsDir, cluster), log);
         var listener = new HealthServerOptions { Address = options.BindAddress, Port = options.Port, Tls = false };
         await using var server = await HealthServer.StartAsync(listener, handler.HandleAsync, logs, cancellationToken);

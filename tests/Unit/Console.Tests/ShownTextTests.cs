@@ -19,8 +19,8 @@ public sealed class ShownTextTests
     [Fact]
     public void Pages_get_little_of_a_large_status()
     {
-        var view = ObjectsView.Of([new() { Status = new() { Conditions = [new() { Type = "Ready", Status = Long }] } }],
-            [new() { Status = new() { Reason = Long } }]);
+        var view = ObjectsView.Of([NodeView.Of(new() { Status = new() { Conditions = [new() { Type = "Ready", Status = Long }] } })],
+            [PodView.Of(new() { Status = new() { Reason = Long } })]);
         Assert.InRange(JsonSerializer.Serialize(view, ConsoleJson.Default.ObjectsView).Length, 1, 20_000);
     }
 }

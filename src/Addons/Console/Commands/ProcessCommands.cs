@@ -14,7 +14,7 @@ internal sealed record CommandResult(string Command, int ExitCode, string Output
 
 /// <summary>Runs the commands of <c>mk</c> that the page shows. Verbs and names are those that <c>mk</c> reported, and no shell is
 /// involved.</summary>
-internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluster, ILogger log) : IDisposable
+internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluster, ObjectFeed objects, ILogger log) : IDisposable
 {
     private const int MaxOutput = 4096;
 
@@ -27,7 +27,9 @@ internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluste
     /// <param name="client">Who asks, for the log.</param>
     public async Task<CommandResult?> RunAsync(CommandRequest request, string client)
     {
-        if (Arguments(request, cluster.Verbs, cluster.Processes) is not { } arguments) return null;
+        // In a large cluster, `mk watch` does not name the nodes.
+        var nodes = (request.Names ?? []).Where(name => options.Simulated && name is not null && objects.Inventory.IsSimulatedNode(name));
+        if (Arguments(request, cluster.Verbs, cluster.Processes.Concat(nodes).ToHashSet()) is not { } arguments) return null;
         var command = "mk " + string.Join(' ', arguments);
         log.Running(command, client);
         if (!await _seats.WaitAsync(Timeout)) return new CommandResult(command, 1, "error: other commands are still running");

@@ -1,6 +1,6 @@
 // What clients see: the requests that the console sends itself, and the traffic of the Services.
 import { h, s, set, setText, sync } from './dom.js';
-import { latency, rate } from './format.js';
+import { count, latency, rate } from './format.js';
 
 const TICKS = 30;
 const STATES = ['ok', 'warning', 'down'];
@@ -29,11 +29,10 @@ function createService({ key }) {
     h('div', { class: 'client' }, h('span', { class: 'rate' }), ticks(), h('span', { class: 'verdict' })));
 }
 
-function showService(box, { key, endpoints }, history) {
-  const ready = endpoints.filter(e => e.ready).length;
+function showService(box, { key, endpoints, ready, total }, history) {
   const traffic = history.trafficOf(endpoints);
-  setText(box.querySelector('.pods'), `${ready}/${endpoints.length}`);
-  set(box.querySelector('.pods'), 'data-short', ready < endpoints.length || !ready);
+  setText(box.querySelector('.pods'), `${count(ready)}/${count(total)}`);
+  set(box.querySelector('.pods'), 'data-short', ready < total || !ready);
   setText(box.querySelector('.rate'), traffic ? `${rate(traffic)} conn/s` : 'no traffic');
   set(box, 'data-flows', traffic > 0);
   showClient(box.lastChild, key, history, SERVICE_OVERDUE);

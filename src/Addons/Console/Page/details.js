@@ -52,17 +52,16 @@ export class Details {
       this.reason, this.facts, this.charts, this.commands, this.elsewhere, this.result, this.log);
   }
 
-  select(name) {
+  select(name, process) {
     this.name = name;
     this.root.hidden = !name;
     this.log.textContent = this.result.textContent = '';
     clearTimeout(this.timer);
-    const hasNoLog = this.history.shown.view?.processes.some(p => p.name === name && (p.remote || isSimulatedNode(p)));
+    const hasNoLog = process && (process.remote || isSimulatedNode(process));
     if (name && !hasNoLog) this.readLog(name, -1);
   }
 
-  show(view) {
-    const process = view.processes.find(p => p.name === this.name);
+  show(view, process) {
     if (!process) return;
     this.commands.hidden = this.history.isPast;
     set(this.root, 'data-state', condition(process));

@@ -4,11 +4,12 @@ import { condition, count, isSimulated, isSimulatedNode, latency, plural, rate, 
 import { Clients } from './clients.js';
 import { Lines } from './lines.js';
 import { Machines } from './machines.js';
+import { Overview } from './overview.js';
 
 const MAX_PODS = 7;
 
 export class Diagram {
-  constructor(root, select) {
+  constructor(root, select, show) {
     this.onSelect = select;
     this.boxes = new Map();
     const group = (kind, title, note) => {
@@ -24,6 +25,8 @@ export class Diagram {
     this.stores = group('stores', 'Store', 'Raft: a majority decides');
     this.host = group('host', 'Control plane', 'one process, which also simulates the nodes');
     this.machines = new Machines(group('machines', 'Machines', 'each runs pods; those of the control plane also have an API server and a member of the store'), this);
+    this.overview = new Overview(group('overview', 'Nodes and pods', 'too many to draw each one'), this, show);
+    this.overview.show(null);
     this.root = root;
     this.pending = h('p', { class: 'pending' });
     this.loops.after(this.pending);
@@ -33,7 +36,9 @@ export class Diagram {
   show(view, objects, history) {
     set(this.root, 'data-machines', view.machines.length > 0);
     if (isSimulated(view) && !this.isSimulated) this.simulate();
+    set(this.root, 'data-large', Boolean(objects?.summary));
     this.clients.show(objects, history);
+    this.overview.show(objects, history);
     if (view.machines.length) this.machines.show(view, objects, history);
     else this.showLayers(view, objects, history);
     this.lines.show(view, flows(objects, history));
@@ -62,6 +67,7 @@ export class Diagram {
   }
 
   select(name) {
+    this.overview.select(name);
     for (const [key, box] of this.boxes) set(box, 'aria-pressed', String(key === name));
   }
 
@@ -103,14 +109,20 @@ export class Diagram {
   updateNode(card, name, objects, history) {
     const endpoints = (objects?.services ?? []).flatMap(service => service.endpoints);
     const trafficOf = pod => history.trafficOf(endpoints.filter(e => e.pod === `${pod.namespace}/${pod.name}`));
-    const node = objects?.nodes.find(o => o.name === name);
-    const state = !node ? '' : node.ready !== 'True' ? 'NotReady' : node.unschedulable ? 'cordoned' : 'Ready';
+    const pods = podsOf(objects, name);
+    const state = this.stateOf(objects?.nodes.find(o => o.name === name));
+    this.showNode(card, state, pods.slice(0, pods.length > MAX_PODS ? MAX_PODS - 1 : MAX_PODS), pods.length, trafficOf);
+  }
+
+  stateOf(node) { return !node ? '' : node.ready !== 'True' ? 'NotReady' : node.unschedulable ? 'cordoned' : 'Ready'; }
+
+  /** Fills the card of a node with the first of its pods. */
+  showNode(card, state, pods, podCount, trafficOf) {
     set(card, 'data-ready', state);
     setText(card.parts.state, state);
-    const pods = podsOf(objects, name);
-    sync(card.parts.pods, pods.slice(0, pods.length > MAX_PODS ? MAX_PODS - 1 : MAX_PODS), p => `${p.namespace}/${p.name}`,
+    sync(card.parts.pods, pods, p => `${p.namespace}/${p.name}`,
       () => h('li', {}, h('i', { class: 'dot' }), h('span'), h('small')), (item, pod) => this.updatePod(item, pod, trafficOf(pod)));
-    setText(card.parts.more, pods.length > MAX_PODS ? `and ${plural(pods.length - MAX_PODS + 1, 'more pod')}` : pods.length ? '' : 'no pods');
+    setText(card.parts.more, podCount > pods.length ? `and ${plural(podCount - pods.length, 'more pod')}` : podCount ? '' : 'no pods');
   }
 
   showPending(note, objects) {

@@ -4,6 +4,9 @@ export const count = n => numbers.format(Math.round(n));
 
 export const plural = (n, word) => `${count(n)} ${word}${n === 1 ? '' : 's'}`;
 
+/** The sum of an object's values. */
+export const total = counts => Object.values(counts).reduce((sum, n) => sum + n, 0);
+
 export const rate = n => n === undefined ? '–' : n < 9.95 ? n.toFixed(1) : count(n);
 
 export const bytes = n => {

@@ -1,6 +1,6 @@
 // Receives the state of the cluster and hands it to the parts of the page.
 import { setText } from './dom.js';
-import { isSimulated, isSimulatedNode, plural, rate } from './format.js';
+import { isSimulated, isSimulatedNode, plural, rate, total } from './format.js';
 import { History } from './history.js';
 import { Diagram } from './diagram.js';
 import { Details } from './details.js';
@@ -14,7 +14,7 @@ const MAX_SILENCE = 6000;
 const byId = id => document.getElementById(id);
 const history = new History();
 const status = new Status(byId('status'), run);
-const diagram = new Diagram(byId('diagram'), select);
+const diagram = new Diagram(byId('diagram'), select, show);
 const details = new Details(byId('details'), history, run, () => select(null));
 const timeline = new Timeline(byId('timeline'), history, show);
 const tour = new Tour(byId('tour'), document.querySelector('dialog'));
@@ -30,10 +30,14 @@ function select(name) {
   const before = selected;
   selected = name === selected ? null : name;
   diagram.select(selected);
-  details.select(selected);
+  details.select(selected, selectedProcess());
   timeline.select(selected);
   show();
   if (selected === null) diagram.focus(before);
+}
+
+function selectedProcess() {
+  return history.shown.view?.processes.find(p => p.name === selected) ?? diagram.overview.processOf(selected);
 }
 
 /** Draws the latest state, or the one that the timeline has gone back to. */
@@ -44,13 +48,17 @@ function show() {
   byId('drills').hidden = view.machines.length > 0 || isSimulated(view);
   status.show(view, history.isPast);
   diagram.show(view, objects, history);
-  details.show(view);
+  const process = selectedProcess();
+  details.show(view, process);
+  // The search has moved on from the selected node.
+  if (selected && !process && objects?.summary && isSimulated(view)) return select(selected);
   const requests = view.processes.reduce((sum, p) => sum + (history.rateOf(p.name) ?? 0), 0);
   const processes = view.processes.filter(p => !isSimulatedNode(p));
   setText(byId('summary'), [
     isSimulated(view) && 'simulated',
     `${processes.filter(p => p.state === 'running').length} of ${processes.length} processes run`,
-    objects && `${plural(objects.nodes.length, 'node')}, ${plural(objects.pods.length + objects.omitted, 'pod')}`,
+    objects?.summary ? `${plural(total(objects.summary.nodes), 'node')}, ${plural(total(objects.summary.pods), 'pod')}`
+      : objects && `${plural(objects.nodes.length, 'node')}, ${plural(objects.pods.length + objects.omitted, 'pod')}`,
     `${rate(requests)} requests/s`,
   ].filter(Boolean).join(' · '));
 }

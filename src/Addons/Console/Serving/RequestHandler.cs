@@ -8,9 +8,9 @@ using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.Addons.Console.Serving;
 
-/// <summary>Answers all requests: the files of the page, its stream of updates, logs, commands and drills.</summary>
+/// <summary>Answers all requests: the files of the page, its stream of updates, logs, searches, commands and drills.</summary>
 internal sealed class RequestHandler(Access access, OpenPages pages, ProcessCommands commands, DrillCommands drills,
-    ProcessLogs processLogs, ILogger log)
+    ObjectFeed objects, ProcessLogs processLogs, ILogger log)
 {
     private const int MaxBody = 1024;
 
@@ -49,6 +49,8 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
     {
         ("GET", "/updates") => StreamAsync(http),
         ("GET", "/log") => LogAsync(http),
+        ("GET", "/nodes") => http.Response.WriteAsJsonAsync(objects.Inventory.Find(http.Request.Query["name"].ToString()),
+            ConsoleJson.Default.NodeCards, cancellationToken: http.RequestAborted),
         ("POST", "/run") => RunAsync(http),
         ("GET", "/drills") => ListDrillsAsync(http),
         ("POST", "/drill") => StartDrillAsync(http),

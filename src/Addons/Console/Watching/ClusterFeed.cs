@@ -37,7 +37,7 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
     /// <summary>Returns when the program has ended, with the reason.</summary>
     private async Task<string> WatchAsync(CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(options.Mk, ["watch", "--output=json", $"--state={options.State}"])
+        var start = new ProcessStartInfo(options.Mk, ["watch", "--output=json", "--summarize", $"--state={options.State}"])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -13,10 +13,12 @@ internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<
 
     public IReadOnlyList<ServiceView> Services { get; init; } = [];
 
-    public static ObjectsView Of(IEnumerable<Node> nodes, IReadOnlyCollection<Pod> pods) => new(
-        [.. nodes.Select(NodeView.Of).OrderBy(n => n.Name, StringComparer.Ordinal)],
-        [.. pods.OrderBy(p => p.Namespace, StringComparer.Ordinal).ThenBy(p => p.Name, StringComparer.Ordinal).Take(MaxPods)
-            .Select(PodView.Of)],
+    /// <summary>Null unless the cluster has too many nodes to draw them.</summary>
+    public ClusterSummary? Summary { get; init; }
+
+    public static ObjectsView Of(IEnumerable<NodeView> nodes, IReadOnlyCollection<PodView> pods) => new(
+        [.. nodes.OrderBy(n => n.Name, StringComparer.Ordinal)],
+        [.. pods.OrderBy(p => p.Namespace, StringComparer.Ordinal).ThenBy(p => p.Name, StringComparer.Ordinal).Take(MaxPods)],
         Math.Max(0, pods.Count - MaxPods));
 }
 
@@ -24,11 +26,25 @@ internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<
 /// <param name="Address">Its InternalIP; empty if it has none.</param>
 internal sealed record NodeView(string Name, string Ready, bool Unschedulable, string Address)
 {
+    private const string PoolLabel = "simulator.mk.dev/pool", DeadAnnotation = "simulator.mk.dev/dead";
+
+    public bool Simulated { get; init; }
+
+    /// <summary>Whether it is a simulated node that has been killed.</summary>
+    public bool Dead { get; init; }
+
+    /// <summary>As a summary counts it.</summary>
+    internal string State => Dead ? "dead" : Ready != "True" ? "NotReady" : Unschedulable ? "cordoned" : "Ready";
+
     public static NodeView Of(Node node) => new(node.Name,
         ShownText.Of(node.ReadyStatus),
         node.Spec?.Unschedulable == true,
         node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address))
-            .FirstOrDefault(a => a is not null) ?? "");
+            .FirstOrDefault(a => a is not null) ?? "")
+    {
+        Simulated = node.Labels.ContainsKey(PoolLabel),
+        Dead = node.Labels.ContainsKey(PoolLabel) && node.Annotations.GetValueOrDefault(DeadAnnotation) == "true",
+    };
 
     /// <summary>The node reports its address itself, and the console connects to it.</summary>
     private static string? Reachable(string? text) =>
@@ -41,9 +57,15 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
 /// <param name="State">The phase, or what happens to it: <c>Terminating</c>, <c>CrashLoopBackOff</c>.</param>
 internal sealed record PodView(string Namespace, string Name, string Node, string State, bool Ready, long Restarts)
 {
+    /// <summary>One of the five phases, whatever a node has written.</summary>
+    internal string Phase { get; private init; } = PodPhase.Pending;
+
     public static PodView Of(Pod pod) => new(pod.Namespace, pod.Name, pod.Spec?.NodeName ?? "", ShownText.Of(StateOf(pod)),
         pod.IsReady,
-        pod.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0);
+        pod.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0)
+    {
+        Phase = pod.Phase is PodPhase.Pending or PodPhase.Running or PodPhase.Succeeded or PodPhase.Failed ? pod.Phase : "Unknown",
+    };
 
     private static string StateOf(Pod pod) => pod.Metadata?.DeletionTimestamp is not null ? "Terminating"
         : pod.Status?.ContainerStatuses?.Select(c => c.State?.Waiting?.Reason).FirstOrDefault(r => r is not null)

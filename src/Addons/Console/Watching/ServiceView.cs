@@ -13,6 +13,11 @@ internal sealed record ServiceView(string Key, int NodePort, IReadOnlyList<Endpo
     private const int MaxServices = 4;
     private const int MaxEndpoints = 100;
 
+    /// <summary>The number of all its endpoints. The list has only the first.</summary>
+    public int Total { get; init; }
+
+    public int Ready { get; init; }
+
     /// <summary>As many as the diagram has room for: first those that can be reached from outside, and last those of the system.</summary>
     public static IReadOnlyList<ServiceView> Of(IEnumerable<Service> services, IEnumerable<EndpointSlice> slices)
     {
@@ -22,7 +27,11 @@ internal sealed record ServiceView(string Key, int NodePort, IReadOnlyList<Endpo
             .. services.Where(s => s.Spec is { Selector.Count: > 0, ClusterIP: not ServiceTypes.Headless })
                 .OrderBy(s => NodePortOf(s) == 0).ThenBy(s => s.Namespace == "kube-system").ThenBy(s => s.Key, StringComparer.Ordinal)
                 .Take(MaxServices)
-                .Select(s => new ServiceView(s.Key, NodePortOf(s), [.. slicesOf[s.Key].SelectMany(EndpointView.Of).Take(MaxEndpoints)])),
+                .Select(s => new ServiceView(s.Key, NodePortOf(s), [.. slicesOf[s.Key].SelectMany(EndpointView.Of).Take(MaxEndpoints)])
+                {
+                    Total = slicesOf[s.Key].Sum(slice => slice.Endpoints?.Count ?? 0),
+                    Ready = slicesOf[s.Key].Sum(slice => slice.Endpoints?.Count(e => e.Conditions?.Ready != false) ?? 0),
+                }),
         ];
     }
 
