@@ -34,7 +34,8 @@ static int Usage()
     Console.Error.WriteLine(
         "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services,machines] [--rounds 10] [--idle-seconds 60] [--state /var/lib/mk-bench] [--mk PATH-OF-mk] [--package PATH-OF-deb]");
     Console.Error.WriteLine(
-        "       mk-bench testing [--only first,further,search] [--rounds 5] [--peer PATH-OF-kube-apiserver] [--etcd PATH] [--host PATH-OF-mk-testing-host]");
+        "       mk-bench testing [--only first,further,search,large] [--rounds 5] [--nodes 5000] [--idle-seconds 60]"
+        + " [--peer PATH-OF-kube-apiserver] [--etcd PATH] [--host PATH-OF-mk-testing-host]");
     Console.Error.WriteLine("       mk-bench cel");
     Console.Error.WriteLine("       mk-bench chart --ratios FILE,... [--title TEXT]");
     return 2;

@@ -18,10 +18,10 @@ internal static class TestingBenchmark
     {
         var host = Path.GetFullPath(args.Option("--host", Path.Combine(AppContext.BaseDirectory, "../../../bundle/mk-testing-host")));
         var peer = args.Option("--peer", "") is { Length: > 0 } program ? new EnvtestPeer(args.Option("--etcd", "etcd"), program) : null;
-        var parts = args.Option("--only", "first,further,search").Split(',');
-        if (parts.Except(["first", "further", "search"]).FirstOrDefault() is { } unknown)
+        var parts = args.Option("--only", "first,further,search,large").Split(',');
+        if (parts.Except(["first", "further", "search", "large"]).FirstOrDefault() is { } unknown)
         {
-            await Console.Error.WriteLineAsync($"error: --only takes first, further and search, not \"{unknown}\"");
+            await Console.Error.WriteLineAsync($"error: --only takes first, further, search and large, not \"{unknown}\"");
             return 2;
         }
 
@@ -29,6 +29,9 @@ internal static class TestingBenchmark
         if (parts.Contains("first")) await FirstAsync(host, peer, args.Number("--rounds", 5));
         if (parts.Contains("further")) await FurtherAsync(host);
         if (parts.Contains("search")) await SearchAsync(host);
+        if (parts.Contains("large"))
+            await new LargeSimulation(Path.Combine(Path.GetDirectoryName(host)!, "mk"), args.Number("--nodes", 5000))
+                .RunAsync(TimeSpan.FromSeconds(args.Number("--idle-seconds", 60)));
         return 0;
     }
 
