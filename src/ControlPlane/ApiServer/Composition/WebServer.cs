@@ -13,7 +13,6 @@ using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Tls;
-using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -24,14 +23,6 @@ public static class WebServer
 {
     /// <summary>As in Kubernetes. All streams of a connection can start at once, and delay the handshakes of others.</summary>
     private const int StreamsPerConnection = 250;
-
-    /// <summary>Of all clients together, because no credentials are needed to keep a connection open. More than the load balancer passes on
-    /// (<c>maxconn</c>), whose clients all have its address, and less than the 8192 files that a process can open at least.</summary>
-    private static readonly Limit Connections = new("api-connections", 5000, "connections")
-    {
-        Rule = "The connections of all clients together. Beyond this, connections of the address that has the most are closed.",
-        InKubernetes = "Only the number of open files limits them.",
-    };
 
     /// <exception cref="IOException">The port is in use.</exception>
     public static async Task<WebApplication> StartAsync(
@@ -71,7 +62,7 @@ public static class WebServer
         {
             listen.Protocols = HttpProtocols.Http1AndHttp2;
             if (options.Protections)
-                listen.Use(new ConnectionShares(Connections).Limit);
+                listen.Use(new ConnectionShares(ConnectionLimit.Connections).Limit);
             listen.Use(next => connection =>
             {
                 connection.Features.Set(sender);
