@@ -141,7 +141,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         {
             if (output.IsOpen && query.AllowWatchBookmarks && cache.IsLoaded && watcher.IsEmpty)
             {
-                output.WriteBookmark(output.LastRevision, initialEventsEnd: false);
+                output.WriteBookmark(Math.Max(output.LastRevision, cache.RevisionReachedBy(watcher)), initialEventsEnd: false);
                 await output.FlushAsync();
             }
         }

@@ -63,7 +63,8 @@ public sealed partial class KindCache
     private Contents Interrupt(Contents contents, string key, long revision, Decoded decoded, KeyValue kv)
     {
         _window.Reset(revision);
-        foreach (CacheWatcher watcher in _watchers.Where(w => UnreadableObjects.IsInScope(key, w.Filter.Namespace, w.Filter.Name)).ToList())
+        CacheWatcher[] affected = [.. _watchers.All.Where(w => UnreadableObjects.IsInScope(key, w.Filter.Namespace, w.Filter.Name))];
+        foreach (CacheWatcher watcher in affected)
         {
             watcher.End();
             _watchers.Remove(watcher);

@@ -65,8 +65,20 @@ public sealed partial class KindCache
             if (_contents is null || _watchers.Count == 0)
                 return;
             long revision = Math.Max(_feed.Revision, _contents.LastChange);
-            foreach (CacheWatcher watcher in _watchers)
+            foreach (CacheWatcher watcher in _watchers.All)
                 watcher.Bookmark(revision);
+        }
+    }
+
+    /// <summary>The current revision if a watcher has taken all of its events, otherwise 0. A quiet watch that resumed from its last
+    /// event would find that the window has moved on, and would have to list again.</summary>
+    internal long RevisionReachedBy(IWatchEvents events)
+    {
+        lock (_gate)
+        {
+            return _contents is not null && events is CacheWatcher { TooSlow: false, IsEmpty: true } watcher && _watchers.Contains(watcher)
+                ? Math.Max(_feed.Revision, _contents.LastChange)
+                : 0;
         }
     }
 
@@ -80,7 +92,7 @@ public sealed partial class KindCache
     {
         lock (_gate)
         {
-            foreach (CacheWatcher watcher in _watchers)
+            foreach (CacheWatcher watcher in _watchers.All)
                 watcher.End();
             _watchers.Clear();
         }
@@ -106,12 +118,12 @@ public sealed partial class KindCache
 
     private void Tell(List<CachedEvent> changes)
     {
-        for (int i = _watchers.Count - 1; i >= 0; i--)
+        if (_watchers.Offer(changes) is not { } ended)
+            return;
+        foreach (CacheWatcher watcher in ended)
         {
-            if (_watchers[i].Offer(changes))
-                continue;
             StorageLog.SlowWatcher(_log, Resource.QualifiedResource);
-            _watchers.RemoveAt(i);
+            _watchers.Remove(watcher);
         }
     }
 }

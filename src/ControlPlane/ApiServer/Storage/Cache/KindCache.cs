@@ -18,7 +18,7 @@ public sealed partial class KindCache
 
     private readonly Lock _gate = new();
     private readonly EventWindow _window = new();
-    private readonly List<CacheWatcher> _watchers = [];
+    private readonly WatcherSet _watchers = new();
     private readonly StoreClient _client;
     private readonly StoreFeed _feed;
     private readonly StoreEncryption _encryption;

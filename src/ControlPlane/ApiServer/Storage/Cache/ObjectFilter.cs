@@ -67,6 +67,17 @@ public sealed class ObjectFilter
     /// <summary>The exclusive end of the namespace's key range ('0' follows '/'). Null for all namespaces.</summary>
     private string? End => _ns.Length == 0 ? null : _ns + "0";
 
+    /// <summary>A field, for <see cref="ValueOf"/>, that has this value in all matching objects. Null if there is none.</summary>
+    internal (int Field, string Value)? Required => _name is not null ? (NameField, _name)
+        : Array.Find(_fields, term => !term.Negated) is { Value: not null } equal ? (equal.Index, equal.Value) : null;
+
+    internal static string ValueOf(StoredObject obj, int index) => index switch
+    {
+        NameField => obj.Name,
+        NamespaceField => obj.Namespace,
+        _ => obj.Fields[index],
+    };
+
     public bool MatchesConverted(StoredObject served) => (_defersLabels is null || _labels.Matches(served.Labels))
         && _converted.All(t => string.Equals(served.Fields[t.Index], t.Value, StringComparison.Ordinal) != t.Negated);
 
@@ -86,13 +97,7 @@ public sealed class ObjectFilter
             return false;
         foreach ((int index, string value, bool negated) in _fields)
         {
-            string actual = index switch
-            {
-                NameField => obj.Name,
-                NamespaceField => obj.Namespace,
-                _ => obj.Fields[index],
-            };
-            if (string.Equals(actual, value, StringComparison.Ordinal) == negated)
+            if (string.Equals(ValueOf(obj, index), value, StringComparison.Ordinal) == negated)
                 return false;
         }
         return _labels.IsEverything || _labels.Matches(obj.Labels) || _defersLabels?.Invoke(obj) == true;
