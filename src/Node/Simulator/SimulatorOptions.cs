@@ -13,7 +13,7 @@ public sealed record SimulatorOptions
     /// <summary>Leaves room for a hyphen and a number in a label value.</summary>
     private const int MaxPoolLength = 57;
 
-    [Flag("kubeconfig", "Path to the kubeconfig file of an administrator. The simulator impersonates each node with it.")]
+    [Flag("kubeconfig", "Path to the kubeconfig file of an administrator. By default, the simulator impersonates each node with it.")]
     public string Kubeconfig { get; init; } = "";
 
     [Flag("as", "The user to impersonate for what is not the work of a node, such as provisioning volumes.")]
@@ -53,6 +53,12 @@ public sealed record SimulatorOptions
     [Flag("share-connection", "All nodes share one connection and one watch of pods. If false, each node has its own, like a kubelet.")]
     public bool ShareConnection { get; init; } = true;
 
+    [Flag("node-ca-cert-file", "A CA that the API server trusts. Each node gets a client certificate from it, and is not impersonated.")]
+    public string NodeCaCertFile { get; init; } = "";
+
+    [Flag("node-ca-key-file", "The private key of --node-ca-cert-file.")]
+    public string NodeCaKeyFile { get; init; } = "";
+
     [Flag("default-storage-class", "If set, a default StorageClass of this name is created, unless the cluster has one.")]
     public string DefaultStorageClass { get; init; } = "";
 
@@ -66,6 +72,10 @@ public sealed record SimulatorOptions
         if (Nodes is < 0 or > MaxNodes)
             return FormattableString.Invariant($"the number of nodes must be between 0 and {MaxNodes}, not {Nodes}");
         if ((AsGroup.Length > 0) != (As.Length > 0)) return "--as and --as-group must be given together";
+        if ((NodeCaCertFile.Length > 0) != (NodeCaKeyFile.Length > 0))
+            return "--node-ca-cert-file and --node-ca-key-file must be given together";
+        if (NodeCaCertFile.Length > 0 && ShareConnection)
+            return "--node-ca-cert-file requires --share-connection=false, because a certificate belongs to a connection";
         if (NameRules.Dns1123Label(Pool) is { } pool) return $"--pool: {pool}";
         if (Pool.Length > MaxPoolLength) return FormattableString.Invariant($"--pool: must be no more than {MaxPoolLength} characters");
         if (Capacity.FirstOrDefault(text => Resource(text) is null) is { } resource)

@@ -57,7 +57,7 @@ internal sealed class NodeLoop
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await _watch.WaitForSyncAsync(cancellationToken);
-        await ReconcileLoop.RunAsync(_queue, Workers, ReconcileAsync, _connections.Log, cancellationToken);
+        await ReconcileLoop.RunAsync(_queue, _connections.Workers, ReconcileAsync, _connections.Log, cancellationToken);
     }
 
     private void Changed(KubeNode node)

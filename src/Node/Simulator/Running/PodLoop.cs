@@ -11,8 +11,6 @@ namespace MiniKube.Node.Simulator.Running;
 /// <summary>Performs the steps of the pods of all nodes. A pod at rest costs nothing but its place in the cache.</summary>
 internal sealed class PodLoop
 {
-    private const int Workers = 16;
-
     private readonly Connections _connections;
     private readonly PodRules _rules;
     private readonly ConcurrentDictionary<string, SimulatedNode> _nodes;
@@ -38,7 +36,7 @@ internal sealed class PodLoop
         _rules.Changed += RuleChanged;
         try
         {
-            await ReconcileLoop.RunAsync(_queue, Workers, ReconcileAsync, _connections.Log, cancellationToken);
+            await ReconcileLoop.RunAsync(_queue, _connections.Workers, ReconcileAsync, _connections.Log, cancellationToken);
         }
         finally
         {

@@ -89,6 +89,7 @@ internal sealed class SimulatedNode : IAsyncDisposable
         lock (_gate) recording = _recording;
         await Task.WhenAll(_watching, recording);
         await Client.DisposeAsync();
+        await _connections.CloseAsync(Name);
         _stop.Dispose();
     }
 }
