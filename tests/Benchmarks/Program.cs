@@ -4,12 +4,14 @@ using MiniKube.Benchmarks.Charts;
 using MiniKube.Benchmarks.Cluster;
 using MiniKube.Benchmarks.Controllers;
 using MiniKube.Benchmarks.Expressions;
+using MiniKube.Benchmarks.Scale;
 using MiniKube.Benchmarks.Scheduling;
 using MiniKube.Benchmarks.Store;
 using MiniKube.Benchmarks.Testing;
 
 return args switch
 {
+    ["scale", .. var rest] => await BenchmarkCommand.RunAsync<ScaleOptions>("scale", rest, ScaleBenchmark.RunAsync),
     ["chart", .. var rest] => await BenchmarkCommand.RunAsync<ChartOptions>("chart", rest, ChartCommand.RunAsync),
     ["store", .. var rest] => await BenchmarkCommand.RunAsync<StoreBenchmarkOptions>("store", rest, StoreBenchmark.RunAsync),
     ["apiserver", .. var rest] => await BenchmarkCommand.RunAsync<ApiBenchmarkOptions>("apiserver", rest, ApiBenchmark.RunAsync),
@@ -36,6 +38,7 @@ static int Usage()
     Console.Error.WriteLine(
         "       mk-bench testing [--only first,further,search,large] [--rounds 5] [--nodes 5000] [--idle-seconds 60]"
         + " [--peer PATH-OF-kube-apiserver] [--etcd PATH] [--host PATH-OF-mk-testing-host]");
+    Console.Error.WriteLine("       mk-bench scale [--nodes 5000] [--rate 200] [--grow 500]; --help lists all its options");
     Console.Error.WriteLine("       mk-bench cel");
     Console.Error.WriteLine("       mk-bench chart --ratios FILE,... [--title TEXT]");
     return 2;

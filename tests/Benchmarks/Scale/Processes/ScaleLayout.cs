@@ -1,0 +1,91 @@
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Simulated;
+
+namespace MiniKube.Benchmarks.Scale.Processes;
+
+/// <summary>A process to start.</summary>
+/// <param name="Component">Under which name its memory and CPU time are reported.</param>
+internal sealed record Launch(string Name, string Component, string Program, IReadOnlyList<string> Arguments,
+    IReadOnlyDictionary<string, string> Environment);
+
+/// <summary>The processes of <c>mk up</c>, with their certificates, flags and runtime settings, on free ports of 127.0.0.1. Both sides get
+/// the same flags.</summary>
+internal sealed class ScaleLayout(Side side, ClusterPaths paths)
+{
+    public const int Stores = 3;
+
+    /// <summary>Each simulator has its own range of node addresses, below that of the Services.</summary>
+    public const int MaxSimulators = 90;
+
+    /// <summary>The originals lack the first five. The others have Kubernetes' defaults here.</summary>
+    private static readonly string[] LeftOut =
+    [
+        "--backup-dir", "--nospace-auto-disarm", "--control-plane-endpoint", "--history-retention", "--leader-elect-identity",
+        "--leader-elect-lease-duration", "--leader-elect-renew-deadline", "--leader-elect-retry-period",
+    ];
+
+    private static readonly string[] ClientRate = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
+
+    private readonly ClusterSpec _spec = new() { Stores = Stores, PodCidr = "10.128.0.0/9" };
+    private readonly int[] _ports = LoopbackPorts.Free(3 + (3 * Stores));
+
+    public int ApiPort => _ports[0];
+
+    public string AdminKubeconfig => paths.AdminKubeconfig;
+
+    public void WriteCredentials()
+    {
+        paths.CreateFolders();
+        new ClusterPki(paths, TimeProvider.System)
+            .Ensure(new PkiPlan { ServerUrl = $"https://127.0.0.1:{ApiPort}", ApiServerNames = [], StoreNames = [], Nodes = [] });
+    }
+
+    /// <param name="n">From 1.</param>
+    public string StoreMetrics(int n) => $"http://127.0.0.1:{_ports[(3 * n) + 2]}";
+
+    public Launch Store(int n) => From(StoreProcess.Of(n, _spec, paths), $"store {n}", side.Store,
+    [
+        .. Member(n).Flags(StoreMember.InitialCluster(Members())), $"--listen-metrics-urls={StoreMetrics(n)}",
+        "--quota-backend-bytes=8589934592",
+    ]);
+
+    /// <summary>kube-apiserver refuses to advertise a loopback address, so it gets one that is reserved for examples.</summary>
+    public Launch ApiServer() => From(ApiServerProcess.Of(1, _spec, paths), ProcessUsage.ApiServer, side.ApiServer,
+    [
+        "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", $"--secure-port={ApiPort}",
+        $"--etcd-servers={string.Join(',', Members().Select(member => member.ClientUrl))}", "--enable-admission-plugins=NodeRestriction",
+    ]);
+
+    public Launch Scheduler() =>
+        From(SchedulerProcess.Of(1, _spec, paths), ProcessUsage.Scheduler, side.Scheduler, [$"--secure-port={_ports[1]}", .. ClientRate]);
+
+    public Launch ControllerManager() => From(ControllerManagerProcess.Of(1, _spec, paths), ProcessUsage.ControllerManager,
+        side.ControllerManager, [$"--secure-port={_ports[2]}", "--use-service-account-credentials=true", .. ClientRate]);
+
+    /// <summary>The simulator stands for other machines, so it saves CPU time rather than memory, and does not stop for long.</summary>
+    /// <param name="n">From 1.</param>
+    public Launch Simulator(int n, int nodes) => new($"simulator-{n}", "simulator", paths.Binary("mk-simulator"),
+    [
+        $"--kubeconfig={AdminKubeconfig}", $"--nodes={nodes}", $"--pool=pool{n}", $"--node-cidr=10.{n}.0.0/16", "--share-connection=false",
+        $"--node-ca-cert-file={paths.PkiFile("ca.crt")}", $"--node-ca-key-file={paths.PkiFile("ca.key")}",
+    ], new Dictionary<string, string>(RuntimeSettings.Server)
+    {
+        ["DOTNET_GCgen0size"] = "4000000",
+        ["DOTNET_GCConserveMemory"] = "0",
+        ["DOTNET_gcConcurrent"] = "1",
+    });
+
+    /// <param name="flags">They replace those of the same names.</param>
+    private static Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
+        [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags], usual.Environment);
+
+    private static string NameOf(string flag) => flag.Split('=')[0];
+
+    private IEnumerable<StoreMember> Members() => Enumerable.Range(1, Stores).Select(Member);
+
+    private StoreMember Member(int n) =>
+        new($"store-{n}", paths.Store(n), $"https://127.0.0.1:{_ports[3 * n]}", $"https://127.0.0.1:{_ports[(3 * n) + 1]}");
+}

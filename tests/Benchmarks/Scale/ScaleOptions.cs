@@ -1,0 +1,81 @@
+using MiniKube.Benchmarks.Scale.Load;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.Benchmarks.Scale;
+
+/// <summary>The options of <c>mk bench scale</c>.</summary>
+internal sealed record ScaleOptions : IBenchmarkOptions
+{
+    /// <summary>What one simulator can register.</summary>
+    private const int MaxNodes = 10_000;
+
+    private static readonly string Artifacts = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", ".."));
+
+    [Flag("nodes", "The number of simulated nodes.")]
+    public int Nodes { get; init; } = 5000;
+
+    [Flag("pods", "The number of pods. The default is 30 for each node.")]
+    public int? GivenPods { get; init; }
+
+    [Flag("rate", "The most pods that are created, replaced or deleted in a second.")]
+    public double Rate { get; init; } = 200;
+
+    [Flag("max-starting", "Hold back while more than this many pods are not yet running, or not yet gone.")]
+    public int MaxStarting { get; init; } = 400;
+
+    [Flag("rollout", "The share of the pods that is rolled out.")]
+    public double Rollout { get; init; } = 0.1;
+
+    [Flag("grow", "After the rollout, add this many nodes and 30 pods for each, again and again, until an objective is missed.")]
+    public int Grow { get; init; }
+
+    [Flag("skip", "What to leave out: kill, rollout, delete.")]
+    public IReadOnlyList<string> Skip { get; init; } = [];
+
+    [Flag("time-limit", "The longest time for each side, once it is ready. The verdict and the page cover what has been done.")]
+    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromHours(2);
+
+    [Flag("output", "The folder for the page, the results and the logs. The stores keep their data there during the run.")]
+    public string Output { get; init; } = Path.Combine(Artifacts, "scale");
+
+    [Flag("bundle", "The folder with our executables.")]
+    public string Bundle { get; init; } = Path.Combine(Artifacts, "bundle");
+
+    [Flag("only", "Run only one side: ours or originals.")]
+    public string Only { get; init; } = "";
+
+    [Flag("etcd", "Path to etcd. The originals run if all four are given.")]
+    public string Etcd { get; init; } = "";
+
+    [Flag("kube-apiserver", "Path to kube-apiserver.")]
+    public string KubeApiServer { get; init; } = "";
+
+    [Flag("kube-scheduler", "Path to kube-scheduler.")]
+    public string KubeScheduler { get; init; } = "";
+
+    [Flag("kube-controller-manager", "Path to kube-controller-manager.")]
+    public string KubeControllerManager { get; init; } = "";
+
+    public int Pods => GivenPods ?? Nodes * LoadPlan.PodsPerNode;
+
+    public bool RunsOurs => Only != "originals";
+
+    public bool RunsOriginals => Only != "ours" && Etcd.Length > 0;
+
+    public string? Validate()
+    {
+        if (Nodes is < 1 or > MaxNodes) return "--nodes must be between 1 and 10000";
+        if (Pods < 1 || Pods > Nodes * 100) return "--pods must be between 1 and 100 for each node";
+        if (Rate is not (>= 1 and <= 100_000)) return "--rate must be between 1 and 100000";
+        if (MaxStarting < 1) return "--max-starting must be at least 1";
+        if (Rollout is not (> 0 and <= 1)) return "--rollout must be greater than 0 and at most 1";
+        if (Grow is < 0 or > MaxNodes) return "--grow must be between 0 and 10000";
+        if (TimeLimit <= TimeSpan.Zero || TimeLimit > TimeSpan.FromDays(1)) return "--time-limit must be greater than 0 and at most 24h";
+        if (Output.Length == 0 || Bundle.Length == 0) return "--output and --bundle must not be empty";
+        string[] originals = [Etcd, KubeApiServer, KubeScheduler, KubeControllerManager];
+        if (originals.Contains("") && (Only == "originals" || originals.Any(path => path.Length > 0)))
+            return "the originals need all of --etcd, --kube-apiserver, --kube-scheduler and --kube-controller-manager";
+        return BenchmarkCommand.Choose("skip", Skip, "kill", "rollout", "delete")
+            ?? BenchmarkCommand.Choose("only", Only.Length > 0 ? [Only] : [], "ours", "originals");
+    }
+}

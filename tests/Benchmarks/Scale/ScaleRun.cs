@@ -1,0 +1,93 @@
+using MiniKube.Benchmarks.Scale.Measuring;
+using MiniKube.Benchmarks.Scale.Processes;
+using MiniKube.Benchmarks.Scale.Results;
+using MiniKube.Machinery.Cluster;
+
+namespace MiniKube.Benchmarks.Scale;
+
+/// <summary>Starts the control plane of one side, runs the test on it, and removes it. However it ends, the result has what was measured.
+/// </summary>
+/// <param name="sampled">Called after each sample.</param>
+internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result, Action<Sample> sampled) : IDisposable
+{
+    private static readonly TimeSpan MaxStart = TimeSpan.FromMinutes(3);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource<string?> _ending = new();
+
+    /// <summary>Ends the run. Only the first reason counts.</summary>
+    /// <param name="reason">Null if the test is complete.</param>
+    public void End(string? reason)
+    {
+        if (_ending.TrySetResult(reason)) _stop.Cancel();
+    }
+
+    public async Task RunAsync()
+    {
+        var output = Path.GetFullPath(options.Output);
+        var paths = new ClusterPaths(Path.Combine(output, $"data-{Guid.NewGuid():N}")) { Binaries = options.Bundle };
+        result.Ending = "its results were last written before its end";
+        await GuardAsync(async stop =>
+        {
+            var logs = Directory.CreateDirectory(Path.Combine(output, $"logs-{side.Key}"));
+            foreach (var old in logs.GetFiles("*.log")) old.Delete();
+            var layout = new ScaleLayout(side, paths);
+            layout.WriteCredentials();
+            await MeasureAsync(layout, logs.FullName, stop);
+        });
+        result.Ending = await _ending.Task;
+        if (Directory.Exists(paths.Root)) paths.Delete();
+    }
+
+    public void Dispose() => _stop.Dispose();
+
+    private async Task MeasureAsync(ScaleLayout layout, string logs, CancellationToken stop)
+    {
+        await using var plane = new RunningProcesses(layout, logs, End);
+        await using var observers = new Observers(layout.AdminKubeconfig);
+        await StartAsync(layout, plane, observers, stop);
+        await using var limit = new Timer(_ => End("the time limit was reached"), null, options.TimeLimit, Timeout.InfiniteTimeSpan);
+        using var recorder = new Recorder(result, observers, plane, sampled);
+        await Task.WhenAll(
+            GuardAsync(plane.Usage.RunAsync), GuardAsync(observers.WatchAsync), GuardAsync(observers.ProbeAsync),
+            GuardAsync(recorder.RunAsync), GuardAsync(token => observers.KeepListingAsync(ScaleTest.FirstNamespace, token)),
+            GuardAsync(async token =>
+            {
+                await new ScaleTest(options, layout, plane, observers, recorder, result).RunAsync(token);
+                End(null);
+            }));
+        recorder.Finish();
+    }
+
+    /// <summary>The controllers are working when the namespace <c>default</c> has its service account.</summary>
+    private async Task StartAsync(ScaleLayout layout, RunningProcesses plane, Observers observers, CancellationToken stop)
+    {
+        await using var limit = new Timer(_ => End("the control plane did not become ready"), null, MaxStart, Timeout.InfiniteTimeSpan);
+        for (var n = 1; n <= ScaleLayout.Stores; n++) plane.Start(layout.Store(n));
+        await plane.LeaderAsync(stop);
+        plane.Start(layout.ApiServer());
+        await ServedAsync("/readyz");
+        plane.Start(layout.Scheduler());
+        plane.Start(layout.ControllerManager());
+        await ServedAsync("/api/v1/namespaces/default/serviceaccounts/default");
+        plane.Usage.Follow("driver", Environment.ProcessId);
+
+        async Task ServedAsync(string path)
+        {
+            while (await observers.ReadAsync(path, stop) is null) await Task.Delay(200, stop);
+        }
+    }
+
+    /// <summary>Any error ends the run instead of the program, which would lose the verdict and leave the processes running.</summary>
+    private async Task GuardAsync(Func<CancellationToken, Task> work)
+    {
+        try
+        {
+            await work(_stop.Token);
+        }
+        catch (Exception e)
+        {
+            End(e.Message);
+        }
+    }
+}
