@@ -111,12 +111,13 @@ public static class RequestParts
     {
         var creating = new CreationPermission(admission, authorizer);
         var get = new GetVerb(s.Caches);
-        var list = new ListVerb(s.Caches, s.Compactor, readers);
+        var protobuf = new ProtobufCache(time);
+        var list = new ListVerb(s.Caches, s.Compactor, readers) { Protobuf = protobuf };
         return new ResourceDispatcher
         {
             Get = get,
             List = list,
-            Watch = new WatchVerb(s.Caches, time, lifetime, readers) { Scheduler = new WatchScheduler(time) },
+            Watch = new WatchVerb(s.Caches, time, lifetime, readers) { Scheduler = new WatchScheduler(time), Protobuf = protobuf },
             Create = new CreateVerb(s.Registry, admission),
             Update = new UpdateVerb(s.Registry, creating),
             Patch = new PatchVerb(s.Registry, creating, s.Fields),

@@ -27,8 +27,10 @@ public static class AcceptHeader
     /// <returns>Null if nothing the client accepts can be served.</returns>
     public static ResponseFormat? Negotiate(string? accept, bool pretty, bool forms, bool protobuf = false)
     {
-        if (string.IsNullOrEmpty(accept) || accept is "*/*" or "application/json")
+        if (string.IsNullOrEmpty(accept) || accept is "*/*" or "application/json" or "application/json, */*")
             return new ResponseFormat(false, ObjectForm.Full, pretty);
+        if (protobuf && accept is $"{ProtobufBody.MediaType},application/json" or $"{ProtobufBody.MediaType}, */*") // those of client-go
+            return new ResponseFormat(false, ObjectForm.Full, false, Protobuf: true);
         foreach (Clause clause in Clauses(accept))
             if (Match(clause, pretty, forms) is { } format
                 && (!format.Protobuf || format.Form == ObjectForm.PartialMetadata || (protobuf && format.Form == ObjectForm.Full)))

@@ -63,6 +63,9 @@ public sealed class StoredObject : ITypedObject
     /// <summary>Identifies the key that the stored value is encrypted with; empty if it is not encrypted.</summary>
     public string EncryptionKey { get; init; } = "";
 
+    /// <summary>Where the server keeps another encoding of <see cref="Json"/>, once a client has asked for it.</summary>
+    internal object? Encoded { get; set; }
+
     public string Uid => JsonMember.Text(JsonMember.Metadata(Json), "uid"u8);
 
     public DateTimeOffset? DeletionTimestamp => JsonMember.Text(JsonMember.Metadata(Json), "deletionTimestamp"u8) is { Length: > 0 } text

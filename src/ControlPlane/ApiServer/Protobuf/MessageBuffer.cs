@@ -12,6 +12,11 @@ public sealed class MessageBuffer
     private const int Delimited = 2;
     private const int LongestVarint = 10;
 
+    private const int MaxReusedBytes = 128 * 1024;
+
+    [ThreadStatic]
+    private static MessageBuffer? _spare;
+
     private byte[] _bytes = new byte[1024];
 
     public int Length { get; private set; }
@@ -19,7 +24,25 @@ public sealed class MessageBuffer
     /// <summary>Valid until the buffer is changed.</summary>
     public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, Length);
 
+    /// <summary>An empty buffer, usually one that this thread has used before.</summary>
+    public static MessageBuffer Rent()
+    {
+        MessageBuffer buffer = _spare ?? new();
+        _spare = null;
+        return buffer;
+    }
+
+    /// <summary>Offers the buffer for reuse. The caller must not use it any more.</summary>
+    public void Return()
+    {
+        Clear();
+        if (_bytes.Length <= MaxReusedBytes)
+            _spare = this;
+    }
+
     public void Clear() => Length = 0;
+
+    public byte[] ToArray() => _bytes[..Length];
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -29,13 +52,14 @@ public sealed class MessageBuffer
 
     public void Integer(int number, long value)
     {
-        Tag(number, Varint);
-        Append((ulong)value);
+        Reserve(2 * LongestVarint);
+        Length = Encode((ulong)value, Tag(number, Varint));
     }
 
     public void Real(int number, double value)
     {
-        Tag(number, Fixed64);
+        Reserve(LongestVarint);
+        Length = Tag(number, Fixed64);
         BinaryPrimitives.WriteDoubleLittleEndian(Room(sizeof(double)), value);
         Length += sizeof(double);
     }
@@ -51,8 +75,8 @@ public sealed class MessageBuffer
     /// <summary>Starts a field whose length is known. The caller provides that many bytes.</summary>
     public void Announce(int number, long length)
     {
-        Tag(number, Delimited);
-        Append((ulong)length);
+        Reserve(2 * LongestVarint);
+        Length = Encode((ulong)length, Tag(number, Delimited));
     }
 
     /// <summary>Starts a nested message.</summary>
@@ -66,34 +90,42 @@ public sealed class MessageBuffer
     public void End(int start)
     {
         int length = Length - start;
-        Span<byte> prefix = stackalloc byte[LongestVarint];
-        int extra = Encode((ulong)length, prefix) - 1;
-        if (extra > 0)
+        if (length >= 0x80)
         {
-            Room(extra);
-            _bytes.AsSpan(start, length).CopyTo(_bytes.AsSpan(start + extra));
+            int extra = SizeOfVarint(length) - 1;
+            Reserve(extra);
+            Buffer.BlockCopy(_bytes, start, _bytes, start + extra, length);
             Length += extra;
         }
-        prefix[..(extra + 1)].CopyTo(_bytes.AsSpan(start - 1));
+        Encode((ulong)length, start - 1);
     }
 
-    private void Tag(int number, int type) => Append((ulong)((number << 3) | type));
+    /// <summary>The size of a field with a number below 16 and content of this length.</summary>
+    public static int SizeOfField(int length) => 1 + SizeOfVarint(length) + length;
 
-    private void Append(ulong value) => Length += Encode(value, Room(LongestVarint));
+    private static int SizeOfVarint(int value) => Google.Protobuf.CodedOutputStream.ComputeLengthSize(value);
 
-    private static int Encode(ulong value, Span<byte> into)
+    private int Tag(int number, int type) => Encode((ulong)((number << 3) | type), Length);
+
+    /// <returns>The position after the value.</returns>
+    private int Encode(ulong value, int at)
     {
-        int count = 0;
+        byte[] bytes = _bytes;
         for (; value >= 0x80; value >>= 7)
-            into[count++] = (byte)(value | 0x80);
-        into[count] = (byte)value;
-        return count + 1;
+            bytes[at++] = (byte)(value | 0x80);
+        bytes[at] = (byte)value;
+        return at + 1;
     }
 
     private Span<byte> Room(int count)
     {
+        Reserve(count);
+        return new Span<byte>(_bytes, Length, count);
+    }
+
+    private void Reserve(int count)
+    {
         if (_bytes.Length - Length < count)
             Array.Resize(ref _bytes, Math.Max(2 * _bytes.Length, Length + count));
-        return _bytes.AsSpan(Length);
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Google.Protobuf;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
@@ -28,52 +27,52 @@ public static class ProtobufBody
                 "the object provided is unrecognized: the body does not begin with the protobuf prefix of Kubernetes");
         try
         {
-            var (apiVersion, kind, raw) = Envelope(body[4..].ToArray());
+            var (apiVersion, kind) = Envelope(body[4..], out ReadOnlySpan<byte> raw);
             JsonObject obj = ProtobufReader.Read(raw, schemaOf(apiVersion, kind));
             obj["apiVersion"] = apiVersion;
             obj["kind"] = kind;
             return obj;
         }
-        catch (Exception e) when (e is InvalidProtocolBufferException or DecodeException)
+        catch (DecodeException e)
         {
             throw ApiErrors.BadRequest($"the object provided is unrecognized: {e.Message}", e);
         }
     }
 
-    private static (string ApiVersion, string Kind, byte[] Raw) Envelope(byte[] bytes)
+    private static (string ApiVersion, string Kind) Envelope(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> raw)
     {
-        var input = new CodedInputStream(bytes);
+        var input = new MessageReader(bytes);
         string apiVersion = "";
         string kind = "";
-        byte[] raw = [];
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        raw = [];
+        while (input.Next())
         {
-            switch (WireFormat.GetTagFieldNumber(tag))
+            switch (input.Number)
             {
                 case TypeMeta:
-                    (apiVersion, kind) = ReadTypeMeta(input.ReadBytes().ToByteArray());
+                    (apiVersion, kind) = ReadTypeMeta(input.ReadBytes());
                     break;
                 case Raw:
-                    raw = input.ReadBytes().ToByteArray();
+                    raw = input.ReadBytes();
                     break;
                 default:
-                    input.SkipLastField();
+                    input.Skip();
                     break;
             }
         }
-        return (apiVersion, kind, raw);
+        return (apiVersion, kind);
     }
 
-    private static (string ApiVersion, string Kind) ReadTypeMeta(byte[] bytes)
+    private static (string ApiVersion, string Kind) ReadTypeMeta(ReadOnlySpan<byte> bytes)
     {
-        var input = new CodedInputStream(bytes);
+        var input = new MessageReader(bytes);
         string[] texts = ["", "", ""];
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        while (input.Next())
         {
-            if (WireFormat.GetTagFieldNumber(tag) is 1 or 2)
-                texts[WireFormat.GetTagFieldNumber(tag)] = input.ReadString();
+            if (input.Number is 1 or 2)
+                texts[input.Number] = input.ReadString();
             else
-                input.SkipLastField();
+                input.Skip();
         }
         return (texts[1], texts[2]);
     }

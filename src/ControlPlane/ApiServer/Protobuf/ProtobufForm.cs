@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
@@ -9,41 +11,56 @@ namespace MiniKube.ControlPlane.ApiServer.Protobuf;
 /// <summary>How objects of one kind, and lists of them, are sent in protobuf: see <see cref="ProtobufBody"/>. Immutable.</summary>
 public sealed class ProtobufForm
 {
+    /// <summary>The number of the object in its envelope, and also that of the items of a list.</summary>
     private const int Raw = 2;
-    private const int Items = 2;
+
+    private static readonly ConditionalWeakTable<SchemaNode, ProtobufForm> Known = new();
+    private static readonly ProtobufType Metadata = new(SchemaRegistry.For<ObjectMeta>());
 
     private readonly string _apiVersion;
     private readonly string _kind;
-    private readonly SchemaNode? _schema;
+    private readonly ProtobufType? _type;
 
-    /// <param name="schema">Null for the metadata alone.</param>
-    private ProtobufForm(string apiVersion, string kind, SchemaNode? schema) => (_apiVersion, _kind, _schema) = (apiVersion, kind, schema);
+    /// <summary>The bytes of a body before its object.</summary>
+    private readonly byte[] _head;
+
+    /// <param name="type">Null for the metadata alone.</param>
+    private ProtobufForm(string apiVersion, string kind, ProtobufType? type)
+    {
+        (_apiVersion, _kind, _type) = (apiVersion, kind, type);
+        var head = new MessageBuffer();
+        WriteType(head, kind);
+        _head = head.ToArray();
+    }
 
     public static ProtobufForm Status { get; } = Of(SchemaRegistry.For<Status>());
 
     private static ProtobufForm PartialMetadata { get; } = new("meta.k8s.io/v1", "PartialObjectMetadata", null);
 
+    /// <summary>The same arguments give the same instance.</summary>
     /// <param name="schema">That of a built-in kind, unless only metadata is sent.</param>
-    public static ProtobufForm Of(SchemaNode schema, ObjectForm form = ObjectForm.Full) =>
-        form == ObjectForm.PartialMetadata ? PartialMetadata : new(schema.Kind!.ApiVersion, schema.Kind.Kind, schema);
+    public static ProtobufForm Of(SchemaNode schema, ObjectForm form = ObjectForm.Full) => form == ObjectForm.PartialMetadata
+        ? PartialMetadata
+        : Known.GetValue(schema, static node => new(node.Kind!.ApiVersion, node.Kind.Kind, new ProtobufType(node)));
 
     /// <summary>The object as a body of its own.</summary>
-    public ReadOnlyMemory<byte> Encode(ReadOnlySpan<byte> json)
-    {
-        var output = new MessageBuffer();
-        WriteObject(output, json);
-        return output.Written;
-    }
+    public ReadOnlyMemory<byte> Encode(ReadOnlySpan<byte> json) => ItemAfter(_head, json);
 
-    /// <summary>Appends a watch event, without the length that precedes it in a stream.</summary>
-    public void WriteEvent(MessageBuffer output, string type, ReadOnlySpan<byte> json)
+    /// <summary>The object as an item of a list. The same bytes end a body and a watch event.</summary>
+    public byte[] Item(ReadOnlySpan<byte> json) => ItemAfter([], json);
+
+    /// <summary>Appends everything of a watch event up to its <see cref="Item"/>, beginning with the length of the event.</summary>
+    public void WriteEventHead(MessageBuffer output, ReadOnlySpan<byte> type, int itemBytes)
     {
-        output.Text(1, type);
-        int extension = output.Begin(2);
-        int raw = output.Begin(1);
-        WriteObject(output, json);
-        output.End(raw);
-        output.End(extension);
+        int body = _head.Length + itemBytes;
+        int extension = MessageBuffer.SizeOfField(body);
+        Span<byte> length = stackalloc byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32BigEndian(length, MessageBuffer.SizeOfField(type.Length) + MessageBuffer.SizeOfField(extension));
+        output.Append(length);
+        output.Bytes(1, type);
+        output.Announce(2, extension);
+        output.Announce(1, body);
+        output.Append(_head);
     }
 
     /// <summary>Everything of a list up to its first item.</summary>
@@ -59,12 +76,26 @@ public sealed class ProtobufForm
         return output.Written;
     }
 
-    public void WriteItem(MessageBuffer output, ReadOnlySpan<byte> json) => Write(output, Items, json);
-
-    private void WriteObject(MessageBuffer output, ReadOnlySpan<byte> json)
+    public void WriteItem(MessageBuffer output, ReadOnlySpan<byte> json)
     {
-        WriteType(output, _kind);
-        Write(output, Raw, json);
+        if (_type is not null)
+        {
+            ProtobufWriter.Write(output, Raw, json, _type);
+            return;
+        }
+        int start = output.Begin(Raw);
+        ProtobufWriter.Write(output, 1, JsonMember.Metadata(json), Metadata);
+        output.End(start);
+    }
+
+    private byte[] ItemAfter(ReadOnlySpan<byte> head, ReadOnlySpan<byte> json)
+    {
+        var output = MessageBuffer.Rent();
+        output.Append(head);
+        WriteItem(output, json);
+        byte[] bytes = output.ToArray();
+        output.Return();
+        return bytes;
     }
 
     private void WriteType(MessageBuffer output, string kind)
@@ -74,17 +105,5 @@ public sealed class ProtobufForm
         output.Text(1, _apiVersion);
         output.Text(2, kind);
         output.End(type);
-    }
-
-    private void Write(MessageBuffer output, int number, ReadOnlySpan<byte> json)
-    {
-        if (_schema is not null)
-        {
-            ProtobufWriter.Write(output, number, json, _schema);
-            return;
-        }
-        int start = output.Begin(number);
-        ProtobufWriter.Write(output, 1, JsonMember.Metadata(json), SchemaRegistry.For<ObjectMeta>());
-        output.End(start);
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Google.Protobuf;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
@@ -19,119 +18,120 @@ public sealed class ProtobufReader
     {
     }
 
-    /// <exception cref="InvalidProtocolBufferException">The bytes are not such a message.</exception>
-    public static JsonObject Read(byte[] message, SchemaNode schema) => new ProtobufReader().ReadObject(message, schema);
+    /// <exception cref="DecodeException">The bytes are not such a message.</exception>
+    public static JsonObject Read(ReadOnlySpan<byte> message, SchemaNode schema) =>
+        new ProtobufReader().ReadObject(message, new ProtobufType(schema));
 
-    private JsonObject ReadObject(byte[] message, SchemaNode schema)
+    private JsonObject ReadObject(ReadOnlySpan<byte> message, ProtobufType schema)
     {
         if (++_depth > 2 * ApiLimits.ObjectDepth) // schemas of definitions are recursive, and their items are wrapped in another message
             throw new DecodeException("exceeded max depth");
-        JsonObject obj = [];
-        ReadInto(obj, message, schema, inside: 0);
+        var obj = new JsonObject(ApiJson.Nodes);
+        ReadInto(obj, message, schema.Fields, inside: 0);
         _depth--;
         return obj;
     }
 
     /// <param name="inside">The number of the embedded message that these are the bytes of; its members are in the object itself. 0 for
     /// the message, and the numbers one after the other for a message within an embedded one.</param>
-    private void ReadInto(JsonObject obj, byte[] message, SchemaNode schema, int inside)
+    private void ReadInto(JsonObject obj, ReadOnlySpan<byte> message, ProtobufFields fields, int inside)
     {
-        var input = new CodedInputStream(message);
+        var input = new MessageReader(message);
         int highest = 0;
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        while (input.Next())
         {
-            int number = WireFormat.GetTagFieldNumber(tag);
-            if (ByNumber(schema, number, inside) is { } field)
+            int number = input.Number;
+            if (fields.Find(number, inside) is { } field)
             {
                 int before = _values;
-                ReadField(input, tag, field, obj);
+                if (!field.OmitsZero || !input.TrySkipZero())
+                    ReadField(ref input, field, obj);
                 if (_values == before && number <= highest)
                     CountValue(); // zero values are not counted if they come as Go writes them: once, and in order
                 highest = Math.Max(highest, number);
                 continue;
             }
-            CountValue(); // as in JSON, unknown fields count: each takes a search of the whole schema
-            if (schema.Fields.Any(f => f.Inside == (inside * 10) + number))
-                ReadInto(obj, input.ReadBytes().ToByteArray(), schema, (inside * 10) + number);
+            CountValue(); // as in JSON, unknown fields count
+            if (fields.HasMembersInside((inside * 10) + number))
+                ReadInto(obj, input.ReadBytes(), fields, (inside * 10) + number);
             else
-                input.SkipLastField();
+                input.Skip();
         }
     }
 
-    private void ReadField(CodedInputStream input, uint tag, SchemaField field, JsonObject obj)
+    private void ReadField(ref MessageReader input, ProtobufField field, JsonObject obj)
     {
-        switch (field.Node.Type)
+        switch (field.Type.Type)
         {
             case SchemaType.List:
-                if (obj[field.Name] is not JsonArray list)
-                    obj[field.Name] = list = [];
-                ReadElements(input, tag, field.Node.Element!, list);
+                if (obj[field.Schema.Name] is not JsonArray list)
+                    obj[field.Schema.Name] = list = [];
+                ReadElements(ref input, field.Type.Element!, list);
                 break;
             case SchemaType.Map:
-                if (obj[field.Name] is not JsonObject map)
-                    obj[field.Name] = map = [];
-                ReadEntry(input.ReadBytes().ToByteArray(), field.Node.Element!, map);
+                if (obj[field.Schema.Name] is not JsonObject map)
+                    obj[field.Schema.Name] = map = [];
+                ReadEntry(input.ReadBytes(), field.Type.Element!, map);
                 break;
             default:
-                if (ReadValue(input, field.Node) is { } value && !ZeroValues.IsOmitted(value, field))
-                    obj[field.Name] = Counted(value);
+                if (ReadValue(ref input, field.Type) is { } value && !ZeroValues.IsOmitted(value, field.Schema))
+                    obj[field.Schema.Name] = Counted(value);
                 break;
         }
     }
 
-    private void ReadElements(CodedInputStream input, uint tag, SchemaNode element, JsonArray list)
+    private void ReadElements(ref MessageReader input, ProtobufType element, JsonArray list)
     {
-        bool packed = element.Type is SchemaType.Integer or SchemaType.Boolean
-            && WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited;
+        bool packed = element.Type is SchemaType.Integer or SchemaType.Boolean && input.IsDelimited;
         if (!packed)
         {
-            list.Add(Counted(ReadValue(input, element)));
+            list.Add(Counted(ReadValue(ref input, element)));
             return;
         }
-        var values = new CodedInputStream(input.ReadBytes().ToByteArray());
+        var values = new MessageReader(input.ReadBytes());
         while (!values.IsAtEnd)
-            list.Add(Counted(ReadValue(values, element)));
+            list.Add(Counted(ReadValue(ref values, element)));
     }
 
-    private void ReadEntry(byte[] entry, SchemaNode element, JsonObject map)
+    private void ReadEntry(ReadOnlySpan<byte> entry, ProtobufType element, JsonObject map)
     {
-        var input = new CodedInputStream(entry);
+        var input = new MessageReader(entry);
         string key = "";
         JsonNode? value = null;
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        while (input.Next())
         {
-            if (WireFormat.GetTagFieldNumber(tag) == 1)
+            if (input.Number == 1)
                 key = input.ReadString();
             else
-                value = Counted(element.Type == SchemaType.List ? ReadStrings(input.ReadBytes().ToByteArray()) : ReadValue(input, element));
+                value = Counted(element.Type == SchemaType.List ? ReadStrings(input.ReadBytes()) : ReadValue(ref input, element));
         }
-        map[key] = value ?? Counted(element.IsContainer ? new JsonObject() : "");
+        map[key] = value ?? Counted(element.Node.IsContainer ? new JsonObject() : "");
     }
 
     /// <summary>The value of a map to lists (<c>extra</c> of an identity): a message with one repeated string.</summary>
-    private JsonArray ReadStrings(byte[] message)
+    private JsonArray ReadStrings(ReadOnlySpan<byte> message)
     {
-        var input = new CodedInputStream(message);
+        var input = new MessageReader(message);
         JsonArray list = [];
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        while (input.Next())
             list.Add(Counted(input.ReadString()));
         return list;
     }
 
-    private JsonNode? ReadValue(CodedInputStream input, SchemaNode node) => node.Type switch
+    private JsonNode? ReadValue(ref MessageReader input, ProtobufType node) => node.Type switch
     {
         SchemaType.String => input.ReadString(),
         SchemaType.Integer => input.ReadInt64(),
-        SchemaType.Boolean => input.ReadBool(),
+        SchemaType.Boolean => input.ReadInt64() != 0,
         SchemaType.Number => input.ReadDouble(),
-        SchemaType.Bytes => Convert.ToBase64String(input.ReadBytes().Span),
-        SchemaType.Quantity => ReadText(input.ReadBytes().ToByteArray()),
-        SchemaType.IntOrString => ReadIntOrString(input.ReadBytes().ToByteArray()),
-        SchemaType.Time => ReadTime(input.ReadBytes().ToByteArray(), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
-        SchemaType.MicroTime => ReadTime(input.ReadBytes().ToByteArray(), "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
-        SchemaType.Any => ReadRaw(input.ReadBytes().ToByteArray(), node),
-        _ when node.AllowsOtherValues => ReadSchemaOrValue(input.ReadBytes().ToByteArray(), node),
-        _ => ReadObject(input.ReadBytes().ToByteArray(), node),
+        SchemaType.Bytes => Convert.ToBase64String(input.ReadBytes()),
+        SchemaType.Quantity => ReadText(input.ReadBytes()),
+        SchemaType.IntOrString => ReadIntOrString(input.ReadBytes()),
+        SchemaType.Time => ReadTime(input.ReadBytes(), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
+        SchemaType.MicroTime => ReadTime(input.ReadBytes(), "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
+        SchemaType.Any => ReadRaw(input.ReadBytes(), node),
+        _ when node.AllowsOtherValues => ReadSchemaOrValue(input.ReadBytes(), node),
+        _ => ReadObject(input.ReadBytes(), node),
     };
 
     /// <summary>Two bytes can stand for an object, so the limit applies while the document is built.</summary>
@@ -155,22 +155,22 @@ public sealed class ProtobufReader
     }
 
     /// <summary>A message whose first field is a string.</summary>
-    private static string? ReadText(byte[] message)
+    private static string? ReadText(ReadOnlySpan<byte> message)
     {
-        var input = new CodedInputStream(message);
-        return input.ReadTag() != 0 ? input.ReadString() : null;
+        var input = new MessageReader(message);
+        return input.Next() ? input.ReadString() : null;
     }
 
-    private JsonNode? ReadRaw(byte[] message, SchemaNode node)
+    private JsonNode? ReadRaw(ReadOnlySpan<byte> message, ProtobufType node)
     {
-        if (node.ApiName == UntypedValues.SubresourceStatus)
+        if (node.Node.ApiName == UntypedValues.SubresourceStatus)
             return new JsonObject();
-        var input = new CodedInputStream(message);
-        if (input.ReadTag() == 0)
+        var input = new MessageReader(message);
+        if (!input.Next())
             return null;
         try
         {
-            return WithContentCounted(JsonTree.Parse(input.ReadBytes().Span));
+            return WithContentCounted(JsonTree.Parse(input.ReadBytes()));
         }
         catch (System.Text.Json.JsonException e)
         {
@@ -179,37 +179,37 @@ public sealed class ProtobufReader
     }
 
     /// <summary>A flag (1) and a schema (2), or a schema (1) and a list of schemas (2).</summary>
-    private JsonNode ReadSchemaOrValue(byte[] message, SchemaNode node)
+    private JsonNode ReadSchemaOrValue(ReadOnlySpan<byte> message, ProtobufType node)
     {
-        var input = new CodedInputStream(message);
-        bool hasFlag = node.ApiName == UntypedValues.SchemaOrBool;
+        var input = new MessageReader(message);
+        bool hasFlag = node.Node.ApiName == UntypedValues.SchemaOrBool;
         JsonNode value = hasFlag ? JsonValue.Create(false) : new JsonArray();
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        while (input.Next())
         {
-            bool isFirst = WireFormat.GetTagFieldNumber(tag) == 1;
+            bool isFirst = input.Number == 1;
             if (hasFlag && isFirst)
-                value = JsonValue.Create(input.ReadBool());
+                value = JsonValue.Create(input.ReadInt64() != 0);
             else if (!isFirst && value is JsonArray list)
-                list.Add(Counted(ReadObject(input.ReadBytes().ToByteArray(), node)));
+                list.Add(Counted(ReadObject(input.ReadBytes(), node)));
             else
-                value = Counted(ReadObject(input.ReadBytes().ToByteArray(), node))!;
+                value = Counted(ReadObject(input.ReadBytes(), node))!;
         }
         return value;
     }
 
-    private static JsonValue ReadIntOrString(byte[] message)
+    private static JsonValue ReadIntOrString(ReadOnlySpan<byte> message)
     {
-        var input = new CodedInputStream(message);
+        var input = new MessageReader(message);
         (long kind, int number, string text) = (0, 0, "");
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        while (input.Next())
         {
-            switch (WireFormat.GetTagFieldNumber(tag))
+            switch (input.Number)
             {
                 case 1:
                     kind = input.ReadInt64();
                     break;
                 case 2:
-                    number = input.ReadInt32();
+                    number = (int)input.ReadInt64();
                     break;
                 default:
                     text = input.ReadString();
@@ -219,31 +219,23 @@ public sealed class ProtobufReader
         return kind == 0 ? JsonValue.Create(number) : JsonValue.Create(text);
     }
 
-    private static string? ReadTime(byte[] message, string format)
+    private static string? ReadTime(ReadOnlySpan<byte> message, string format)
     {
         if (message.Length == 0)
             return null;
-        var input = new CodedInputStream(message);
+        var input = new MessageReader(message);
         (long seconds, int nanos) = (0, 0);
-        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        while (input.Next())
         {
-            if (WireFormat.GetTagFieldNumber(tag) == 1)
+            if (input.Number == 1)
                 seconds = input.ReadInt64();
             else
-                nanos = input.ReadInt32();
+                nanos = (int)input.ReadInt64();
         }
         if (seconds is < -62135596799 or > 253402300799) // the zero time of Go, or no date at all
             return null;
         if (nanos is < 0 or > 999_999_999)
             throw new DecodeException("the nanoseconds of a time are out of range");
         return DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanos / 100).UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
-    }
-
-    internal static SchemaField? ByNumber(SchemaNode schema, int number, int inside)
-    {
-        foreach (SchemaField field in schema.Fields)
-            if (field.Number == number && field.Inside == inside)
-                return field;
-        return null;
     }
 }

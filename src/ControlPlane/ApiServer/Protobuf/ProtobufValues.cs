@@ -19,18 +19,18 @@ internal static class ProtobufValues
         while (values < limit && ReadField(body, out int number, out int wireType, out var content) is var length and > 0
             && wireType == Delimited)
         {
-            values += 1 + (number == Raw ? InMessage(content, schema, limit - values, depth: 0) : content.Length / 2);
+            values += 1 + (number == Raw ? InMessage(content, ProtobufFields.Of(schema), limit - values, depth: 0) : content.Length / 2);
             body = body[length..];
         }
         return values + (body.Length / 2);
     }
 
-    private static int InMessage(ReadOnlySpan<byte> message, SchemaNode schema, int limit, int depth)
+    private static int InMessage(ReadOnlySpan<byte> message, ProtobufFields fields, int limit, int depth)
     {
         int values = 0;
         while (values < limit && ReadField(message, out int number, out int wireType, out var content) is var length and > 0)
         {
-            SchemaNode? node = ProtobufReader.ByNumber(schema, number, inside: 0)?.Node;
+            ProtobufType? node = fields.Find(number, inside: 0)?.Type;
             node = node?.Type == SchemaType.List ? node.Element : node;
             // The reader follows the schema, so after a wrong wire type it would see other fields.
             if (node is not null && wireType != (node.Type is SchemaType.Integer or SchemaType.Boolean ? Varint : Delimited))
@@ -38,9 +38,9 @@ internal static class ProtobufValues
             values += 1 + node switch
             {
                 { Type: SchemaType.Object, AllowsOtherValues: false } when depth < 2 * ApiLimits.ObjectDepth =>
-                    InMessage(content, node, limit - values, depth + 1),
+                    InMessage(content, node.Fields, limit - values, depth + 1),
                 { Type: SchemaType.String or SchemaType.Bytes or SchemaType.Any } => 0,
-                { Type: SchemaType.Map, Element.IsContainer: false } => 0,
+                { Type: SchemaType.Map, Element.Node.IsContainer: false } => 0,
                 _ => content.Length / 2,
             };
             message = message[length..];

@@ -1,5 +1,6 @@
+using System.Buffers.Text;
+using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -9,48 +10,48 @@ namespace MiniKube.ControlPlane.ApiServer.Protobuf;
 /// does not know, and values of another type, have no form in protobuf and are left out.</summary>
 public ref struct ProtobufWriter
 {
-    private const int LongestName = 128;
-
-    private readonly ReadOnlySpan<byte> _json;
     private readonly MessageBuffer _output;
-    private Utf8JsonReader _reader;
+    private JsonCursor _json;
 
     private ProtobufWriter(MessageBuffer output, ReadOnlySpan<byte> json)
     {
-        _json = json;
         _output = output;
-        _reader = new Utf8JsonReader(json, ApiJson.Reading);
+        _json = new JsonCursor(json);
     }
 
     /// <summary>Appends the object as the field <paramref name="number"/>.</summary>
-    public static void Write(MessageBuffer output, int number, ReadOnlySpan<byte> json, SchemaNode schema)
+    /// <param name="json">Must be valid.</param>
+    public static void Write(MessageBuffer output, int number, ReadOnlySpan<byte> json, SchemaNode schema) =>
+        Write(output, number, json, new ProtobufType(schema));
+
+    internal static void Write(MessageBuffer output, int number, ReadOnlySpan<byte> json, ProtobufType type)
     {
         var writer = new ProtobufWriter(output, json);
-        writer._reader.Read();
-        writer.Value(number, schema);
+        writer._json.Next();
+        writer.Value(number, type);
     }
 
-    private void Value(int number, SchemaNode node)
+    private void Value(int number, ProtobufType node)
     {
-        switch (node.Type, _reader.TokenType)
+        switch (node.Type, _json.Type)
         {
             case (SchemaType.String, JsonTokenType.String):
                 Text(number);
                 break;
-            case (SchemaType.Integer, JsonTokenType.Number) when _reader.TryGetInt64(out long integer):
+            case (SchemaType.Integer, JsonTokenType.Number) when TryGetInteger(out long integer):
                 _output.Integer(number, integer);
                 break;
-            case (SchemaType.Number, JsonTokenType.Number) when _reader.TryGetDouble(out double real):
-                _output.Real(number, real);
+            case (SchemaType.Number, JsonTokenType.Number):
+                Real(number);
                 break;
             case (SchemaType.Boolean, JsonTokenType.True or JsonTokenType.False):
-                _output.Integer(number, _reader.GetBoolean() ? 1 : 0);
+                _output.Integer(number, _json.Type == JsonTokenType.True ? 1 : 0);
                 break;
-            case (SchemaType.Bytes, JsonTokenType.String) when _reader.TryGetBytesFromBase64(out byte[]? bytes):
-                _output.Bytes(number, bytes);
+            case (SchemaType.Bytes, JsonTokenType.String):
+                Base64(number);
                 break;
             case (SchemaType.List, JsonTokenType.StartArray):
-                while (_reader.Read() && _reader.TokenType != JsonTokenType.EndArray)
+                while (_json.Next() != JsonTokenType.EndArray)
                     Value(number, node.Element!);
                 break;
             case (SchemaType.Map, JsonTokenType.StartObject):
@@ -63,66 +64,88 @@ public ref struct ProtobufWriter
                 _output.End(start);
                 break;
             default:
-                _reader.Skip();
+                _json.Skip();
                 break;
         }
     }
 
-    private void Message(SchemaNode node)
+    private void Message(ProtobufType node)
     {
-        switch (node.Type, _reader.TokenType)
+        switch (node.Type, _json.Type)
         {
             case (SchemaType.Object, _) when node.AllowsOtherValues:
                 SchemaOrValue(node);
                 break;
             case (SchemaType.Object, JsonTokenType.StartObject):
-                Members(node);
+                Members(node.Fields);
                 break;
-            case (SchemaType.Any, _) when node.ApiName != UntypedValues.SubresourceStatus:
-                var start = (int)_reader.TokenStartIndex;
-                _reader.Skip();
-                _output.Bytes(1, _json[start..(int)_reader.BytesConsumed]);
+            case (SchemaType.Any, _) when node.Node.ApiName != UntypedValues.SubresourceStatus:
+                _json.Skip();
+                _output.Bytes(1, _json.Token);
                 break;
-            case (SchemaType.Quantity, JsonTokenType.String or JsonTokenType.Number):
+            case (SchemaType.Quantity, JsonTokenType.String):
                 Text(1);
                 break;
-            case (SchemaType.IntOrString, JsonTokenType.Number) when _reader.TryGetInt32(out int integer):
+            case (SchemaType.Quantity, JsonTokenType.Number):
+                _output.Bytes(1, _json.Token);
+                break;
+            case (SchemaType.IntOrString, JsonTokenType.Number) when TryGetInteger(out long integer) && integer == (int)integer:
                 _output.Integer(2, integer);
                 break;
             case (SchemaType.IntOrString, JsonTokenType.String):
                 _output.Integer(1, 1);
                 Text(3);
                 break;
-            case (SchemaType.Time or SchemaType.MicroTime, JsonTokenType.String) when _reader.TryGetDateTimeOffset(out DateTimeOffset time):
-                _output.Integer(1, time.ToUnixTimeSeconds());
-                _output.Integer(2, time.UtcTicks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick);
+            case (SchemaType.Time or SchemaType.MicroTime, JsonTokenType.String):
+                Time();
                 break;
             default:
-                _reader.Skip();
+                _json.Skip();
                 break;
         }
     }
 
-    private void Members(SchemaNode schema)
+    private void Members(ProtobufFields fields)
     {
-        Span<char> name = stackalloc char[LongestName];
-        while (_reader.Read() && _reader.TokenType == JsonTokenType.PropertyName)
+        while (_json.Next() == JsonTokenType.String)
         {
-            SchemaField? field = _reader.ValueSpan.Length <= LongestName ? schema.Find(name[.._reader.CopyString(name)]) : null;
-            _reader.Read();
-            if (field is { Number: > 0 })
-                Embedded(field, field.Inside);
+            ProtobufField? field = fields.Find(_json.IsEscaped ? Unescaped() : _json.Content);
+            _json.Next();
+            if (field is null)
+                _json.Skip();
+            else if (field.Inside == 0)
+                Value(field.Number, field.Type);
             else
-                _reader.Skip();
+                Embedded(field, field.Inside);
         }
+    }
+
+    private readonly void Time()
+    {
+        if (!_json.Reader().TryGetDateTimeOffset(out DateTimeOffset time))
+            return;
+        _output.Integer(1, time.ToUnixTimeSeconds());
+        _output.Integer(2, time.UtcTicks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick);
+    }
+
+    private readonly void Real(int number)
+    {
+        if (_json.Reader().TryGetDouble(out double real))
+            _output.Real(number, real);
+    }
+
+    private readonly void Base64(int number)
+    {
+        if (_json.Reader().TryGetBytesFromBase64(out byte[]? bytes))
+            _output.Bytes(number, bytes);
     }
 
     /// <summary>Each member of an embedded message is written in a message of its own: readers merge those with the same number.</summary>
-    private void Embedded(SchemaField field, int inside)
+    private void Embedded(ProtobufField field, int inside)
     {
         if (inside == 0)
         {
-            Value(field.Number, field.Node);
+            Value(field.Number, field.Type);
             return;
         }
         int start = _output.Begin(inside < 10 ? inside : inside / 10);
@@ -130,13 +153,13 @@ public ref struct ProtobufWriter
         _output.End(start);
     }
 
-    private void Entries(int number, SchemaNode element)
+    private void Entries(int number, ProtobufType element)
     {
-        while (_reader.Read() && _reader.TokenType == JsonTokenType.PropertyName)
+        while (_json.Next() == JsonTokenType.String)
         {
             int entry = _output.Begin(number);
             Text(1);
-            _reader.Read();
+            _json.Next();
             if (element.Type == SchemaType.List)
             {
                 int list = _output.Begin(2);
@@ -152,22 +175,28 @@ public ref struct ProtobufWriter
     }
 
     /// <summary>A flag (1) and a schema (2), or only a schema (1): validation refuses the other values.</summary>
-    private void SchemaOrValue(SchemaNode node)
+    private void SchemaOrValue(ProtobufType node)
     {
-        bool hasFlag = node.ApiName == UntypedValues.SchemaOrBool;
+        bool hasFlag = node.Node.ApiName == UntypedValues.SchemaOrBool;
         if (hasFlag)
-            _output.Integer(1, _reader.TokenType == JsonTokenType.False ? 0 : 1);
-        if (_reader.TokenType == JsonTokenType.StartObject)
-            Value(hasFlag ? 2 : 1, node.Definition);
-        else
-            _reader.Skip();
+            _output.Integer(1, _json.Type == JsonTokenType.False ? 0 : 1);
+        if (_json.Type != JsonTokenType.StartObject)
+        {
+            _json.Skip();
+            return;
+        }
+        int start = _output.Begin(hasFlag ? 2 : 1);
+        Members(node.Fields);
+        _output.End(start);
     }
 
-    private readonly void Text(int number)
+    private readonly void Text(int number) => _output.Bytes(number, _json.IsEscaped ? Unescaped() : _json.Content);
+
+    private readonly byte[] Unescaped() => Encoding.UTF8.GetBytes(_json.Reader().GetString()!);
+
+    private readonly bool TryGetInteger(out long integer)
     {
-        if (_reader.ValueIsEscaped)
-            _output.Text(number, _reader.GetString()!);
-        else
-            _output.Bytes(number, _reader.ValueSpan);
+        ReadOnlySpan<byte> digits = _json.Token;
+        return Utf8Parser.TryParse(digits, out integer, out int length) && length == digits.Length;
     }
 }

@@ -30,6 +30,8 @@ public sealed class ProtobufResponseTests
         JsonObject read = ProtobufBody.Decode(ProtobufForm.Of(type.Schema!).Encode(ObjectJson.ToBytes(full)).Span, type.Schema!);
 
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(full.ToJsonString()), JsonNode.Parse(read.ToJsonString())), read.ToJsonString());
+        var form = ProtobufForm.Of(type.Schema!);
+        Assert.Equal(form.Item(ObjectJson.ToBytes(full)), form.Item(Respelled(full)));
     });
 
     [Theory]
@@ -86,6 +88,10 @@ public sealed class ProtobufResponseTests
             return ProtobufBody.Decode(frame.ReadBytes().Span, SchemaRegistry.For<T>());
         }
     }
+
+    /// <summary>The same document with spaces and escapes, which another program may have stored.</summary>
+    private static byte[] Respelled(JsonObject document) =>
+        Encoding.UTF8.GetBytes(document.ToJsonString().Replace("\"name\":", " \"n\\u0061me\"\t: ", StringComparison.Ordinal));
 
     /// <summary>A value in which every member is set; null where a type contains itself.</summary>
     private static JsonNode? Sample(SchemaNode node, string[] above) => node.Type switch

@@ -11,6 +11,8 @@ namespace MiniKube.ApiServer.Tests.Protobuf;
 
 public sealed class ProtobufBodyTests
 {
+    private static readonly string GoPod = Path.Combine(AppContext.BaseDirectory, "Protobuf", "testdata", "pod");
+
     [Fact]
     public void AConfigMapOfATypedClientIsRead()
     {
@@ -35,6 +37,35 @@ public sealed class ProtobufBodyTests
 
         Assert.Equal("""{"replicas":0}""", obj["spec"]!.ToJsonString());
     }
+
+    [Fact]
+    public void APodOfClientGoIsReadAsItsJson()
+    {
+        JsonObject pod = ProtobufBody.Decode(File.ReadAllBytes(GoPod + ".pb"), SchemaRegistry.For<Pod>());
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(File.ReadAllBytes(GoPod + ".json")), pod), pod.ToJsonString());
+    }
+
+    [Fact]
+    public void AMessageThatEndsWithinAFieldIsRefused()
+    {
+        byte[] metadata = Message(o => Bytes(o, 1, Message(m => Text(m, 1, "name"), m => Number(m, 7, 300))));
+        Assert.All(Enumerable.Range(1, metadata.Length - 1),
+            length => Assert.Throws<DecodeException>(() => ProtobufReader.Read(metadata.AsSpan(0, length), SchemaRegistry.For<Pod>())));
+    }
+
+    [Theory]
+    [InlineData("00")] // field number 0
+    [InlineData("0A030A01FF")] // a name that is not UTF-8
+    [InlineData("7F")] // wire type 7
+    [InlineData("0AFFFFFFFFFFFFFFFFFF01")] // a negative length
+    [InlineData("78FFFFFFFFFFFFFFFFFFFF01")] // a number with 11 bytes
+    public void MalformedFieldsAreRefused(string hex) =>
+        Assert.Throws<DecodeException>(() => ProtobufReader.Read(Convert.FromHexString(hex), SchemaRegistry.For<Pod>()));
+
+    [Fact]
+    public void UnknownFieldsOfEveryWireTypeAreSkipped() => Assert.Equal("""{"metadata":{"name":"a"}}""", ProtobufReader.Read(
+        Convert.FromHexString("78AC02" + "790102030405060708" + "7A020102" + "7D01020304" + "0A030A0161"), SchemaRegistry.For<Pod>())
+        .ToJsonString());
 
     [Fact]
     public void DepthIsLimited()

@@ -4,6 +4,7 @@ using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Meta;
@@ -21,7 +22,7 @@ public static class ListResponse
     /// </summary>
     private const int WholeBytes = 1024 * 1024;
 
-    public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page)
+    public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page, IProtobufCache? cache = null)
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
         var writer = new ObjectWriter(request.Resource, format, ObjectResponse.Include(request.Http), request.Context.Time);
@@ -30,13 +31,17 @@ public static class ListResponse
             audit.SetResponse(Whole(writer, page, size));
         if (format.Protobuf)
         {
-            await SendAsync(request.Http, format, page, InProtobuf(ProtobufForm.Of(request.Resource.Schema, format.Form), page));
+            var form = ProtobufForm.Of(request.Resource.Schema, format.Form);
+            cache = format.Form == ObjectForm.Full ? cache : null;
+            long? itemBytes = cache is null ? null : await cache.PrepareAsync(form, page.Items, request.Aborted);
+            await SendAsync(request.Http, format, page, InProtobuf(form, page, cache, itemBytes));
             return;
         }
         if (size > (format.Yaml || format.Pretty ? WholeBytes : BodySender.PieceBytes))
         {
             byte[] head = writer.ListHead(page.Revision, page.Continue, page.Remaining);
-            var parts = new Parts(head, writer.WriteItem, ObjectWriter.ListEnd.ToArray(), size - 1, format.Form == ObjectForm.Full);
+            var parts = new Parts(head, (output, obj, isFirst) => writer.WriteItem(output, obj.Json, isFirst),
+                ObjectWriter.ListEnd.ToArray(), size - 1, format.Form == ObjectForm.Full);
             await SendAsync(request.Http, format, page, parts);
             return;
         }
@@ -50,23 +55,25 @@ public static class ListResponse
         return buffer.WrittenMemory;
     }
 
-    /// <summary>The length of a list precedes its items. They are encoded twice, so that they need not be kept.</summary>
-    private static Parts InProtobuf(ProtobufForm form, ListPage page)
+    /// <summary>The length of a list precedes its items. Without a cache, they are encoded twice instead of being kept.</summary>
+    private static Parts InProtobuf(ProtobufForm form, ListPage page, IProtobufCache? cache, long? itemBytes)
     {
         var item = new MessageBuffer();
-        long size = page.Items.Sum(i => (long)Encode(i.Json).Length);
+        long size = itemBytes ?? page.Items.Sum(i => (long)Encode(i).Length);
         var metadata = new ListMeta
         {
             ResourceVersion = page.Revision.ToString(CultureInfo.InvariantCulture),
             Continue = page.Continue,
             RemainingItemCount = page.Remaining,
         };
-        return new Parts(form.ListHead(metadata, size), (output, json, _) => output.Write(Encode(json).Span), default, size, IsExact: true);
+        return new Parts(form.ListHead(metadata, size), (output, obj, _) => output.Write(Encode(obj).Span), default, size, IsExact: true);
 
-        ReadOnlyMemory<byte> Encode(byte[] json)
+        ReadOnlyMemory<byte> Encode(StoredObject obj)
         {
+            if (cache?.Find(form, obj) is { } kept)
+                return kept;
             item.Clear();
-            form.WriteItem(item, json);
+            form.WriteItem(item, obj.Json);
             return item.Written;
         }
     }
@@ -86,10 +93,10 @@ public static class ListResponse
         for (int i = 0; i < page.Items.Count; i++)
         {
             http.RequestAborted.ThrowIfCancellationRequested();
-            byte[] json = page.Items[i].Json;
-            if (piece.WrittenCount + json.Length >= BodySender.PieceBytes) // what is beyond a piece would need a send of its own
+            StoredObject obj = page.Items[i];
+            if (piece.WrittenCount + obj.JsonLength >= BodySender.PieceBytes) // what is beyond a piece would need its own send
                 await FlushAsync(isLast: false);
-            parts.WriteItem(piece, json, i == 0);
+            parts.WriteItem(piece, obj, i == 0);
         }
         piece.Write(parts.End.Span);
         await FlushAsync(isLast: true);
@@ -111,9 +118,9 @@ public static class ListResponse
     }
 
     /// <summary>What a streamed list consists of.</summary>
-    /// <param name="WriteItem">Gets the JSON of an object, and whether it is the first.</param>
+    /// <param name="WriteItem">Gets an object, and whether it is the first.</param>
     /// <param name="ItemBytes">The length of all items; an estimate unless <paramref name="IsExact"/>.</param>
     private sealed record Parts(
-        ReadOnlyMemory<byte> Head, Action<IBufferWriter<byte>, byte[], bool> WriteItem, ReadOnlyMemory<byte> End, long ItemBytes,
-        bool IsExact);
+        ReadOnlyMemory<byte> Head, Action<IBufferWriter<byte>, StoredObject, bool> WriteItem, ReadOnlyMemory<byte> End,
+        long ItemBytes, bool IsExact);
 }

@@ -16,6 +16,9 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, IResponseTrac
             + "parameter, or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an inconsistent "
             + "list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.";
 
+    /// <summary>Null if each list encodes its objects itself.</summary>
+    public IProtobufCache? Protobuf { get; init; }
+
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
         ResponseFormat format = request.Format(forms: true);
@@ -29,7 +32,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, IResponseTrac
     public async Task SendAsync(ApiRequest request, ResponseFormat format, ListPage page)
     {
         using IDisposable? tracked = readers?.Track(request, () => page.Items.Sum(o => o.Footprint));
-        await ListResponse.WriteAsync(request, format, page);
+        await ListResponse.WriteAsync(request, format, page, Protobuf);
     }
 
     /// <summary>The requested objects, at one revision. The page can end early; see <see cref="ListPage.CheckComplete"/>.</summary>

@@ -1,3 +1,6 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Protobuf;
+
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>Is told about lists and watches that keep objects in memory until their clients have read them.</summary>
@@ -19,4 +22,19 @@ public interface IWatchScheduler
 public interface IEncodingScheduler
 {
     Task EncodeAsync(Func<ValueTask> work, CancellationToken cancellationToken);
+}
+
+/// <summary>Shares the result of <see cref="ProtobufForm.Item"/> among lists and watches. It may drop an item at any time.</summary>
+public interface IProtobufCache
+{
+    /// <summary>Encodes the objects of a list that is about to be sent.</summary>
+    /// <returns>The total length of their items.</returns>
+    Task<long> PrepareAsync(ProtobufForm form, IReadOnlyList<StoredObject> items, CancellationToken cancellationToken);
+
+    /// <returns>Null if the item is not kept.</returns>
+    byte[]? Find(ProtobufForm form, StoredObject obj);
+
+    /// <summary>The item for a watch event, which is encoded unless it is kept.</summary>
+    /// <param name="isListed">Whether the event is one of the initial ones, rather than a change.</param>
+    byte[] Get(ProtobufForm form, StoredObject obj, bool isListed);
 }

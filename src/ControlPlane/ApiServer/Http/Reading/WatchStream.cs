@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
@@ -16,9 +15,9 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>The frames of one watch connection. Objects are written as the cached bytes: nothing is encoded per watcher, unless it
-/// requested a Table, only metadata, or protobuf.</summary>
+/// requested a Table, only metadata, or protobuf without a <paramref name="cache"/>.</summary>
 internal sealed class WatchStream(ApiRequest request, ResponseFormat format, ObjectFilter? filter = null,
-    IncludeObject include = IncludeObject.Metadata)
+    IncludeObject include = IncludeObject.Metadata, IProtobufCache? cache = null)
 {
     private readonly PipeWriter _output = request.Http.Response.BodyWriter;
     private readonly ObjectWriter _writer = new(request.Resource, format, include, request.Context.Time);
@@ -28,6 +27,9 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     public string Connection => request.Http.Connection.Id;
 
     public bool SkipsConversion { get; } = request.SkipsConversion(format);
+
+    /// <summary>Whether the events that are being written are the initial ones, which list the objects.</summary>
+    public bool IsListing { get; set; }
 
     public bool IsOpen => !request.Aborted.IsCancellationRequested;
 
@@ -90,11 +92,15 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     {
         if (_protobuf is not null)
         {
-            await BodySender.WriteAsync(request.Http, Frame(_protobuf, Name(item.Type), served.Json));
+            byte[] encoded = cache?.Get(_protobuf, served, IsListing) ?? _protobuf.Item(served.Json);
+            bool isSmall = encoded.Length < BodySender.PieceBytes / 4;
+            WriteFrame(_protobuf, Name(item.Type), encoded.Length, isSmall ? encoded : []);
+            if (!isSmall)
+                await BodySender.WriteAsync(request.Http, encoded);
         }
         else if (format.Form == ObjectForm.Full && served.Json.Length < BodySender.PieceBytes / 4) // larger ones may have to be split
         {
-            WriteLine(Prefix(item.Type), served.Json);
+            WriteAtOnce(Prefix(item.Type), served.Json, "}\n"u8);
         }
         else
         {
@@ -158,45 +164,45 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     {
         if (form is not null)
         {
-            _output.Write(Frame(form, type, json).Span);
+            byte[] item = form.Item(json);
+            WriteFrame(form, Encoding.UTF8.GetBytes(type), item.Length, item);
             return;
         }
-        WriteLine(Encoding.UTF8.GetBytes($"{{\"type\":\"{type}\",\"object\":"), json);
+        WriteAtOnce(Encoding.UTF8.GetBytes($"{{\"type\":\"{type}\",\"object\":"), json, "}\n"u8);
     }
 
     /// <summary>Writes an event with one call to the output, because each call takes several locks.</summary>
-    private void WriteLine(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> json)
+    private void WriteAtOnce(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> obj, ReadOnlySpan<byte> suffix)
     {
-        int length = prefix.Length + json.Length + 2;
+        int length = prefix.Length + obj.Length + suffix.Length;
         Span<byte> line = _output.GetSpan(length);
         if (line.Length < length) // with HTTP/1.1, Kestrel returns an unused reserved buffer even if it is too small
         {
             _output.Write(prefix);
-            _output.Write(json);
-            _output.Write("}\n"u8);
+            _output.Write(obj);
+            _output.Write(suffix);
             return;
         }
         prefix.CopyTo(line);
-        json.CopyTo(line[prefix.Length..]);
-        "}\n"u8.CopyTo(line[(length - 2)..]);
+        obj.CopyTo(line[prefix.Length..]);
+        suffix.CopyTo(line[(length - suffix.Length)..]);
         _output.Advance(length);
     }
 
-    /// <summary>Writes the length of the event, and returns the event.</summary>
-    private ReadOnlyMemory<byte> Frame(ProtobufForm form, string type, byte[] json)
+    /// <param name="item">Empty if the caller writes the <paramref name="itemBytes"/> itself.</param>
+    private void WriteFrame(ProtobufForm form, ReadOnlySpan<byte> type, int itemBytes, ReadOnlySpan<byte> item)
     {
-        var frame = new MessageBuffer();
-        form.WriteEvent(frame, type, json);
-        BinaryPrimitives.WriteInt32BigEndian(_output.GetSpan(sizeof(int)), frame.Length);
-        _output.Advance(sizeof(int));
-        return frame.Written;
+        var head = MessageBuffer.Rent();
+        form.WriteEventHead(head, type, itemBytes);
+        WriteAtOnce(head.Written.Span, item, []);
+        head.Return();
     }
 
-    private static string Name(WatchItemType type) => type switch
+    private static ReadOnlySpan<byte> Name(WatchItemType type) => type switch
     {
-        WatchItemType.Added => "ADDED",
-        WatchItemType.Modified => "MODIFIED",
-        _ => "DELETED",
+        WatchItemType.Added => "ADDED"u8,
+        WatchItemType.Modified => "MODIFIED"u8,
+        _ => "DELETED"u8,
     };
 
     private static ReadOnlySpan<byte> Prefix(WatchItemType type) => type switch

@@ -25,6 +25,9 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
     /// <summary>Null if each watch sends its events at once.</summary>
     public IWatchScheduler? Scheduler { get; init; }
 
+    /// <summary>Null if each watch encodes its events itself.</summary>
+    public IProtobufCache? Protobuf { get; init; }
+
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
         ResponseFormat format = request.Format(forms: true);
@@ -43,7 +46,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         using var expiry = new CancellationTokenSource(timeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token,
             socket?.Closed ?? CancellationToken.None);
-        var output = new WatchStream(request, format, filter, include);
+        var output = new WatchStream(request, format, filter, include, format.Form == ObjectForm.Full ? Protobuf : null);
         if (!isSocket)
             output.Begin();
         try
@@ -90,8 +93,10 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             // Convert in batches up to the memory limit. The remaining objects are converted as they are sent.
             if (request.Resource.StoredAs?.Converter is not null && !output.SkipsConversion)
                 await request.Resource.ToServedPrefixAsync([.. first.Select(i => i.Object).OfType<StoredObject>()], stop);
+            output.IsListing = query.ListsFirst;
             foreach (WatchItem item in first)
                 await output.WriteAsync(item);
+            output.IsListing = false;
             if (query is { SendInitialEvents: true, AllowWatchBookmarks: true })
                 output.WriteBookmark(listed, initialEventsEnd: true);
             await output.FlushAsync();
