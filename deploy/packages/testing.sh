@@ -74,13 +74,16 @@ add_framework() { # folder, files of .NET
 
 # Compiles the assemblies that the bundle has in machine code for this machine.
 precompile_host() { # runtime, folder
-  local system=${1%-*} excluded assembly
+  local system=${1%-*} excluded across assembly options
   excluded=$(sed -n 's/.*<PublishReadyToRunExclude Include="\([^"]*\)".*/\1/p' "$root/deploy/bundle/Bundle.csproj" | tr ';' '\n')
+  across=$(sed -n 's,.*<AcrossModules>\(.*\)</.*,\1,p' "$root/deploy/bundle/Bundle.csproj")
   say "… package          compiling the host of test clusters for $1"
   mkdir "$work/$1"
   for assembly in $(host_assemblies | grep -vxF "$excluded"); do
+    options=()
+    [[ " $across " != *" ${assembly%.dll} "* ]] || options=(--opt-cross-module '*' --non-local-generics-module "${assembly%.dll}")
     quietly "$(cat "$work/packs.compiler")/tools/crossgen2" "$2/$assembly" -O --targetos "${system/#win/windows}" --targetarch "${1#*-}" \
-      -r "$2/*.dll" -r "$host_build/AWSSDK*.dll" -o "$work/$1/$assembly"
+      -r "$2/*.dll" -r "$host_build/AWSSDK*.dll" -o "$work/$1/$assembly" "${options[@]}"
   done
   mv -f "$work/$1"/*.dll "$2"
 }

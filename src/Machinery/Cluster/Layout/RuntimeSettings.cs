@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Cluster.Layout;
 public static class RuntimeSettings
 {
     /// <summary>For the processes whose work grows with the cluster: store, API server, scheduler and controller manager. Methods that are
-    /// called often are compiled again, with all optimizations, most of them in the first minute.</summary>
+    /// called often are compiled again, with all optimizations.</summary>
     public static IReadOnlyDictionary<string, string> Server { get; } = Settings(newObjects: 2 << 20, recompiles: true);
 
     /// <summary>As <see cref="Server"/>, but the old heap is collected when it has grown by an eighth instead of by half. Most of it is
@@ -17,9 +17,6 @@ public static class RuntimeSettings
 
     /// <summary>For all other processes. Tiered compilation is disabled, so they keep running their precompiled code.</summary>
     public static IReadOnlyDictionary<string, string> Agent { get; } = Settings(newObjects: 1 << 20, recompiles: false);
-
-    /// <summary>The environment may set another one: optimizing early does not pay off for a cluster that lives for minutes.</summary>
-    private static string CallCountThreshold => Environment.GetEnvironmentVariable("DOTNET_TC_CallCountThreshold") ?? "8";
 
     /// <param name="newObjects">Bytes allocated between two collections. The default is the size of the last-level cache.</param>
     private static Dictionary<string, string> Settings(int newObjects, bool recompiles) => new()
@@ -31,8 +28,6 @@ public static class RuntimeSettings
         ["DOTNET_GCConserveMemory"] = "5",                              // compact when half of the old heap is holes
         ["DOTNET_TieredCompilation"] = recompiles ? "1" : "0",
         ["DOTNET_TieredPGO"] = "0",                                     // no instrumented code: fewer methods are compiled twice
-        ["DOTNET_TC_CallCountingDelayMs"] = "800",                      // calls count after two seconds without new code, not at the start
-        ["DOTNET_TC_CallCountThreshold"] = CallCountThreshold,          // periodic work is optimized within the first minute
         ["DOTNET_EnableDiagnostics"] = "0",                             // no diagnostics socket and no thread for it
         ["MALLOC_ARENA_MAX"] = "2",                                     // native memory: one pool per processor instead of eight
     };
