@@ -21,7 +21,7 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     public double Rate { get; init; } = 200;
 
     [Flag("max-starting", "Hold back while more than this many pods are not yet running, or not yet gone.")]
-    public int MaxStarting { get; init; } = 400;
+    public int MaxStarting { get; init; } = 200;
 
     [Flag("rollout", "The share of the pods that is rolled out.")]
     public double Rollout { get; init; } = 0.1;

@@ -70,6 +70,7 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
         plane.Start(layout.Scheduler());
         plane.Start(layout.ControllerManager());
         await ServedAsync("/api/v1/namespaces/default/serviceaccounts/default");
+        await observers.CreateProbesAsync(stop);
         plane.Usage.Follow("driver", Environment.ProcessId);
 
         async Task ServedAsync(string path)

@@ -9,7 +9,10 @@ namespace MiniKube.Benchmarks.Scale.Measuring;
 /// <summary>The driver's connections to the API server, as an administrator, and what it observes through them.</summary>
 internal sealed class Observers : IAsyncDisposable
 {
-    private const string Probes = "/api/v1/namespaces/default/configmaps", Probe = Probes + "/probe";
+    private const string Probes = "/api/v1/namespaces/default/configmaps";
+
+    /// <summary>Patches of the same object would conflict on a slow server, and their retries would add to its load.</summary>
+    private const int ProbeCount = 100;
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(200), ListInterval = TimeSpan.FromMinutes(1);
 
@@ -56,18 +59,24 @@ internal sealed class Observers : IAsyncDisposable
         new Reflector<KubeNode>(_watches.Resource<KubeNode>(PodWatch.Reader), new(), Nodes, TimeProvider.System, NullLogger.Instance)
             .RunAsync(cancellationToken));
 
-    /// <summary>Reads and writes one object at a steady rate. It does not wait for the responses, which would hide a standstill.</summary>
+    public async Task CreateProbesAsync(CancellationToken cancellationToken)
+    {
+        for (var n = 0; n < ProbeCount; n++)
+            await Calls.SendAsync(HttpMethod.Post, "configmaps", Probes, $$"""{"metadata":{"name":"probe-{{n}}"} }""", cancellationToken);
+    }
+
+    /// <summary>Reads and writes ConfigMaps at a steady rate. It does not wait for the responses, which would hide a standstill.</summary>
     public async Task ProbeAsync(CancellationToken cancellationToken)
     {
-        await Calls.SendAsync(HttpMethod.Post, "configmaps", Probes, """{"metadata":{"name":"probe"}}""", cancellationToken);
         using var timer = new PeriodicTimer(ProbeInterval);
         var open = new List<Task>();
         for (var number = 0; await timer.WaitForNextTickAsync(cancellationToken); number++)
         {
             open.RemoveAll(call => call.IsCompletedSuccessfully);
             await (open.Find(call => call.IsFaulted) ?? Task.CompletedTask);
-            open.Add(Calls.SendAsync(HttpMethod.Get, "configmaps", Probe, null, cancellationToken));
-            open.Add(Calls.SendAsync(HttpMethod.Patch, "configmaps", Probe, $$"""{"data":{"n":"{{number}}"} }""", cancellationToken));
+            var probe = $"{Probes}/probe-{number % ProbeCount}";
+            open.Add(Calls.SendAsync(HttpMethod.Get, "configmaps", probe, null, cancellationToken));
+            open.Add(Calls.SendAsync(HttpMethod.Patch, "configmaps", probe, $$"""{"data":{"n":"{{number}}"} }""", cancellationToken));
         }
     }
 

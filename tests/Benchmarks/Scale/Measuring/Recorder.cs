@@ -35,7 +35,7 @@ internal sealed class Recorder(RunResult result, Observers observers, RunningPro
         try
         {
             // The calls of the server's own start do not count.
-            if (_stage is null) await ReadServerAsync(new Tally(), cancellationToken);
+            if (_stage is null) await ReadServerAsync(observers.Tally.Take(), cancellationToken);
             if (!ReferenceEquals(_stage?.Stage, stage))
             {
                 _stage = (stage, new Tally());
@@ -110,7 +110,9 @@ internal sealed class Recorder(RunResult result, Observers observers, RunningPro
         var (window, overdue, phase) = (observers.Tally.Take(), new Tally(), open.Phase);
         observers.Pods.AddOverdue(overdue);
         observers.Calls.AddOverdue(overdue);
-        stage.Figures = new Tally().Add(ofStage.Add(window)).Add(overdue).Figures();
+
+        // As in ClusterLoader2, the objectives apply once the nodes are there.
+        if (phase.Name != Phase.Nodes) stage.Figures = new Tally().Add(ofStage.Add(window)).Add(overdue).Figures();
         phase.Slowest = Slowest(new Tally().Add(open.Tally.Add(window)).Add(overdue));
         (phase.Seconds, phase.Done) = ((open.End ?? Seconds) - phase.Start, Math.Clamp(open.Done(), 0, phase.Wanted));
         phase.RequestRate = (_counts.Requests - open.Counts.Requests) / (Seconds - phase.Start);
@@ -119,7 +121,8 @@ internal sealed class Recorder(RunResult result, Observers observers, RunningPro
         var (usage, peak) = plane.Usage.Take();
         stage.PeakMegabytes = Math.Max(stage.PeakMegabytes, peak);
         var (running, existing) = (observers.Pods.Running, observers.Pods.Existing);
-        if (stage.Figures.TrueForAll(figure => figure.IsMet)) stage.HeldUpTo = Math.Max(stage.HeldUpTo, running);
+        if (stage.Figures.Count > 0 && stage.Figures.TrueForAll(figure => figure.IsMet))
+            stage.HeldUpTo = Math.Max(stage.HeldUpTo, running);
         result.LostNodes = observers.Nodes.Lost;
         result.Samples.Add(new Sample(Seconds, phase.Name, observers.Nodes.Ready, existing, running, Slowest(window.Add(overdue)), usage));
         changed(result.Samples[^1]);

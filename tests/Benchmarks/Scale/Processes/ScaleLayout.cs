@@ -76,6 +76,10 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths)
         ["DOTNET_GCgen0size"] = "4000000",
         ["DOTNET_GCConserveMemory"] = "0",
         ["DOTNET_gcConcurrent"] = "1",
+
+        // Otherwise each handshake searches all authorities of the machine.
+        ["SSL_CERT_FILE"] = paths.PkiFile("ca.crt"),
+        ["SSL_CERT_DIR"] = paths.Run,
     });
 
     /// <param name="flags">They replace those of the same names.</param>
