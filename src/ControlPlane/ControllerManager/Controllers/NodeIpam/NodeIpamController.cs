@@ -11,13 +11,18 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
 /// <summary>Allocates a part of each cluster CIDR to each node. A node keeps its CIDRs as long as it exists.</summary>
 public sealed class NodeIpamController : KeyedController
 {
+    /// <summary>As in Kubernetes. With fewer, thousands of new nodes would wait for each other's patches.</summary>
+    private const int Patchers = 30;
+
+    private readonly Lock _gate = new();
     private readonly ILister<Node> _nodes;
     private readonly IReadOnlyList<CidrAllocator> _allocators;
     private readonly Dictionary<string, IReadOnlyList<string>> _given = new(StringComparer.Ordinal);
+    private bool _hasReleased;
 
     /// <param name="allocators">One for each address family.</param>
     public NodeIpamController(ControllerContext context, IReadOnlyList<CidrAllocator> allocators)
-        : base(context, "node-ipam-controller", workers: 1)
+        : base(context, "node-ipam-controller", workers: Patchers)
     {
         _allocators = allocators;
         var nodes = Watch<Node>();
@@ -31,14 +36,19 @@ public sealed class NodeIpamController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        var node = _nodes.Get(null, key);
-        if (node is null || node.PodCidrs.Count > 0)
+        Node? node;
+        IReadOnlyList<string>? cidrs;
+        lock (_gate)
         {
-            Note(key, node?.PodCidrs ?? []);
-            return;
+            node = _nodes.Get(null, key);
+            if (node is null || node.PodCidrs.Count > 0)
+            {
+                Note(key, node?.PodCidrs ?? []);
+                return;
+            }
+            if (node.IsBeingDeleted) return;
+            if (!_given.TryGetValue(key, out cidrs)) cidrs = Allocate(node);
         }
-        if (node.IsBeingDeleted) return;
-        if (!_given.TryGetValue(key, out var cidrs)) cidrs = Allocate(node);
         var patch = new Node { Metadata = new ObjectMeta { Uid = node.Uid }, Spec = new NodeSpec { PodCIDR = cidrs[0], PodCIDRs = cidrs } };
         await Client.Resource<Node>().PatchAsync(null, key, PatchKind.StrategicMerge, ApiJson.Serialize(patch), null, cancellationToken);
     }
@@ -59,6 +69,8 @@ public sealed class NodeIpamController : KeyedController
     private void OccupyKnown()
     {
         foreach (var node in _nodes.List().Where(n => n.PodCidrs.Count > 0)) Note(node.Name, node.PodCidrs);
+        if (!_hasReleased) return;
+        _hasReleased = false;
         foreach (var cidr in _given.Values.SelectMany(cidrs => cidrs))
             foreach (var allocator in _allocators) allocator.Occupy(cidr);
     }
@@ -66,7 +78,8 @@ public sealed class NodeIpamController : KeyedController
     /// <summary>Releases the CIDRs that a node had, and occupies those that it has.</summary>
     private void Note(string node, IReadOnlyList<string> cidrs)
     {
-        _given.Remove(node, out var before);
+        if (_given.TryGetValue(node, out var before) && before.SequenceEqual(cidrs)) return;
+        _hasReleased |= _given.Remove(node);
         foreach (var allocator in _allocators)
         {
             foreach (var cidr in before ?? []) allocator.Release(cidr);
