@@ -35,14 +35,27 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
             return AuthenticationResult.Failure("x509: certificate has expired or is not yet valid");
         var authorities = trust();
         if (!_verdicts.TryGetValue(certificate, out var verdict) || !ReferenceEquals(verdict.Trust, authorities)
-            || (now - verdict.Time).Duration() >= VerdictLifetime)
+            || now <= verdict.Time - VerdictLifetime || now >= verdict.Expiry)
         {
-            verdict = new Verdict(authorities, now,
-                TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, now: now) ? UserOf(certificate) : null);
+            verdict = Verify(certificate, authorities, now);
             _verdicts.AddOrUpdate(certificate, verdict);
         }
 
         return verdict.User is { } user ? AuthenticationResult.Success(user) : AuthenticationResult.Failure(Unverified);
+    }
+
+    /// <summary>A certificate that needs no intermediates is not verified again until one of the authorities expires. Verifying those of
+    /// 5,000 nodes every minute would take a tenth of a core.</summary>
+    private static Verdict Verify(X509Certificate2 certificate, X509Certificate2Collection authorities, DateTimeOffset now)
+    {
+        if (TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, sent: [], now))
+        {
+            var ends = authorities.Select(authority => new DateTimeOffset(authority.NotAfter.ToUniversalTime())).Where(end => end >= now);
+            return new(authorities, now, ends.DefaultIfEmpty(now + VerdictLifetime).Min(), UserOf(certificate));
+        }
+
+        var isIssued = TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, now: now);
+        return new(authorities, now, now + VerdictLifetime, isIssued ? UserOf(certificate) : null);
     }
 
     private static UserInfo? UserOf(X509Certificate2 certificate)
@@ -53,5 +66,5 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
         return new UserInfo { Name = subject.User, Groups = subject.Groups, Extra = extra };
     }
 
-    private sealed record Verdict(X509Certificate2Collection Trust, DateTimeOffset Time, UserInfo? User);
+    private sealed record Verdict(X509Certificate2Collection Trust, DateTimeOffset Time, DateTimeOffset Expiry, UserInfo? User);
 }
