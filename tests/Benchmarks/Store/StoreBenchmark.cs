@@ -51,7 +51,7 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or Win32Exception or TimeoutException
-            or SocketException or RpcException)
+            or SocketException or RpcException or ArgumentException)
         {
             await Console.Error.WriteLineAsync($"Error: {e.Message}");
             return 1;
@@ -61,7 +61,7 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
     private async Task RunRowsAsync()
     {
         WriteRatios(); // a path that cannot be written fails before anything is measured
-        _table.Head(options.Only == "ours" ? null : await EtcdVersion.ReadAsync(options.Etcd));
+        _table.Head(options.Only == "ours" ? "etcd" : await ProgramVersion.OfAsync(options.Etcd));
         if (Cold.Any(options.Includes)) await RunColdAsync();
         if (Calls.Select(c => c.Name).Append(Watch).Any(options.Includes)) await RunSharedAsync();
         if (options.Includes("memory-85k")) await RunCostAsync("memory", "memory with 85,000 keys", "MB", MemoryBenchmark.MeasureAsync);

@@ -26,8 +26,8 @@ internal sealed class StoreTable(TextWriter output)
     /// <summary>Of the rows so far that were measured for both stores.</summary>
     public IReadOnlyList<Ratio> Ratios => _ratios;
 
-    /// <param name="etcdVersion">Null if etcd is not measured.</param>
-    public void Head(string? etcdVersion) => Line("workload", $"etcd {etcdVersion}", "mk-store", "p99", "ratio");
+    /// <param name="etcdVersion">The heading of its column.</param>
+    public void Head(string etcdVersion) => Line("workload", etcdVersion, "mk-store", "p99", "ratio");
 
     /// <summary>A row where more calls a second are better; the column before the ratio is etcd's p99 over ours.</summary>
     public void Rates(string name, Measurement? etcd, Measurement? ours) =>

@@ -40,11 +40,6 @@ public sealed class StoreOptionsTests
         ["memory-after-gets", "put-1", "get-linearizable-100", "get-serializable-100", "memory-85k"],
         StoreBenchmark.Workloads.Where(Read("--workloads", "put-1,get,memory").Includes));
 
-    [Theory]
-    [InlineData("etcd Version: 3.6.13\nGit SHA: Not provided\n", "3.6.13")]
-    [InlineData("Kubernetes v1.36.2\n", null)]
-    public void The_version_is_the_one_that_etcd_prints(string output, string? version) => Assert.Equal(version, EtcdVersion.Parse(output));
-
     private static StoreBenchmarkOptions Read(params string[] arguments) =>
         BenchmarkCommand.Read<StoreBenchmarkOptions>("store", [.. Programs, .. arguments]).Options!;
 }
