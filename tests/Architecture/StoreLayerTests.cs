@@ -19,5 +19,6 @@ public sealed class StoreLayerTests() : LayerTests("src/ControlPlane/Store", Lay
         ("Backups", ["Wal", "Mvcc", "Leases", "Membership", "Auth", "Snapshots", "Consensus", "State"]),
         ("Services", ["Mvcc", "Leases", "Membership", "Auth", "Watch", "Snapshots", "Consensus", "State", "Space", "Backups"]),
         ("Operations", ["Wal", "Mvcc", "Leases", "Membership", "Snapshots", "Consensus", "State", "Backups"]),
+        ("Tuning", []),
     ];
 }

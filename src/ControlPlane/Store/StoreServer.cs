@@ -13,6 +13,7 @@ using MiniKube.ControlPlane.Store.Integrity;
 using MiniKube.ControlPlane.Store.Services;
 using MiniKube.ControlPlane.Store.Space;
 using MiniKube.ControlPlane.Store.State;
+using MiniKube.ControlPlane.Store.Tuning;
 using MiniKube.ControlPlane.Store.Watch;
 using MiniKube.Machinery.Grpc.Server;
 using MiniKube.Machinery.Hosting;
@@ -122,9 +123,8 @@ internal sealed class StoreServer : IAsyncDisposable
         app.Use(health.HandleAsync);
         app.UseTimeoutCheck();
         app.Use(startup.HandleAsync);
-        app.UseRouting();
         var metrics = new CallMetrics(parts.Metrics, time, options.Metrics == "extensive");
-        Map(app, new ServicePipeline(metrics.Observe, metrics, new LeaderInterceptor(parts.Consensus, leader)));
+        Map(app, new ServicePipeline(metrics.Observe, metrics, new LeaderInterceptor(parts.Consensus, leader)), node, time);
         return app;
     }
 
@@ -145,10 +145,17 @@ internal sealed class StoreServer : IAsyncDisposable
         foreach (var url in options.ListenMetricsUrls) StoreEndpoint.Listen(kestrel, url, tls, servesGrpc: false);
     }
 
-    private static void Map(WebApplication app, ServicePipeline pipeline)
+    private static void Map(WebApplication app, ServicePipeline pipeline, StoreNode node, TimeProvider time)
     {
         var services = app.Services;
-        app.MapGrpcService(pipeline.Apply(KV.BindService(services.GetRequiredService<KvService>())));
+        var kv = pipeline.Apply(KV.BindService(services.GetRequiredService<KvService>()));
+
+        // The metadata of a call matters only to authentication, and to clients that require a leader when there is none.
+        var direct = new DirectCalls(() => node.Consensus.Leader.HasLeader && !node.State.Auth.State.IsEnabled, time);
+        kv.BindService(direct);
+        app.Use(direct.HandleAsync);
+        app.UseRouting();
+        app.MapGrpcService(kv);
         app.MapGrpcService(pipeline.Apply(Etcdserverpb.Watch.BindService(services.GetRequiredService<WatchService>())));
         app.MapGrpcService(pipeline.Apply(Lease.BindService(services.GetRequiredService<LeaseService>())));
         app.MapGrpcService(pipeline.Apply(Cluster.BindService(services.GetRequiredService<ClusterService>())));
