@@ -69,6 +69,7 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
             await RunCostAsync("restart", $"restart, {options.RestartMebibytes} MiB", "s",
                 (p, f, n) => RestartBenchmark.MeasureAsync(p, f, n, options));
         if (options.Includes("failover")) await RunFailoverAsync();
+        Console.WriteLine("This client needs less CPU time than etcd's Go client. A Go program on the same processors sees smaller gains.");
         WriteRatios();
     }
 
