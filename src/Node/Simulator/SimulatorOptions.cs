@@ -62,6 +62,9 @@ public sealed record SimulatorOptions
     [Flag("default-storage-class", "If set, a default StorageClass of this name is created, unless the cluster has one.")]
     public string DefaultStorageClass { get; init; } = "";
 
+    /// <summary>What each new node registers with, besides the annotation of a kubelet.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> NodeAnnotations { get; init; } = [];
+
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
 

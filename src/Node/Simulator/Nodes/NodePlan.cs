@@ -54,7 +54,10 @@ internal sealed class NodePlan(SimulatorOptions options)
         Metadata = new ObjectMeta
         {
             Name = name,
-            Annotations = new Dictionary<string, string> { ["volumes.kubernetes.io/controller-managed-attach-detach"] = "true" },
+            Annotations = new Dictionary<string, string>(options.NodeAnnotations, StringComparer.Ordinal)
+            {
+                ["volumes.kubernetes.io/controller-managed-attach-detach"] = "true",
+            },
         },
         Spec = podCidrs.Count > 0 ? new NodeSpec { PodCIDR = podCidrs[0], PodCIDRs = podCidrs } : new NodeSpec(),
     }, address, now);

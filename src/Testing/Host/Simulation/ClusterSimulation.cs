@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.ControlPlane.ControllerManager.Controllers.NodeTtl;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Node.Simulator;
@@ -25,8 +26,8 @@ internal sealed class ClusterSimulation
     /// <summary>False in a cluster that has only a store and an API server.</summary>
     public bool IsRunning { get; private set; }
 
-    /// <summary>The nodes do not wait for the controllers: they bring their pod CIDRs, and the simulator removes their first taint.
-    /// </summary>
+    /// <summary>The nodes do not wait for the controllers: they bring their pod CIDRs and the annotation of the TTL controller, and
+    /// the simulator removes their first taint.</summary>
     /// <param name="controllers">Null if none runs.</param>
     public static SimulatorOptions Options(int nodes, ClusterPaths paths, ControllerManagerOptions? controllers)
     {
@@ -46,6 +47,9 @@ internal sealed class ClusterSimulation
             NodeCidrMaskSize = controllers.NodeCidrMaskSizeIPv4 ?? controllers.NodeCidrMaskSize,
             LeaseInterval = TimeSpan.FromTicks(
                 Math.Clamp(controllers.NodeMonitorGracePeriod.Ticks / 5, MinLeaseInterval.Ticks, options.LeaseInterval.Ticks)),
+            NodeAnnotations = controllers.Process.IsEnabled("ttl-controller")
+                ? [KeyValuePair.Create("node.alpha.kubernetes.io/ttl", NodeTtlPlan.For(nodes, current: null))]
+                : [],
             DefaultStorageClass = controllers.Process.IsEnabled("persistentvolume-binder-controller") ? "standard" : "",
         };
     }

@@ -12,10 +12,13 @@ internal static class SimulationFlags
     /// <summary>The larger range contains the usual one, so that a cluster can grow when it is started again.</summary>
     public static string ClusterCidr(int nodes) => nodes <= MaxNodesInUsualCidr ? ClusterNetwork.PodCidr : "10.128.0.0/9";
 
-    /// <summary>The Leases of 5,000 nodes add about 20 MB to the history each minute, so a large cluster keeps less of it.</summary>
+    /// <summary>A large cluster keeps less history, which its Leases would fill. Its new nodes get no taint, because removing that
+    /// would double their writes.</summary>
     public static string[] OfApiServer(ClusterSettings settings) =>
     [
-        .. settings.Nodes > MaxNodesWithUsualFlags ? ["--history-retention=5m"] : Array.Empty<string>(),
+        .. settings.Nodes > MaxNodesWithUsualFlags
+            ? ["--history-retention=5m", "--disable-admission-plugins=TaintNodesByCondition"]
+            : Array.Empty<string>(),
         .. settings.QuickEviction
             ? ["--default-not-ready-toleration-seconds=1", "--default-unreachable-toleration-seconds=1"]
             : Array.Empty<string>(),
