@@ -43,7 +43,8 @@ internal sealed class SurplusNodes(ClusterPaths paths, int wanted)
         var (nodes, pods, leases) = (admin.Resource<KubeNode>(), admin.Resource<Pod>(), admin.Resource<Lease>());
         var notSimulated = new ListOptions { LabelSelector = $"!{SimulatedNodes.Label}" };
         var ofUsers = (await nodes.ListAsync(null, notSimulated, limits.CancellationToken)).Items.Select(node => node.Name);
-        var names = Enumerable.Range(wanted + 1, Count).Select(n => $"{ClusterSimulation.Pool}-{n}").Except(ofUsers, StringComparer.Ordinal);
+        var names = Enumerable.Range(wanted + 1, Count).Select(n => $"{ClusterSimulation.Pool}-{n}")
+            .Except(ofUsers, StringComparer.Ordinal);
         var placed = await pods.Keeping(pod => new Pod { Metadata = pod.Identity, Spec = new PodSpec { NodeName = pod.Spec?.NodeName } })
             .ListAsync(null, null, limits.CancellationToken);
         var podsOn = placed.Items.ToLookup(pod => pod.Spec!.NodeName, StringComparer.Ordinal);
