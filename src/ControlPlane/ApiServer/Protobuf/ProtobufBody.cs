@@ -29,8 +29,11 @@ public static class ProtobufBody
         {
             var (apiVersion, kind) = Envelope(body[4..], out ReadOnlySpan<byte> raw);
             JsonObject obj = ProtobufReader.Read(raw, schemaOf(apiVersion, kind));
-            obj["apiVersion"] = apiVersion;
-            obj["kind"] = kind;
+            // They come first, as in JSON, so that readers of the stored text find them without parsing the rest.
+            obj.Remove("apiVersion");
+            obj.Remove("kind");
+            obj.Insert(0, "apiVersion", apiVersion);
+            obj.Insert(1, "kind", kind);
             return obj;
         }
         catch (DecodeException e)

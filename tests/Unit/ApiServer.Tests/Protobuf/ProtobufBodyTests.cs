@@ -23,7 +23,7 @@ public sealed class ProtobufBodyTests
         JsonObject obj = ProtobufBody.Decode(Envelope("v1", "ConfigMap", object1), SchemaRegistry.For<ConfigMap>());
 
         Assert.Equal(
-            """{"metadata":{"name":"cm","namespace":"ns","labels":{"app":"web"}},"data":{"k":"v"},"apiVersion":"v1","kind":"ConfigMap"}""",
+            """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"cm","namespace":"ns","labels":{"app":"web"}},"data":{"k":"v"}}""",
             obj.ToJsonString());
     }
 
