@@ -68,7 +68,7 @@ internal static class ApiBenchmark
             if (!options.HasAny(row)) continue;
             Workload creates = load => GoWorkloads.OfColdCreatesAsync(load, protobuf);
             // An unreported round lets the runtime optimize the code of this process.
-            await MeasureInTurnsAsync([new("", columns[^1].Program, columns[^1].Store)], options, creates);
+            await MeasureInTurnsAsync([new("warm-up", columns[^1].Program, columns[^1].Store)], options, creates);
             for (var round = 0; round < options.Rounds; round++) await MeasureInTurnsAsync(columns, options, creates);
         }
 
@@ -86,9 +86,9 @@ internal static class ApiBenchmark
         {
             for (var i = 0; await runs[i].MoveNextAsync(); i = (i + 1) % runs.Count)
             {
-                if (i == runs.Count - 1 && runs[i].Current is [var row, ..] && columns[i].Sorted(row.Name).Count == 0)
-                    await Console.Error.WriteLineAsync($"{DateTime.Now:T} measuring: {row.Name}");
                 columns[i].Results.AddRange(runs[i].Current);
+                foreach (var row in runs[i].Current)
+                    await Console.Error.WriteLineAsync($"{DateTime.Now:T} {columns[i].Title}: {row.Name}: {row.Value:F1} {row.Unit}");
             }
         }
         finally
