@@ -10,20 +10,24 @@ internal sealed class StarvationMonitor
     private const int Threads = 160;
 
     private static readonly TimeSpan KeepThreads = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>With more items in an interval, each takes less than a millisecond, and more threads would not help.</summary>
+    /// <summary>A busy server often has a shorter queue. More threads would only slow down its collections, and the other processes.
+    /// </summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>With more items in an interval, each takes less than five milliseconds, and more threads would not help.</summary>
     private static readonly int ManyItems = 100 * Environment.ProcessorCount;
 
     private long _pending;
     private long _completed;
+    private TimeSpan _paused;
 
     /// <summary>Runs on its own thread until cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(() =>
     {
         while (!cancellationToken.WaitHandle.WaitOne(Interval))
         {
-            if (!IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount))
+            if (!IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount, GC.GetTotalPauseDuration()))
                 continue;
             SpareThreads.Change(Threads);
             cancellationToken.WaitHandle.WaitOne(KeepThreads);
@@ -32,10 +36,11 @@ internal sealed class StarvationMonitor
     }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>Whether the pool is slow, and has completed fewer items than were queued at the previous call.</summary>
-    internal bool IsStarved(long pending, long completed)
+    /// <param name="paused">The time of all garbage collections so far. While one runs, no number of threads completes an item.</param>
+    internal bool IsStarved(long pending, long completed, TimeSpan paused = default)
     {
-        bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, ManyItems);
-        (_pending, _completed) = (pending, completed);
+        bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, ManyItems) && paused - _paused < Interval / 2;
+        (_pending, _completed, _paused) = (pending, completed, paused);
         return isStarved;
     }
 }

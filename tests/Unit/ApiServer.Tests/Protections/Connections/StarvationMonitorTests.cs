@@ -16,4 +16,13 @@ public sealed class StarvationMonitorTests
         Assert.False(monitor.IsStarved(pendingBefore, 1000));
         Assert.Equal(isStarved, monitor.IsStarved(pending, 1000 + completed));
     }
+
+    [Fact]
+    public void A_garbage_collection_is_not_starvation()
+    {
+        var monitor = new StarvationMonitor();
+        Assert.False(monitor.IsStarved(50, 1000, TimeSpan.FromSeconds(7)));
+        Assert.False(monitor.IsStarved(50, 1002, TimeSpan.FromSeconds(7.4)));
+        Assert.True(monitor.IsStarved(50, 1004, TimeSpan.FromSeconds(7.41)));
+    }
 }
