@@ -1,17 +1,22 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Grpc.Core;
 
 namespace MiniKube.ControlPlane.Store.Tuning;
 
 /// <summary>
-/// The context of one of the <see cref="DirectCalls"/>: an anonymous call without metadata. It keeps nothing of the HTTP request, because a
-/// handler may still run after the deadline. Only a call that has to wait starts a timer.
+/// The context of one of the <see cref="DirectCalls"/>. Its only metadata is its credentials, which matter if authentication is
+/// enabled while it runs. It does not refer to the HTTP request, because a handler may still run after the deadline. Only a call that has
+/// to wait starts a timer.
 /// </summary>
 /// <param name="timeout">A valid <c>grpc-timeout</c>, or empty.</param>
 internal sealed class DirectCall(string method, string timeout, TimeProvider time) : ServerCallContext, IDisposable
 {
+    private const string CommonName = "x509_common_name";
+
     /// <summary>Timers do not reach much further.</summary>
     private const double MaxSeconds = 30 * 24 * 3600;
 
@@ -22,6 +27,10 @@ internal sealed class DirectCall(string method, string timeout, TimeProvider tim
     /// <summary>Whether the request has arrived, and was given to the handler.</summary>
     public bool HasStarted { get; set; }
 
+    public string? Token { get; init; }
+
+    public X509Certificate2? Certificate { get; init; }
+
     protected override string MethodCore => method;
 
     protected override string HostCore => "";
@@ -30,11 +39,13 @@ internal sealed class DirectCall(string method, string timeout, TimeProvider tim
 
     protected override DateTime DeadlineCore => _deadline;
 
-    protected override Metadata RequestHeadersCore => Metadata.Empty;
+    protected override Metadata RequestHeadersCore => Token is null ? Metadata.Empty : new() { { "token", Token } };
 
     protected override Metadata ResponseTrailersCore => Metadata.Empty;
 
-    protected override AuthContext AuthContextCore => new(null, []);
+    protected override AuthContext AuthContextCore => Certificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) is { } name
+        ? new(CommonName, new() { [CommonName] = [AuthProperty.Create(CommonName, Encoding.UTF8.GetBytes(name))] })
+        : new(null, []);
 
     protected override Status StatusCore { get; set; }
 

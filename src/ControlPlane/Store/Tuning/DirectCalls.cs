@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.Store.Tuning;
 /// Answers the small unary calls of a service without ASP.NET's routing and gRPC layers, through the same marshallers, interceptors and
 /// handlers. Everything else is passed on unread: streams, and messages that are large, compressed or wrongly framed.
 /// </summary>
-/// <param name="isEnabled">False while handlers need the metadata or the certificate of a call, which they do not get here.</param>
+/// <param name="isEnabled">False while handlers need other metadata than the credentials, which they do not get here.</param>
 internal sealed class DirectCalls(Func<bool> isEnabled, TimeProvider time) : ServiceBinderBase
 {
     private const string ContentType = "application/grpc";
@@ -42,13 +42,19 @@ internal sealed class DirectCalls(Func<bool> isEnabled, TimeProvider time) : Ser
         where TRequest : class
         where TResponse : class
     {
-        using var call = new DirectCall(method.FullName, http.Request.Headers.GrpcTimeout.ToString(), time);
+        var headers = http.Request.Headers;
+        using var call = new DirectCall(method.FullName, headers.GrpcTimeout.ToString(), time)
+        {
+            Token = (string?)headers["token"] ?? (string?)headers.Authorization,
+            Certificate = http.Connection.ClientCertificate,
+        };
+        Task<TResponse>? running = null;
         try
         {
             if (await ReadAsync(http.Request.BodyReader, method.RequestMarshaller, call) is { } request)
             {
                 call.HasStarted = true;
-                var running = handler(request, call);
+                running = handler(request, call);
                 var response = await (running.IsCompleted ? running : running.WaitAsync(call.CancellationToken));
                 http.Response.ContentType = ContentType;
                 await http.Response.StartAsync(CancellationToken.None);
@@ -59,6 +65,9 @@ internal sealed class DirectCalls(Func<bool> isEnabled, TimeProvider time) : Ser
         }
         catch (Exception e) when (StatusOf(e, call, http) is { } status)
         {
+            // Nobody else sees the failure of a handler that outlives the deadline.
+            _ = running?.ContinueWith(static late => late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted,
+                TaskScheduler.Default);
             Refuse(http.Response, status);
             return;
         }

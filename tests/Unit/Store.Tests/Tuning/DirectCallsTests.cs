@@ -1,4 +1,6 @@
 using System.IO.Pipelines;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
@@ -58,6 +60,21 @@ public sealed class DirectCallsTests
         _time.Advance(TimeSpan.FromSeconds(0.2));
         await call;
         Assert.Equal(("4", "context deadline exceeded"), Answer());
+    }
+
+    [Theory]
+    [InlineData("token")]
+    [InlineData("authorization")]
+    public async Task A_handler_that_finds_authentication_enabled_meanwhile_gets_the_credentials(string header)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=alice", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(_time.GetUtcNow(), _time.GetUtcNow().AddDays(1));
+        (_http.Request.Headers[header], _http.Connection.ClientCertificate) = ("abc.7", certificate);
+        await SendAsync("0000000000");
+        await Start((_, call) => throw new RpcException(new Status(StatusCode.PermissionDenied,
+            $"{call.RequestHeaders.GetValue("token")} {call.AuthContext.FindPropertiesByName("x509_common_name").Single().Value}")));
+        Assert.Equal(("7", "abc.7 alice"), Answer());
     }
 
     [Fact]
