@@ -57,17 +57,22 @@ internal sealed class ProtobufCache(TimeProvider time, long maxListedBytes = 64 
         int taken = 0;
         var helpers = new Task[Math.Clamp(missing.Count / ChunkItems, 1, Math.Min(Environment.ProcessorCount, MaxThreads)) - 1];
         for (int i = 0; i < helpers.Length; i++)
-            helpers[i] = Task.Run(EncodeChunks, CancellationToken.None);
-        EncodeChunks();
+            helpers[i] = Task.Run(EncodeChunksAsync, CancellationToken.None);
+        await EncodeChunksAsync();
         await Task.WhenAll(helpers);
         cancellationToken.ThrowIfCancellationRequested();
         return bytes;
 
-        void EncodeChunks()
+        async Task EncodeChunksAsync()
         {
             for (int end; (end = Interlocked.Add(ref taken, ChunkItems)) < missing.Count + ChunkItems;)
-                if (!cancellationToken.IsCancellationRequested)
-                    Interlocked.Add(ref bytes, Encode(form, missing, end - ChunkItems, Math.Min(end, missing.Count)));
+            {
+                if (cancellationToken.IsCancellationRequested)
+                    return;
+                Interlocked.Add(ref bytes, Encode(form, missing, end - ChunkItems, Math.Min(end, missing.Count)));
+                if (end < missing.Count)
+                    await Task.Yield(); // a long list must not hold all threads of the pool
+            }
         }
     }
 
@@ -106,7 +111,10 @@ internal sealed class ProtobufCache(TimeProvider time, long maxListedBytes = 64 
             (isListed ? ref _listedBytes : ref _eventBytes) += item.Length;
             while (_eventBytes > maxEventBytes)
                 _eventBytes -= Drop(_events.Dequeue());
-            _sweep ??= time.CreateTimer(static cache => ((ProtobufCache)cache!).Sweep(), this, SweepInterval, SweepInterval);
+            if (_sweep is not null)
+                return;
+            using (ExecutionContext.SuppressFlow()) // the timer must not keep this request alive
+                _sweep = time.CreateTimer(static cache => ((ProtobufCache)cache!).Sweep(), this, SweepInterval, SweepInterval);
         }
     }
 

@@ -54,7 +54,9 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         if (stage.Phases.FindAll(phase => phase.IsComplete) is [_, ..] complete)
         {
             // A watch is closed for a moment when it is renewed, and one is the driver's.
-            var (connections, watches) = (complete.Min(phase => phase.Connections), complete.Max(phase => phase.Watches));
+            // The last nodes may be ready before their watches are open.
+            var settled = complete.FindAll(phase => phase.Name != Phase.Nodes) is [_, ..] later ? later : complete;
+            var (connections, watches) = (complete.Min(phase => phase.Connections), settled.Min(phase => phase.Watches));
             yield return new(connections >= stage.Nodes && watches >= stage.Nodes * 0.99,
                 $"the API server had {Count(connections)} connections and {Count(watches)} watches of pods");
         }
