@@ -35,27 +35,20 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
             return AuthenticationResult.Failure("x509: certificate has expired or is not yet valid");
         var authorities = trust();
         if (!_verdicts.TryGetValue(certificate, out var verdict) || !ReferenceEquals(verdict.Trust, authorities)
-            || now <= verdict.Time - VerdictLifetime || now >= verdict.Expiry)
+            || (now - verdict.Time).Duration() >= VerdictLifetime)
         {
-            verdict = Verify(certificate, authorities, now);
+            verdict = verdict?.Renew(authorities, now) ?? Verify(certificate, authorities, now);
             _verdicts.AddOrUpdate(certificate, verdict);
         }
 
         return verdict.User is { } user ? AuthenticationResult.Success(user) : AuthenticationResult.Failure(Unverified);
     }
 
-    /// <summary>A certificate that needs no intermediates is not verified again until one of the authorities expires. Verifying those of
-    /// 5,000 nodes every minute would take a tenth of a core.</summary>
     private static Verdict Verify(X509Certificate2 certificate, X509Certificate2Collection authorities, DateTimeOffset now)
     {
-        if (TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, sent: [], now))
-        {
-            var ends = authorities.Select(authority => new DateTimeOffset(authority.NotAfter.ToUniversalTime())).Where(end => end >= now);
-            return new(authorities, now, ends.DefaultIfEmpty(now + VerdictLifetime).Min(), UserOf(certificate));
-        }
-
-        var isIssued = TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, now: now);
-        return new(authorities, now, now + VerdictLifetime, isIssued ? UserOf(certificate) : null);
+        var isDirect = TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, sent: [], now);
+        var isIssued = isDirect || TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, now: now);
+        return new(authorities, now, isIssued ? UserOf(certificate) : null, isDirect ? [.. authorities] : null);
     }
 
     private static UserInfo? UserOf(X509Certificate2 certificate)
@@ -66,5 +59,15 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
         return new UserInfo { Name = subject.User, Groups = subject.Groups, Extra = extra };
     }
 
-    private sealed record Verdict(X509Certificate2Collection Trust, DateTimeOffset Time, DateTimeOffset Expiry, UserInfo? User);
+    /// <param name="Issuers">The authorities, if one of them has issued the certificate without intermediates.</param>
+    private sealed record Verdict(X509Certificate2Collection Trust, DateTimeOffset Time, UserInfo? User, X509Certificate2[]? Issuers)
+    {
+        /// <summary>Null if an authority has changed or expired. Otherwise no chain is built, which 5,000 nodes would need 83 times a
+        /// second.</summary>
+        public Verdict? Renew(X509Certificate2Collection authorities, DateTimeOffset now) =>
+            now > Time && Issuers is not null && Issuers.SequenceEqual(authorities, ReferenceEqualityComparer.Instance)
+            && Array.TrueForAll(Issuers, issuer => issuer.NotAfter >= now || issuer.NotAfter < Time)
+                ? this with { Trust = authorities, Time = now }
+                : null;
+    }
 }
