@@ -11,7 +11,7 @@ internal sealed record Mark(double Seconds, string Label, string Color);
 /// <param name="Format">Labels a value.</param>
 internal sealed record TimeChart(string Title, Func<double, string> Format, IReadOnlyList<Line> Lines)
 {
-    private const int Width = 560, Left = 62, Right = Width - 18, Top = 36, Bottom = 216, LegendColumns = 4, Row = 18;
+    private const int Width = 560, Left = 62, Right = Width - 18, Top = 36, Bottom = 216, LegendColumns = 3, Row = 18;
 
     private static readonly double[] RoundNumbers = [1, 2, 5, 10], RoundSeconds = [5, 10, 30, 60, 120, 300, 600, 1800, 3600, 14400];
 
@@ -20,12 +20,15 @@ internal sealed record TimeChart(string Title, Func<double, string> Format, IRea
     /// <summary>An objective, drawn as a horizontal line.</summary>
     public double? Limit { get; init; }
 
+    /// <summary>The axis covers at least this many seconds, so that several charts can have the same one.</summary>
+    public double End { get; init; } = 10;
+
     public bool IsLogarithmic { get; init; }
 
     public string Draw()
     {
         var svg = new Svg(Width, Bottom + 34 + (Row * ((Lines.Count + LegendColumns - 1) / LegendColumns)), Title);
-        var end = Lines.SelectMany(line => line.Points).Select(p => p.Seconds).Concat(Marks.Select(mark => mark.Seconds)).Append(10).Max();
+        var end = Lines.SelectMany(line => line.Points).Select(p => p.Seconds).Concat(Marks.Select(m => m.Seconds)).Append(End).Max();
         var ticks = Ticks([.. Lines.SelectMany(line => line.Points).Select(point => point.Value).Append(Limit ?? 1)]);
         svg.Text(0, 16, Title, isBold: true);
         foreach (var tick in ticks)

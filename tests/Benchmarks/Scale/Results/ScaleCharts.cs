@@ -8,12 +8,20 @@ internal static class ScaleCharts
     public static IEnumerable<TimeChart> Of(IReadOnlyList<RunResult> runs)
     {
         Mark[] kills = [.. runs.Index().SelectMany(run => Kill(run.Item, Svg.Palette[run.Index]))];
-        yield return new("Running pods", Units.Count, [.. runs.Select(run => LineOf(run, run.Name, s => s.Running))]) { Marks = kills };
+        var end = runs.SelectMany(run => run.Samples).Select(sample => sample.Seconds).Append(10).Max();
+        Line[] running = [.. runs.Select(run => LineOf(run, run.Name, sample => sample.Running))];
+        yield return new("Running pods", Units.Count, running) { Marks = kills, End = end };
         foreach (var (measure, name, limit) in Objective.All)
         {
             Line[] lines = [.. runs.Select(run => LineOf(run, run.Name, s => s.Slowest.Find(figure => figure.Measure == measure)?.P99))];
             var title = measure == Measure.PodStart ? $"p99 of {name}" : $"p99 of {name}, for the slowest kind";
-            yield return new(title, seconds => Units.Time(seconds), lines) { Marks = kills, Limit = limit, IsLogarithmic = true };
+            yield return new(title, seconds => Units.Time(seconds), lines)
+            {
+                Marks = kills,
+                End = end,
+                Limit = limit,
+                IsLogarithmic = true,
+            };
         }
     }
 
