@@ -116,6 +116,20 @@ public sealed class ApiServerOnEtcdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AQuietWatchEndsInABookmarkOfTheCurrentRevision()
+    {
+        string first = (await _server.GetAsync(ConfigMaps)).Version;
+        await _server.CreateConfigMapAsync("a");
+        string last = (await _server.GetAsync(ConfigMaps)).Version;
+
+        var seen = await _server.WatchAsync($"{ConfigMaps}?watch=true&fieldSelector=metadata.name%3Db&resourceVersion={first}"
+            + "&allowWatchBookmarks=true&timeoutSeconds=1").ToListAsync();
+
+        Assert.Equal("BOOKMARK", seen[^1].Type);
+        Assert.True(long.Parse((string)seen[^1].Object["metadata"]!["resourceVersion"]!, null) >= long.Parse(last, null));
+    }
+
+    [Fact]
     public async Task PagesOfAListAreOfOneRevision()
     {
         foreach (string name in new[] { "a", "b", "c" }) await _server.CreateConfigMapAsync(name);
