@@ -92,7 +92,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
         {
             if (at <= json.Length - VectorBytes)
             {
-                Vector128<byte> bytes = Vector128.LoadUnsafe(in json[at]);
+                var bytes = Vector128.LoadUnsafe(in json[at]);
                 uint found = (Vector128.Equals(bytes, Vector128.Create((byte)'"')) | Vector128.Equals(bytes, Vector128.Create((byte)'\\')))
                     .ExtractMostSignificantBits();
                 at += System.Numerics.BitOperations.TrailingZeroCount(found | (1u << (VectorBytes - 1)));

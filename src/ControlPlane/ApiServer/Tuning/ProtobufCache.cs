@@ -34,7 +34,7 @@ internal sealed class ProtobufCache(TimeProvider time, long maxListedBytes = 64 
         return entry.Item;
     }
 
-    public byte[] Get(ProtobufForm form, StoredObject obj, bool isListed)
+    public byte[] ItemOf(ProtobufForm form, StoredObject obj, bool isListed)
     {
         if (Find(form, obj) is { } kept)
             return kept;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 
 namespace MiniKube.Benchmarks.Scale.Load;
 
@@ -32,7 +33,7 @@ internal sealed class Pace(double rate, int maxStarting)
         int Progress()
         {
             calls.RemoveAll(call => call.IsCompletedSuccessfully);
-            calls.Find(call => call.IsFaulted)?.GetAwaiter().GetResult();
+            if (calls.Find(call => call.IsFaulted)?.Exception is { } failure) ExceptionDispatchInfo.Throw(failure.InnerExceptions[0]);
             return done();
         }
     }

@@ -43,7 +43,7 @@ public sealed class ProtobufCacheTests
     {
         var cache = new ProtobufCache(_time);
         byte[] expected = await ListAsync(cache);
-        byte[] change = cache.Get(Form, StoredObjects.ConfigMap("default", "c"), isListed: false);
+        byte[] change = cache.ItemOf(Form, StoredObjects.ConfigMap("default", "c"), isListed: false);
 
         _time.Advance(ProtobufCache.SweepInterval);
         Assert.Equal((_objects.Length * ItemBytes) + change.Length, cache.KeptBytes);
@@ -64,10 +64,10 @@ public sealed class ProtobufCacheTests
     public void Recent_events_are_encoded_once_even_if_lists_have_no_room()
     {
         var cache = new ProtobufCache(_time, maxListedBytes: 0, maxEventBytes: 2 * ItemBytes);
-        byte[][] items = [.. _objects[..3].Select(o => cache.Get(Form, o, isListed: false))];
-        cache.Get(Form, _objects[3], isListed: true);
+        byte[][] items = [.. _objects[..3].Select(o => cache.ItemOf(Form, o, isListed: false))];
+        cache.ItemOf(Form, _objects[3], isListed: true);
 
-        Assert.Same(items[2], cache.Get(Form, _objects[2], isListed: false));
+        Assert.Same(items[2], cache.ItemOf(Form, _objects[2], isListed: false));
         Assert.Equal([null, items[1], items[2], null], _objects[..4].Select(o => cache.Find(Form, o)));
     }
 
@@ -75,9 +75,9 @@ public sealed class ProtobufCacheTests
     public void An_item_is_not_used_for_another_form()
     {
         var (cache, other) = (new ProtobufCache(_time), ProtobufForm.Of(StoredObjects.ConfigMaps.Schema, ObjectForm.PartialMetadata));
-        byte[] item = cache.Get(Form, _objects[0], isListed: false);
+        byte[] item = cache.ItemOf(Form, _objects[0], isListed: false);
 
-        Assert.NotSame(item, cache.Get(other, _objects[0], isListed: false));
+        Assert.NotSame(item, cache.ItemOf(other, _objects[0], isListed: false));
         Assert.Same(item, cache.Find(Form, _objects[0]));
     }
 

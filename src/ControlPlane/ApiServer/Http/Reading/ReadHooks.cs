@@ -36,5 +36,5 @@ public interface IProtobufCache
 
     /// <summary>The item for a watch event, which is encoded unless it is kept.</summary>
     /// <param name="isListed">Whether the event is one of the initial ones, rather than a change.</param>
-    byte[] Get(ProtobufForm form, StoredObject obj, bool isListed);
+    byte[] ItemOf(ProtobufForm form, StoredObject obj, bool isListed);
 }

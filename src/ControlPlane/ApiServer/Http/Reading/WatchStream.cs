@@ -92,7 +92,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     {
         if (_protobuf is not null)
         {
-            byte[] encoded = cache?.Get(_protobuf, served, IsListing) ?? _protobuf.Item(served.Json);
+            byte[] encoded = cache?.ItemOf(_protobuf, served, IsListing) ?? _protobuf.Item(served.Json);
             bool isSmall = encoded.Length < BodySender.PieceBytes / 4;
             WriteFrame(_protobuf, Name(item.Type), encoded.Length, isSmall ? encoded : []);
             if (!isSmall)
