@@ -53,12 +53,11 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
 
         if (stage.Phases.FindAll(phase => phase.IsComplete) is [_, ..] complete)
         {
-            // A watch is closed for a moment when it is renewed, and one is the driver's.
-            // The last nodes may be ready before their watches are open.
+            // A watch is closed for a moment when it is renewed, and the last nodes may be ready before theirs are open.
             var settled = complete.FindAll(phase => phase.Name != Phase.Nodes) is [_, ..] later ? later : complete;
             var (connections, watches) = (complete.Min(phase => phase.Connections), settled.Min(phase => phase.Watches));
             yield return new(connections >= stage.Nodes && watches >= stage.Nodes * 0.99,
-                $"the API server had {Count(connections)} connections and {Count(watches)} watches of pods");
+                $"the API server had {Count(connections)} connections and {Count(watches)} watches of pods, where each node needs one");
         }
     }
 
@@ -68,8 +67,8 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         if (!Meets(stage))
         {
             yield return new(null, stage.HeldUpTo > 0
-                ? $"the three limits of time held up to {Count(stage.HeldUpTo)} running pods"
-                : "the three limits of time did not hold for any number of pods");
+                ? $"calls, lists and starts were all within their limits up to {Count(stage.HeldUpTo)} running pods"
+                : "at no point of the creation were calls, lists and starts all within their limits");
         }
 
         if (run.Skipped.Count > 0) yield return new(null, $"this was not the whole test; left out: {string.Join(", ", run.Skipped)}");
@@ -83,8 +82,9 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         }
 
         if (run.LostNodes > 0) yield return new(null, $"a node stopped being Ready {Count(run.LostNodes)} times");
-        yield return new(null, $"memory for one of each component: at most {Memory(stage.PeakMegabytes)}, "
-            + $"which is {(stage.PeakMegabytes <= MemoryGoal ? "within" : "above")} MiniKube's goal of {Memory(MemoryGoal)}");
+        var comparison = stage.PeakMegabytes > MemoryGoal ? "which is above" : stage.IsComplete ? "which is within" : "so far, against";
+        yield return new(null, $"peak memory for one of each component: {Memory(stage.PeakMegabytes)}, "
+            + $"{comparison} MiniKube's goal of {Memory(MemoryGoal)}");
     }
 
     private static IEnumerable<Check> Growth(RunResult run)
