@@ -28,7 +28,15 @@ internal static class BenchmarkCommand
         where T : class, IBenchmarkOptions
     {
         var result = Read<T>(name, args);
-        return result.Options is { } options ? await run(options) : result.Report();
+        try
+        {
+            return result.Options is { } options ? await run(options) : result.Report();
+        }
+        catch (OptionException e)
+        {
+            await Console.Error.WriteLineAsync($"Error: {e.Message}");
+            return UsageError;
+        }
     }
 
     /// <summary>The error for a flag whose values must be among some words, or null.</summary>

@@ -15,12 +15,12 @@ return args switch
     ["chart", .. var rest] => await BenchmarkCommand.RunAsync<ChartOptions>("chart", rest, ChartCommand.RunAsync),
     ["store", .. var rest] => await BenchmarkCommand.RunAsync<StoreBenchmarkOptions>("store", rest, StoreBenchmark.RunAsync),
     ["apiserver", .. var rest] => await BenchmarkCommand.RunAsync<ApiBenchmarkOptions>("apiserver", rest, ApiBenchmark.RunAsync),
+    ["testing", .. var rest] => await BenchmarkCommand.RunAsync<TestingBenchmarkOptions>("testing", rest, TestingBenchmark.RunAsync),
     [.., "--help" or "-h"] => Usage(),
     ["cluster", .. var rest] => await ClusterBenchmark.RunAsync(ClusterBenchmarkOptions.Parse(rest)),
     ["scheduler", "large", .. var rest] => await LargeClusterBenchmark.RunAsync(rest),
     ["scheduler", .. var rest] => await SchedulerBenchmark.RunAsync(rest),
     ["controller-manager", .. var rest] => await ControllerManagerBenchmark.RunAsync(rest),
-    ["testing", .. var rest] => await TestingBenchmark.RunAsync(rest),
     ["cel"] => ExpressionBenchmark.Run(),
     _ => Usage(),
 };
@@ -35,9 +35,7 @@ static int Usage()
     Console.Error.WriteLine("       mk-bench controller-manager [--nodes 5000] [--pods 100000] [--changes 2] [--program PATH]");
     Console.Error.WriteLine(
         "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services,machines] [--rounds 10] [--idle-seconds 60] [--state /var/lib/mk-bench] [--mk PATH-OF-mk] [--package PATH-OF-deb]");
-    Console.Error.WriteLine(
-        "       mk-bench testing [--only first,further,search,large] [--rounds 5] [--nodes 5000] [--idle-seconds 60]"
-        + " [--peer PATH-OF-kube-apiserver] [--etcd PATH] [--host PATH-OF-mk-testing-host]");
+    Console.Error.WriteLine("       mk-bench testing [--only first,further,search,large] [--peer PATH]; --help lists all its options");
     Console.Error.WriteLine("       mk-bench scale [--nodes 5000] [--rate 200] [--grow 500]; --help lists all its options");
     Console.Error.WriteLine("       mk-bench cel");
     Console.Error.WriteLine("       mk-bench chart --ratios FILE,... [--title TEXT]");

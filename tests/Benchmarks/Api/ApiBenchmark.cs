@@ -15,49 +15,29 @@ internal static class ApiBenchmark
 
     public static async Task<int> RunAsync(ApiBenchmarkOptions options)
     {
-        if (!await PrintVersionsAsync(options)) return 2;
+        if (options.Ratios.Length > 0) WritablePath.RequireFile("ratios", options.Ratios);
+        await PrintVersionsAsync(options);
         List<ApiColumn> columns = options.Peer.Length > 0 ? [new("peer on etcd", options.Peer, options.Etcd)] : [];
         columns.AddRange(from store in options.Stores
                          from build in options.Ours.Index()
                          let name = options.Ours.Count == 1 ? "ours" : $"build {build.Index + 1}"
                          select new ApiColumn($"{name} on {store}", build.Item, store == "etcd" ? options.Etcd : options.Store));
-        try
+        return await Scratch.RunAsync(async folder =>
         {
-            await MeasureAsync(columns, options);
+            await MeasureAsync(columns, options with { Folder = folder });
             var table = new ApiTable(columns, options.Peer.Length > 0);
             foreach (var line in table.Lines()) Console.WriteLine(line);
             if (options.Ratios.Length > 0) RatioFile.Write(options.Ratios, table.Ratios);
-            return 0;
-        }
-        catch (Exception e) when (e is TimeoutException or HttpRequestException or InvalidDataException or IOException
-            or UnauthorizedAccessException)
-        {
-            await Console.Error.WriteLineAsync($"Error: {e.Message}");
-            return 1;
-        }
+        });
     }
 
-    /// <returns>False if a program cannot be run.</returns>
-    private static async Task<bool> PrintVersionsAsync(ApiBenchmarkOptions options)
+    private static async Task PrintVersionsAsync(ApiBenchmarkOptions options)
     {
         List<(string Flag, string Path)> programs = [.. options.Ours.Select(path => ("apiserver", path))];
         if (options.Stores.Contains("mk-store")) programs.Add(("store", options.Store));
         if (options.Peer.Length > 0) programs.Add(("peer", options.Peer));
         if (options.Peer.Length > 0 || options.Stores.Contains("etcd")) programs.Add(("etcd", options.Etcd));
-        foreach (var (flag, path) in programs)
-        {
-            try
-            {
-                Console.WriteLine($"{flag,-10}{await ProgramVersion.OfAsync(path)} ({path})");
-            }
-            catch (ArgumentException e)
-            {
-                await Console.Error.WriteLineAsync($"Error: --{flag}: {e.Message}");
-                return false;
-            }
-        }
-
-        return true;
+        foreach (var (flag, path) in programs) await ProgramVersion.PrintAsync(flag, path);
     }
 
     /// <summary>Each workload gets new stores, because a faster server has created more pods by its end.</summary>
@@ -100,7 +80,7 @@ internal static class ApiBenchmark
     private static async IAsyncEnumerable<ApiResult[]> OnNewStoreAsync(
         ApiColumn column, int index, ApiBenchmarkOptions options, Workload workload)
     {
-        var folder = Directory.CreateTempSubdirectory("mk-bench-");
+        var folder = Directory.CreateDirectory(Path.Combine(options.Folder, Path.GetRandomFileName()));
         try
         {
             await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (2 * index), members: 1);

@@ -47,6 +47,9 @@ internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
     [Flag("ratios", "A file to write the ratios to, for mk bench chart. Requires --peer.")]
     public string Ratios { get; init; } = "";
 
+    /// <summary>The temporary folder of the run.</summary>
+    public string Folder { get; init; } = "";
+
     public bool HasAny(params string[] rows) => rows.Any(Rows.Contains);
 
     public string? Validate() => BenchmarkCommand.Choose("rows", Rows, AllRows) ?? BenchmarkCommand.Choose("stores", Stores, AllStores)
@@ -59,8 +62,6 @@ internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
             { Seconds: not (> 0 and <= MaxSeconds) } => $"--seconds must be greater than 0 and at most {MaxSeconds}",
             { WarmUpSeconds: not (>= 0 and <= MaxSeconds) } => $"--warm-up must be between 0 and {MaxSeconds}",
             { Ratios: not "", Peer: "" } => "--ratios requires --peer",
-            { Ratios: not "" } when !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(Ratios))) =>
-                $"--ratios: the folder of \"{Ratios}\" does not exist",
             _ => null,
         };
 }

@@ -54,7 +54,7 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
         await StopAsync();
         var info = new ProcessStartInfo(program, Flags()) { RedirectStandardError = true, RedirectStandardOutput = true };
         var clock = Stopwatch.StartNew();
-        _process = Process.Start(info)!;
+        _process = Scratch.Start(info);
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
         foreach (var path in paths.Prepend("/readyz")) await WaitAsync(path);

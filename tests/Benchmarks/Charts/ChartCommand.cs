@@ -11,7 +11,12 @@ internal sealed record ChartOptions : IBenchmarkOptions
     [Flag("title", "The heading of the chart.")]
     public string Title { get; init; } = "MiniKube as a multiple of the original (more is better)";
 
-    public string? Validate() => Ratios.Count == 0 ? "--ratios is required" : null;
+    public string? Validate() => this switch
+    {
+        { Ratios.Count: 0 } => "--ratios is required",
+        _ when Ratios.Contains("") => "--ratios must not contain an empty path",
+        _ => Svg.IsPrintable(Title) ? null : "--title must be UTF-8 text without control characters",
+    };
 }
 
 /// <summary>Prints the ratios of several benchmarks as one SVG.</summary>

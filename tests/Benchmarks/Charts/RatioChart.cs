@@ -9,6 +9,8 @@ internal sealed record Ratio(string Label, double Value);
 /// fast.</summary>
 internal static class RatioChart
 {
+    public const string NotMeasured = "not measured";
+
     private const int Width = 820, Row = 24, Top = 40, Bottom = 30, ValueWidth = 52, LetterWidth = 7;
 
     /// <summary>Rows without a positive, finite value are drawn without a bar.</summary>
@@ -32,7 +34,7 @@ internal static class RatioChart
             var y = Top + (index * Row);
             svg.Text(0, y + 16, row.Label);
             if (IsMeasured(row)) Bar(y, row.Value);
-            else svg.Text(X(0) + 6, y + 16, "not measured");
+            else svg.Text(X(0) + 6, y + 16, NotMeasured);
         }
 
         svg.Curve([(X(0), Top - 6), (X(0), end + 6)], Svg.Ink);
@@ -45,12 +47,12 @@ internal static class RatioChart
             var (x, isAhead) = (X(Math.Log2(value)), value >= 1);
             var color = isAhead ? Svg.Blue : Svg.Orange;
             svg.Box(Math.Min(x, X(0)), y + 4, Math.Abs(x - X(0)), Row - 8, color);
-            var text = Times(value, value < 1 ? "0.00" : value < 10 ? "0.0" : "0");
+            var text = Times(value, value < 0.01 ? "0.000" : value < 1 ? "0.00" : value < 10 ? "0.0" : "0");
             svg.Text(x + (isAhead ? 6 : -6), y + 16, text, isAhead ? "start" : "end", color, isBold: true);
         }
     }
 
-    private static bool IsMeasured(Ratio row) => double.IsFinite(row.Value) && row.Value > 0;
+    public static bool IsMeasured(Ratio row) => double.IsFinite(row.Value) && row.Value > 0;
 
     private static string Times(double value, string format) => value.ToString(format, CultureInfo.InvariantCulture) + "×";
 }

@@ -14,6 +14,9 @@ internal sealed class Svg(int width, int height, string title)
 
     private readonly StringBuilder _body = new();
 
+    /// <summary>False for control characters, for those that XML forbids, and for the one that replaces bytes that are not UTF-8.</summary>
+    public static bool IsPrintable(string text) => !text.Any(c => char.IsControl(c) || c >= '\uFFFD');
+
     /// <param name="anchor"><c>start</c>, <c>middle</c> or <c>end</c>.</param>
     public void Text(double x, double y, string text, string anchor = "start", string color = Ink, bool isBold = false) =>
         Add($"<text x='{x:0.#}' y='{y:0.#}' text-anchor='{anchor}' fill='{color}' font-weight='{(isBold ? 600 : 400)}'>{E(text)}</text>");

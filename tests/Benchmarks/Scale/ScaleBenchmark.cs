@@ -15,20 +15,17 @@ internal static class ScaleBenchmark
     public static async Task<int> RunAsync(ScaleOptions options)
     {
         List<(Side Side, RunResult Result)> runs = [];
-        try
+        if (!OperatingSystem.IsLinux())
         {
-            await CheckAsync(options);
-            if (options.RunsOurs) runs.Add(await DescribeAsync(Side.Ours(options), options));
-            if (options.RunsOriginals) runs.Add(await DescribeAsync(Side.Originals(options), options));
-            Directory.CreateDirectory(options.Output);
-        }
-        catch (Exception e) when (e is ArgumentException or IOException or UnauthorizedAccessException)
-        {
-            await Console.Error.WriteLineAsync($"Error: {e.Message}");
+            await Console.Error.WriteLineAsync("Error: this benchmark runs only on Linux");
             return 2;
         }
 
+        await CheckAsync(options);
+        if (options.RunsOurs) runs.Add(await DescribeAsync(Side.Ours(options), options));
+        if (options.RunsOriginals) runs.Add(await DescribeAsync(Side.Originals(options), options));
         var output = new OutputFolder(Path.GetFullPath(options.Output));
+        output.Prepare(runs.Select(run => run.Side.Key));
         foreach (var (side, result) in runs)
         {
             if (!await RunAsync(options, side, result, output)) break;
@@ -38,33 +35,32 @@ internal static class ScaleBenchmark
         return Verdict.Of(runs[0].Result).IsMet ? 0 : 1;
     }
 
-    /// <exception cref="ArgumentException">The machine cannot run the test.</exception>
+    /// <exception cref="OptionException">The machine cannot run the test.</exception>
     private static async Task CheckAsync(ScaleOptions options)
     {
-        if (!OperatingSystem.IsLinux()) throw new ArgumentException("this benchmark runs only on Linux");
         var (limit, needed) = (OpenFiles.Limit(), OpenFiles.NeededFor(options.Nodes));
         if (limit < needed)
-            throw new ArgumentException($"--nodes {options.Nodes} needs {needed} open files, but the limit (ulimit -Hn) is {limit}");
-        await ProgramVersion.OfAsync($"{options.Bundle}/mk-simulator");
+            throw new OptionException("nodes", $"{options.Nodes} needs {needed} open files, but the limit (ulimit -Hn) is {limit}");
+        await ProgramVersion.OfAsync("bundle", $"{options.Bundle}/mk-simulator");
     }
 
     private static async Task<(Side, RunResult)> DescribeAsync(Side side, ScaleOptions options)
     {
-        var versions = await Task.WhenAll(side.Programs.Select(VersionAsync));
+        var versions = await Task.WhenAll(side.Flags.Zip(side.Programs, VersionAsync));
         var memory = Memory(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (1024.0 * 1024));
         List<string> settings =
         [
             string.Join(", ", versions),
             string.Create(CultureInfo.InvariantCulture, $"{DateTime.UtcNow:yyyy-MM-dd}, {Environment.ProcessorCount} cores, {memory}"),
-            $"{Count(options.Nodes)} nodes, {Count(options.Pods)} pods, at most {Count(options.Rate)} pods a second "
+            $"{Count(options.Nodes, "node")}, {Count(options.Pods, "pod")}, at most {Count(options.Rate, "pod")} a second "
                 + $"and {Count(options.MaxStarting)} at a time",
         ];
         return (side, new RunResult(side.Name, settings) { Skipped = [.. options.Skip] });
     }
 
-    private static async Task<string> VersionAsync(string program)
+    private static async Task<string> VersionAsync(string flag, string program)
     {
-        var (name, version) = (Path.GetFileName(program), await ProgramVersion.OfAsync(program));
+        var (name, version) = (Path.GetFileName(program), await ProgramVersion.OfAsync(flag, program));
         return version.StartsWith(name, StringComparison.Ordinal) ? version : $"{name} ({version})";
     }
 
@@ -73,7 +69,7 @@ internal static class ScaleBenchmark
     {
         Console.WriteLine(string.Join("\n  ", [side.Name, .. result.Settings]));
         Console.WriteLine(Columns("time", "phase", "nodes", "running", "p99: calls", "lists", "starts", "memory"));
-        using var run = new ScaleRun(options, side, result, sample =>
+        using var run = new ScaleRun(options, side, result, output.Logs(side.Key), sample =>
         {
             Console.WriteLine(Columns(Clock(sample.Seconds), sample.Phase, Count(sample.Nodes), Count(sample.Running),
                 P99(sample.Slowest, Measure.Call), P99(sample.Slowest, Measure.List), P99(sample.Slowest, Measure.PodStart),

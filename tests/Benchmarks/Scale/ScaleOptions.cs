@@ -14,7 +14,7 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     [Flag("nodes", "The number of simulated nodes.")]
     public int Nodes { get; init; } = 5000;
 
-    [Flag("pods", "The number of pods. The default is 30 for each node.")]
+    [Flag("pods", "The number of pods in the whole cluster. The default is 30 for each node.")]
     public int? GivenPods { get; init; }
 
     [Flag("rate", "The most pods that are created, replaced or deleted in a second.")]
@@ -65,7 +65,8 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     public string? Validate()
     {
         if (Nodes is < 1 or > MaxNodes) return "--nodes must be between 1 and 10000";
-        if (Pods < 1 || Pods > Nodes * 100) return "--pods must be between 1 and 100 for each node";
+        if (Pods < 1 || Pods > Nodes * 100)
+            return $"--pods must be between 1 and {Nodes * 100}: it is the total for the cluster, and a node takes at most 100";
         if (Rate is not (>= 1 and <= 100_000)) return "--rate must be between 1 and 100000";
         if (MaxStarting < 1) return "--max-starting must be at least 1";
         if (Rollout is not (> 0 and <= 1)) return "--rollout must be greater than 0 and at most 1";

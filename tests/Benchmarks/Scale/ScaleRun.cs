@@ -7,8 +7,9 @@ namespace MiniKube.Benchmarks.Scale;
 
 /// <summary>Starts the control plane of one side, runs the test on it, and removes it. However it ends, the result has what was measured.
 /// </summary>
+/// <param name="logs">An existing folder for the output of the processes.</param>
 /// <param name="sampled">Called after each sample.</param>
-internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result, Action<Sample> sampled) : IDisposable
+internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result, string logs, Action<Sample> sampled) : IDisposable
 {
     private static readonly TimeSpan MaxStart = TimeSpan.FromMinutes(3);
 
@@ -29,11 +30,10 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
         result.Ending = "its results were last written before its end";
         await GuardAsync(async stop =>
         {
-            var logs = Directory.CreateDirectory(Path.Combine(output, $"logs-{side.Key}"));
-            foreach (var old in logs.GetFiles("*.log")) old.Delete();
             var layout = new ScaleLayout(side, paths);
             layout.WriteCredentials();
-            await MeasureAsync(layout, logs.FullName, stop);
+            RunningProcesses.DeleteLogs(layout, logs);
+            await MeasureAsync(layout, stop);
         });
         result.Ending = await _ending.Task;
         if (Directory.Exists(paths.Root)) paths.Delete();
@@ -41,7 +41,7 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
 
     public void Dispose() => _stop.Dispose();
 
-    private async Task MeasureAsync(ScaleLayout layout, string logs, CancellationToken stop)
+    private async Task MeasureAsync(ScaleLayout layout, CancellationToken stop)
     {
         await using var plane = new RunningProcesses(layout, logs, End);
         await using var observers = new Observers(layout.AdminKubeconfig);

@@ -73,7 +73,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
             RedirectStandardError = true,
             RedirectStandardOutput = true,
         };
-        var process = Process.Start(info)!;
+        var process = Scratch.Start(info);
         process.OutputDataReceived += (_, _) => { };
         process.ErrorDataReceived += (_, line) => _lastErrors[member] = line.Data ?? _lastErrors[member];
         process.BeginErrorReadLine();

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.Net.Sockets;
-using Grpc.Core;
 using MiniKube.Benchmarks.Charts;
 using MiniKube.Benchmarks.Store.Load;
 
@@ -37,31 +34,16 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
 
     public static async Task<int> RunAsync(StoreBenchmarkOptions options)
     {
-        try
-        {
-            var scratch = Directory.CreateDirectory(Path.Combine(options.Folder, $"mk-bench-{Guid.NewGuid():N}"));
-            try
-            {
-                await new StoreBenchmark(options with { Folder = scratch.FullName }).RunRowsAsync();
-                return 0;
-            }
-            finally
-            {
-                scratch.Delete(recursive: true);
-            }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or Win32Exception or TimeoutException
-            or SocketException or RpcException or ArgumentException)
-        {
-            await Console.Error.WriteLineAsync($"Error: {e.Message}");
-            return 1;
-        }
+        if (options.Ratios is { } path) WritablePath.RequireFile("ratios", path);
+        var etcd = options.Only == "ours" ? "etcd" : await ProgramVersion.OfAsync("etcd", options.Etcd);
+        if (options.Only != "etcd") await ProgramVersion.OfAsync("store", options.Binary);
+        WritablePath.RequireFolder("folder", options.Folder);
+        return await Scratch.RunAsync(folder => new StoreBenchmark(options with { Folder = folder }).RunRowsAsync(etcd), options.Folder);
     }
 
-    private async Task RunRowsAsync()
+    private async Task RunRowsAsync(string etcdVersion)
     {
-        WriteRatios(); // a path that cannot be written fails before anything is measured
-        _table.Head(options.Only == "ours" ? "etcd" : await ProgramVersion.OfAsync(options.Etcd));
+        _table.Head(etcdVersion);
         if (Cold.Any(options.Includes)) await RunColdAsync();
         if (Calls.Select(c => c.Name).Append(Watch).Any(options.Includes)) await RunSharedAsync();
         if (options.Includes("memory-85k")) await RunCostAsync("memory", "memory with 85,000 keys", "MB", MemoryBenchmark.MeasureAsync);
@@ -70,11 +52,6 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
                 (p, f, n) => RestartBenchmark.MeasureAsync(p, f, n, options));
         if (options.Includes("failover")) await RunFailoverAsync();
         Console.WriteLine("This client needs less CPU time than etcd's Go client. A Go program on the same processors sees smaller gains.");
-        WriteRatios();
-    }
-
-    private void WriteRatios()
-    {
         if (options.Ratios is { } path) RatioFile.Write(path, _table.Ratios);
     }
 
@@ -172,7 +149,8 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
         var ours = options.Only == "etcd"
             ? null
             : await FailoverBenchmark.MeasureAsync(options.Binary, Path.Combine(options.Folder, "failover-ours"), OurPort, options.Kills);
-        _table.Costs($"failover p50, {options.Kills} kills", "ms", etcd?.P50, ours?.P50);
-        _table.Costs($"failover p99, {options.Kills} kills", "ms", etcd?.P99, ours?.P99);
+        var kills = options.Kills == 1 ? "1 kill" : $"{options.Kills} kills";
+        _table.Costs($"failover p50, {kills}", "ms", etcd?.P50, ours?.P50);
+        _table.Costs($"failover p99, {kills}", "ms", etcd?.P99, ours?.P99);
     }
 }

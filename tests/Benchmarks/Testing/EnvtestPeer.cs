@@ -4,7 +4,7 @@ using MiniKube.Benchmarks.Api;
 namespace MiniKube.Benchmarks.Testing;
 
 /// <summary>etcd and kube-apiserver, started one after the other and without disk syncs, as envtest starts them.</summary>
-internal sealed record EnvtestPeer(string Etcd, string ApiServer)
+internal sealed record EnvtestPeer(string Etcd, string ApiServer, string Folder)
 {
     private const int ApiPort = 36443;
     private const string ClientUrl = "http://127.0.0.1:32379";
@@ -12,14 +12,14 @@ internal sealed record EnvtestPeer(string Etcd, string ApiServer)
     /// <summary>The time until the API server is ready, without making certificates; and the memory of both programs then.</summary>
     public async Task<(double Seconds, double Megabytes)> MeasureAsync()
     {
-        var folder = Directory.CreateTempSubdirectory("mk-bench-").FullName;
+        var folder = Directory.CreateDirectory(Folder).FullName;
         string[] flags =
         [
             $"--data-dir={folder}/etcd", $"--listen-client-urls={ClientUrl}", $"--advertise-client-urls={ClientUrl}",
             "--listen-peer-urls=http://localhost:0", "--unsafe-no-fsync=true",
         ];
         var clock = Stopwatch.StartNew();
-        using var etcd = Process.Start(new ProcessStartInfo(Etcd, flags) { RedirectStandardError = true })!;
+        using var etcd = Scratch.Start(new ProcessStartInfo(Etcd, flags) { RedirectStandardError = true });
         try
         {
             etcd.BeginErrorReadLine();

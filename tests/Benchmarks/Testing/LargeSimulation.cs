@@ -11,14 +11,14 @@ namespace MiniKube.Benchmarks.Testing;
 
 /// <summary><c>mk up --simulated</c> with many nodes, through the commands that a user types.</summary>
 /// <param name="mk">The path of the program.</param>
-internal sealed class LargeSimulation(string mk, int nodes)
+internal sealed class LargeSimulation(string mk, int nodes, string folder)
 {
     private const int Goal = 60;
 
     /// <summary>The controllers annotate the nodes and record their Events after the start.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(30);
 
-    private readonly ClusterPaths _paths = new(Directory.CreateTempSubdirectory("mk-bench-").FullName);
+    private readonly ClusterPaths _paths = new(Directory.CreateDirectory(folder).FullName);
 
     /// <param name="idle">How long the CPU usage is measured.</param>
     public async Task RunAsync(TimeSpan idle)
@@ -30,8 +30,8 @@ internal sealed class LargeSimulation(string mk, int nodes)
             await RequireUsableAsync();
             var created = await MkAsync("create deployment web --image=nginx --replicas=100");
             Print("then a Deployment of 100 pods", created + await MkAsync("rollout status deployment/web"), "s");
-            await Task.Delay(Settling);
-            var host = (await Open().ReadStatusAsync(idle, CancellationToken.None))[0];
+            await Task.Delay(Settling, Scratch.Interrupted);
+            var host = (await Open().ReadStatusAsync(idle, Scratch.Interrupted))[0];
             Print("CPU of the idle host", host.CpuPercent!.Value, "% of one core");
             Print("memory of the idle host", host.ResidentBytes!.Value / (1024.0 * 1024), "MB");
             Print("mk status", await MkAsync("status"), "s");
@@ -42,7 +42,7 @@ internal sealed class LargeSimulation(string mk, int nodes)
         }
         finally
         {
-            if (File.Exists(_paths.SpecFile)) await MkAsync("down --wipe");
+            if (File.Exists(_paths.SpecFile)) await MkAsync("down --wipe", CancellationToken.None);
         }
     }
 
@@ -60,15 +60,18 @@ internal sealed class LargeSimulation(string mk, int nodes)
         var failures = await client.Resource<Event>()
             .ListAsync(null, new ListOptions { FieldSelector = "reason=NodeNotReady" }, CancellationToken.None);
         if (usable != nodes || failures.Items.Count > 0)
-            throw new InvalidOperationException($"{usable} of {nodes} nodes can take pods; {failures.Items.Count} Events say NodeNotReady");
+            throw new InvalidDataException($"{usable} of {nodes} nodes can take pods; {failures.Items.Count} Events say NodeNotReady");
     }
 
+    private Task<double> MkAsync(string arguments) => MkAsync(arguments, Scratch.Interrupted);
+
     /// <summary>Returns the seconds that the command took. With KUBECONFIG set, the user's own file stays as it is.</summary>
-    private async Task<double> MkAsync(string arguments)
+    private async Task<double> MkAsync(string arguments, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         var clock = Stopwatch.StartNew();
-        (await Tool.RunAsync(mk, arguments.Split(' '), environment: [("MK_STATE", _paths.Root), ("KUBECONFIG", _paths.AdminKubeconfig)]))
-            .Require();
+        (await Tool.RunAsync(mk, arguments.Split(' '), environment: [("MK_STATE", _paths.Root), ("KUBECONFIG", _paths.AdminKubeconfig)],
+            cancellationToken: cancellationToken)).Require();
         return clock.Elapsed.TotalSeconds;
     }
 }

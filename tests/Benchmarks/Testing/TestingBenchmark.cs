@@ -14,25 +14,26 @@ internal static class TestingBenchmark
     private const int Clusters = 20;
     private static readonly TimeSpan TestDuration = TimeSpan.FromSeconds(1);
 
-    public static async Task<int> RunAsync(IReadOnlyList<string> args)
+    public static async Task<int> RunAsync(TestingBenchmarkOptions options)
     {
-        var host = Path.GetFullPath(args.Option("--host", Path.Combine(AppContext.BaseDirectory, "../../../bundle/mk-testing-host")));
-        var peer = args.Option("--peer", "") is { Length: > 0 } program ? new EnvtestPeer(args.Option("--etcd", "etcd"), program) : null;
-        var parts = args.Option("--only", "first,further,search,large").Split(',');
-        if (parts.Except(["first", "further", "search", "large"]).FirstOrDefault() is { } unknown)
-        {
-            await Console.Error.WriteLineAsync($"error: --only takes first, further, search and large, not \"{unknown}\"");
-            return 2;
-        }
-
+        var (host, etcd) = (Path.GetFullPath(options.Host), options.Etcd ?? "etcd");
+        var mk = Path.Combine(Path.GetDirectoryName(host) ?? "/", "mk");
+        await ProgramVersion.PrintAsync("host", host, "mk-testing-host");
+        if (options.Parts.Contains("large")) await ProgramVersion.OfAsync("host", mk);
+        if (options.Peer.Length > 0) await ProgramVersion.PrintAsync("peer", options.Peer);
+        if (options.Peer.Length > 0 || options.Etcd is not null) await ProgramVersion.PrintAsync("etcd", etcd);
         Console.WriteLine(Finding.Heading);
-        if (parts.Contains("first")) await FirstAsync(host, peer, args.Number("--rounds", 5));
-        if (parts.Contains("further")) await FurtherAsync(host);
-        if (parts.Contains("search")) await SearchAsync(host);
-        if (parts.Contains("large"))
-            await new LargeSimulation(Path.Combine(Path.GetDirectoryName(host)!, "mk"), args.Number("--nodes", 5000))
-                .RunAsync(TimeSpan.FromSeconds(args.Number("--idle-seconds", 60)));
-        return 0;
+        return await Scratch.RunAsync(async folder =>
+        {
+            // A host ends with this process, and removes its own files. So an interruption need not wait for the first three parts.
+            var peer = options.Peer.Length > 0 ? new EnvtestPeer(etcd, options.Peer, Path.Combine(folder, "peer")) : null;
+            if (options.Parts.Contains("first")) await FirstAsync(host, peer, options.Rounds).WaitAsync(Scratch.Interrupted);
+            if (options.Parts.Contains("further")) await FurtherAsync(host).WaitAsync(Scratch.Interrupted);
+            if (options.Parts.Contains("search")) await SearchAsync(host).WaitAsync(Scratch.Interrupted);
+            if (options.Parts.Contains("large"))
+                await new LargeSimulation(mk, options.Nodes, Path.Combine(folder, "large"))
+                    .RunAsync(TimeSpan.FromSeconds(options.IdleSeconds));
+        }, graceSeconds: 60);
     }
 
     private static async Task FirstAsync(string program, EnvtestPeer? peer, int rounds)

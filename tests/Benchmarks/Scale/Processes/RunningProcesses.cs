@@ -18,10 +18,16 @@ internal sealed class RunningProcesses(ScaleLayout layout, string logs, Action<s
 
     public ProcessUsage Usage { get; } = new();
 
+    /// <summary>Deletes the logs of an earlier run, and no other file.</summary>
+    public static void DeleteLogs(ScaleLayout layout, string logs)
+    {
+        foreach (var launch in layout.All()) File.Delete(LogOf(launch, logs));
+    }
+
     /// <summary>The shell only redirects the output, so that the driver need not copy it.</summary>
     public void Start(Launch launch)
     {
-        var log = Path.Combine(logs, launch.Name + ".log");
+        var log = LogOf(launch, logs);
         var start = new ProcessStartInfo("/bin/sh",
             ["-c", "exec \"$@\" >>\"$0\" 2>&1 </dev/null", log, launch.Program, .. launch.Arguments]);
         foreach (var (name, value) in launch.Environment) start.Environment[name] = value;
@@ -78,6 +84,8 @@ internal sealed class RunningProcesses(ScaleLayout layout, string logs, Action<s
         await Task.WhenAll(_running.Keys.Select(KillAsync));
         _http.Dispose();
     }
+
+    private static string LogOf(Launch launch, string logs) => Path.Combine(logs, launch.Name + ".log");
 
     private async Task KillAsync(string name)
     {

@@ -82,6 +82,13 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths)
         ["SSL_CERT_DIR"] = paths.Run,
     });
 
+    /// <summary>Every process that a run may start.</summary>
+    public IEnumerable<Launch> All() =>
+    [
+        .. Enumerable.Range(1, Stores).Select(Store), ApiServer(), Scheduler(), ControllerManager(),
+        .. Enumerable.Range(1, MaxSimulators).Select(n => Simulator(n, 1)),
+    ];
+
     /// <param name="flags">They replace those of the same names.</param>
     private static Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
         [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags], usual.Environment);

@@ -17,6 +17,18 @@ internal sealed class OutputFolder(string path)
 
     public string Page => Path.Combine(path, "scale.html");
 
+    public string Logs(string side) => Path.Combine(path, $"logs-{side}");
+
+    /// <summary>Creates the folders for the sides that will run.</summary>
+    /// <exception cref="OptionException">They cannot be written, or a file that a run replaces is not from an earlier run.</exception>
+    public void Prepare(IEnumerable<string> sides)
+    {
+        WritablePath.RequireFolder("output", path);
+        RequireOwn(Page, file => File.ReadLines(file).Take(10).Contains(ScalePage.Title));
+        foreach (var side in Sides) RequireOwn(FileOf(side), file => Parse(file) is not null);
+        foreach (var side in sides) WritablePath.RequireFolder("output", Logs(side));
+    }
+
     /// <summary>A file that cannot be written is reported, and does not end the run.</summary>
     public void Save(string side, RunResult result)
     {
@@ -31,10 +43,26 @@ internal sealed class OutputFolder(string path)
         }
     }
 
+    private static void RequireOwn(string file, Func<string, bool> isOwn)
+    {
+        var problem = $"\"{file}\" is not a result of this test and would be replaced; move it, or choose another folder";
+        try
+        {
+            if (Path.Exists(file) && !isOwn(file)) throw new OptionException("output", problem);
+        }
+        catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
+        {
+            throw new OptionException("output", problem, e);
+        }
+    }
+
+    private static RunResult? Parse(string file) => JsonSerializer.Deserialize<RunResult>(File.ReadAllText(file), Json);
+
     private static void Write(string file, string text)
     {
-        File.WriteAllText(file + ".new", text);
-        File.Move(file + ".new", file, overwrite: true);
+        var temporary = $"{file}.{Environment.ProcessId}.new";
+        File.WriteAllText(temporary, text);
+        File.Move(temporary, file, overwrite: true);
     }
 
     private string FileOf(string side) => Path.Combine(path, side + ".json");
@@ -43,7 +71,7 @@ internal sealed class OutputFolder(string path)
     {
         try
         {
-            return File.Exists(FileOf(side)) ? JsonSerializer.Deserialize<RunResult>(File.ReadAllText(FileOf(side)), Json) : null;
+            return File.Exists(FileOf(side)) ? Parse(FileOf(side)) : null;
         }
         catch (JsonException e)
         {

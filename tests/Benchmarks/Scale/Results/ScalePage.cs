@@ -7,6 +7,9 @@ namespace MiniKube.Benchmarks.Scale.Results;
 /// <summary>One HTML page without scripts or links to other files.</summary>
 internal static class ScalePage
 {
+    /// <summary>The line by which a page of an earlier run is recognized.</summary>
+    public const string Title = "<title>The scale test</title>";
+
     private const string Style = """
         :root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif }
         body { max-width: 1160px; margin: 2em auto; padding: 0 1em }
@@ -26,7 +29,7 @@ internal static class ScalePage
         <html lang="en">
         <meta charset="utf-8">
         <meta name="viewport" content="width=device-width, initial-scale=1">
-        <title>The scale test</title>
+        {Title}
         <style>{Style}</style>
         <h1>The scale test</h1>
         {string.Concat(runs.Select(Summary))}

@@ -7,6 +7,9 @@ internal static class Units
 {
     public static string Count(double number) => number.ToString("N0", CultureInfo.InvariantCulture);
 
+    /// <param name="noun">In the singular.</param>
+    public static string Count(double number, string noun) => Count(number) == "1" ? $"1 {noun}" : $"{Count(number)} {noun}s";
+
     public static string Time(double? seconds) => seconds switch
     {
         null => "–",

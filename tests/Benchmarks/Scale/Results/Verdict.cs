@@ -15,7 +15,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
 
     public static Verdict Of(RunResult run)
     {
-        if (run.Stages is not [var stage, ..]) return new(false, $"{run.Name} was not measured: {run.Ending}.", []);
+        if (run.Stages is not [var stage, ..]) return new(false, $"{run.Name} was not measured: {run.Ending?.TrimEnd('.')}.", []);
         var required = Requirements(stage).ToList();
         var isMissed = required.Exists(check => check.IsMet == false);
         var isMet = Meets(stage);
@@ -29,7 +29,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
 
     public override string ToString() => string.Join("\n  ", [Headline, .. Checks.Select(check => check.ToString())]);
 
-    private static string Size(Stage stage) => $"{Count(stage.Nodes)} nodes and {Count(stage.Pods)} pods";
+    private static string Size(Stage stage) => $"{Count(stage.Nodes, "node")} and {Count(stage.Pods, "pod")}";
 
     private static IEnumerable<Check> Requirements(Stage stage)
     {
@@ -57,7 +57,8 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
             var settled = complete.FindAll(phase => phase.Name != Phase.Nodes) is [_, ..] later ? later : complete;
             var (connections, watches) = (complete.Min(phase => phase.Connections), settled.Min(phase => phase.Watches));
             yield return new(connections >= stage.Nodes && watches >= stage.Nodes * 0.99,
-                $"the API server had {Count(connections)} connections and {Count(watches)} watches of pods, where each node needs one");
+                $"the API server had {Count(connections, "connection")} and {Count(watches)} {(watches == 1 ? "watch" : "watches")} "
+                + "of pods, where each node needs one");
         }
     }
 
@@ -67,7 +68,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         if (!Meets(stage))
         {
             yield return new(null, stage.HeldUpTo > 0
-                ? $"calls, lists and starts were all within their limits up to {Count(stage.HeldUpTo)} running pods"
+                ? $"calls, lists and starts were all within their limits up to {Count(stage.HeldUpTo, "running pod")}"
                 : "at no point of the creation were calls, lists and starts all within their limits");
         }
 
@@ -81,7 +82,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
             yield return new(null, $"the store's leader was killed at {Clock(kill.At)}: {successor}, and {rejoined}");
         }
 
-        if (run.LostNodes > 0) yield return new(null, $"a node stopped being Ready {Count(run.LostNodes)} times");
+        if (run.LostNodes > 0) yield return new(null, $"a node stopped being Ready {Count(run.LostNodes, "time")}");
         var comparison = stage.PeakMegabytes > MemoryGoal ? "which is above" : stage.IsComplete ? "which is within" : "so far, against";
         yield return new(null, $"peak memory for one of each component: {Memory(stage.PeakMegabytes)}, "
             + $"{comparison} MiniKube's goal of {Memory(MemoryGoal)}");

@@ -48,6 +48,35 @@ public sealed class ChartTests
             number => Assert.InRange(double.Parse(number, CultureInfo.InvariantCulture), 0, 560));
     }
 
+    [Theory]
+    [InlineData("b\t1,5")]
+    [InlineData("b\t-1")]
+    [InlineData("b\t0")]
+    [InlineData("b\tNaN")]
+    [InlineData("b\t1e999")]
+    [InlineData("b\t1e300")]
+    [InlineData("b\t1e-300")]
+    [InlineData("b\u0001\t2")]
+    [InlineData("b 2")]
+    public void A_wrong_row_is_refused_by_its_place_and_not_repeated(string line)
+    {
+        var message = Assert.Throws<FormatException>(() => RatioFile.Parse("file", $"a\t2\n\n{line}\n")).Message;
+
+        Assert.StartsWith("file:3: ", message, StringComparison.Ordinal);
+        Assert.DoesNotContain(line, message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_without_rows_is_refused() => Assert.Throws<FormatException>(() => RatioFile.Parse("file", "\n"));
+
+    [Fact]
+    public void What_a_benchmark_writes_can_be_read()
+    {
+        Ratio[] rows = [new("slower", 0.25), new("faster", 1234.5), new("missing", double.NaN)];
+
+        Assert.Equal(rows, RatioFile.Parse("file", string.Join("\r\n", rows.Select(RatioFile.Line))));
+    }
+
     private static IEnumerable<XElement> Elements(string svg, string name) =>
         XDocument.Parse(svg).Descendants().Where(element => element.Name.LocalName == name);
 }

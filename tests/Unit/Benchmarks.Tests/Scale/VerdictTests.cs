@@ -11,7 +11,7 @@ public sealed class VerdictTests
 
     [Fact]
     public void One_slow_kind_of_call_is_a_miss() =>
-        Says(false, Run(Stage(100, slowest: 1.2)), "A misses", "✗ calls on one object: p99 1.2 s", "PUT leases", "held up to 1,234");
+        Says(false, Run(Stage(100, slowest: 1.2)), "A misses", "✗ calls on one object: p99 1.2 s", "PUT leases", "up to 1,234");
 
     [Fact]
     public void A_cluster_that_is_fast_only_with_little_churn_is_a_miss() =>
@@ -29,6 +29,9 @@ public sealed class VerdictTests
         Says(false, ended, "A did not finish", "✗ the run ended early: it was interrupted");
         Says(false, Run() with { Ending = "store-1 has exited" }, "A was not measured: store-1 has exited.");
     }
+
+    [Fact]
+    public void One_node_is_singular() => Says(true, Run(Stage(1)), "with 1 node and 30 pods.");
 
     [Fact]
     public void Growth_does_not_change_the_verdict() => Says(true,
@@ -60,6 +63,7 @@ public sealed class VerdictTests
     [InlineData("--node 5", "unknown flag: --node")]
     [InlineData("--nodes many", "--nodes")]
     [InlineData("--nodes 0", "--nodes")]
+    [InlineData("--nodes 2 --pods 201", "--pods must be between 1 and 200")]
     [InlineData("--rate NaN", "--rate")]
     [InlineData("--time-limit 5", "--time-limit")]
     [InlineData("--skip create", "--skip")]

@@ -1,0 +1,41 @@
+using MiniKube.Benchmarks.Api;
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.Benchmarks.Testing;
+
+/// <summary>The options of <c>mk bench testing</c>.</summary>
+internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
+{
+    private static readonly string[] AllParts = ["first", "further", "search", "large"];
+
+    [Flag("only", "What to measure.")]
+    public IReadOnlyList<string> Parts { get; init; } = AllParts;
+
+    [Flag("rounds", "How often the first cluster is started. The median counts.")]
+    public int Rounds { get; init; } = 5;
+
+    [Flag("nodes", "The number of nodes in the part large.")]
+    public int Nodes { get; init; } = 5000;
+
+    [Flag("idle-seconds", "How long the part large measures the CPU usage of the idle host.")]
+    public int IdleSeconds { get; init; } = 60;
+
+    [Flag("peer", "The path of a kube-apiserver to compare the first cluster with. It runs on etcd.")]
+    public string Peer { get; init; } = "";
+
+    [Flag("etcd", "The path of the etcd for --peer. By default it is looked for on the PATH.")]
+    public string? Etcd { get; init; }
+
+    [Flag("host", "The path of mk-testing-host. The part large runs the mk in the same folder.")]
+    public string Host { get; init; } = $"{ApiBenchmarkOptions.Bundle}/mk-testing-host";
+
+    public string? Validate() => this switch
+    {
+        { Parts.Count: 0 } => "--only must not be empty",
+        { Rounds: < 1 } => "--rounds must be at least 1",
+        { Nodes: < 1 or > 10_000 } => "--nodes must be between 1 and 10000",
+        { IdleSeconds: < 1 or > 86_400 } => "--idle-seconds must be between 1 and 86400",
+        { Host: "" } => "--host must not be empty",
+        _ => BenchmarkCommand.Choose("only", Parts, AllParts),
+    };
+}
