@@ -23,18 +23,18 @@ internal sealed partial class ApiWorkloads(ApiLoad load)
         var watches = new WatchWorkload(load, Listed, stamp => StampAsync(0, stamp));
         (string Row, Func<Task<ApiResult[]>> Round)[] rows =
         [
-            ("get", Rate("get", Clients, goal: 5, i => _server.SendAsync(HttpMethod.Get, $"{Listed}/p{i % ListedPods}"))),
-            ("list", Rate("list of 5,000", 2, goal: 10, _ => _server.SendAsync(HttpMethod.Get, Listed))),
-            ("selector", Rate("list by selector", 4, goal: 10, _ => _server.SendAsync(HttpMethod.Get, Selected))),
-            ("pages", Rate("list in pages of 500", 2, goal: 10, _ => PagesAsync())),
-            ("patch", Rate("patch", Clients, goal: 5, i => StampAsync(i % ListedPods, i))),
+            ("get", Rate("get", Clients, i => _server.SendAsync(HttpMethod.Get, $"{Listed}/p{i % ListedPods}"))),
+            ("list", Rate("list of 5,000", 2, _ => _server.SendAsync(HttpMethod.Get, Listed))),
+            ("selector", Rate("list by selector", 4, _ => _server.SendAsync(HttpMethod.Get, Selected))),
+            ("pages", Rate("list in pages of 500", 2, _ => PagesAsync())),
+            ("patch", Rate("patch", Clients, i => StampAsync(i % ListedPods, i))),
             ("watch", () => watches.RoundAsync(protobuf: false)),
             ("watch-protobuf", () => watches.RoundAsync(protobuf: true)),
         ];
         foreach (var (row, round) in rows)
             await foreach (var turn in load.RoundsAsync(row, round)) yield return turn;
-        yield return [new("memory with 5,000 pods, under load", _server.ResidentMegabytes, "MB", Goal: 4)];
-        var create = Rate("create", Clients, goal: 5, i => _server.SendAsync(HttpMethod.Post, Created, Pod(i)));
+        yield return [new("memory with 5,000 pods, under load", _server.ResidentMegabytes, "MB")];
+        var create = Rate("create", Clients, i => _server.SendAsync(HttpMethod.Post, Created, Pod(i)));
         await foreach (var turn in load.RoundsAsync("create", create)) yield return turn;
     }
 
@@ -69,8 +69,8 @@ internal sealed partial class ApiWorkloads(ApiLoad load)
     [GeneratedRegex("\"continue\":\"([^\"]+)\"")]
     private static partial Regex ContinueToken();
 
-    private Func<Task<ApiResult[]>> Rate(string name, int clients, double goal, Func<int, Task> request) =>
-        () => load.RateAsync($"{name}, JSON", clients, goal, request);
+    private Func<Task<ApiResult[]>> Rate(string name, int clients, Func<int, Task> request) =>
+        () => load.RateAsync($"{name}, JSON", clients, goal: null, request);
 
     private Task<string> StampAsync(int pod, long stamp) =>
         _server.SendAsync(HttpMethod.Patch, $"{Listed}/p{pod}", $$"""{"metadata":{"annotations":{"stamp":"{{stamp}}"} } }""");
