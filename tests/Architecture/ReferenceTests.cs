@@ -8,8 +8,8 @@ public sealed class ReferenceTests
 {
     private const string Prefix = "MiniKube.Machinery.";
 
-    /// <summary>Whoever may know <c>Limits</c> may know this too.</summary>
-    private const string Portability = Prefix + "Portability";
+    /// <summary>Whoever may know <c>Limits</c> may know these too.</summary>
+    private const string Portability = Prefix + "Portability", Tracing = Prefix + "Tracing";
 
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
@@ -19,6 +19,7 @@ public sealed class ReferenceTests
         ["MiniKube.Machinery.Histories"] = [],
         ["MiniKube.Machinery.Limits"] = [],
         [Portability] = [],
+        [Tracing] = [],
         ["MiniKube.Machinery.Hosting"] = ["Limits"],
         ["MiniKube.Machinery.Protos"] = [],
         ["MiniKube.Machinery.Client"] = ["Api", "Limits"],
@@ -61,7 +62,7 @@ public sealed class ReferenceTests
         Assert.True(Allowed.TryGetValue(assembly, out var allowed), $"{assembly} is not in the table");
         var offending = References(file)
             .Where(r => Allowed.ContainsKey(r) && !allowed!.Contains(r.Replace(Prefix, "", StringComparison.Ordinal)))
-            .Where(r => r != Portability || !allowed!.Contains("Limits"))
+            .Where(r => r is not (Portability or Tracing) || !allowed!.Contains("Limits"))
             .Select(r => $"{assembly} -> {r}");
         Assert.Empty(offending);
     }

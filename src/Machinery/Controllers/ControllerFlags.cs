@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Controllers.Protections;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.Machinery.Controllers;
 
@@ -34,6 +35,9 @@ public sealed record ControllerFlags
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public TracingFlags Tracing { get; init; } = new();
 
     /// <summary>The policy that <c>--protections</c> selects.</summary>
     public IControllerPolicy Policy => Protections ? new ProtectivePolicy() : new KubernetesPolicy();

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Machinery.Controllers;
 
@@ -21,6 +22,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
     protected const string PodPrefix = "Pod/";
 
     private readonly List<Func<CancellationToken, Task>> _synced = [];
+    private readonly string _name = name;
     private WorkQueue<string>? _queue;
     private Action? _resync;
 
@@ -145,6 +147,8 @@ public abstract class KeyedController(ControllerContext context, string name, in
     /// <summary>Nothing can be created in a namespace that is being terminated, so there is no point in retrying.</summary>
     private async Task ReconcileUnlessNamespaceTerminatesAsync(string key, CancellationToken cancellationToken)
     {
+        TraceStep.Current?.Say($"Compares what {key} should be with what exists, and acts on the difference.").In(GetType())
+            .With(step => step with { Name = _name, Kind = StepKind.Relay, Subject = null });
         try
         {
             await ReconcileAsync(key, cancellationToken);

@@ -28,6 +28,9 @@ internal static partial class HostingLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "{path} changed but cannot be used, the old content stays: {reason}")]
     public static partial void FileNotReloaded(ILogger log, string path, string reason);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "cannot write --trace-file {path}, so steps are dropped: {reason}")]
+    public static partial void TraceNotWritten(ILogger log, string path, string reason);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Serving health and metrics on {address}")]
     public static partial void Serving(ILogger log, string address);
 }

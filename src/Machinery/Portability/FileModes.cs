@@ -14,6 +14,9 @@ public static class FileModes
     public static void CreatePrivateFolder(string path) =>
         _ = OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, PrivateFolder);
 
+    /// <summary>Whether only its owner has access to a folder. False on Windows.</summary>
+    public static bool IsPrivateFolder(string path) => !OperatingSystem.IsWindows() && File.GetUnixFileMode(path) == PrivateFolder;
+
     /// <summary>Sets the mode that the file gets if it is created; null for the default. Returns the same object.</summary>
     public static FileStreamOptions WithMode(this FileStreamOptions options, UnixFileMode? mode)
     {

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Client.WorkQueues.Orders;
+using MiniKube.Machinery.Tracing;
 using CoreEvent = MiniKube.Machinery.Api.Types.Core.Event;
 
 namespace MiniKube.Machinery.Client.Events;
@@ -39,6 +40,7 @@ public sealed class EventRecorder : IEventRecorder
     {
         var recorded = RecordedEvent.Of(about, type, reason, message, _time.GetUtcNow());
         var ns = recorded.About.Namespace ?? "";
+        if (type == "Warning") TraceStep.Current?.About(recorded.About.Kind, ns, recorded.About.Name).Fail(recorded.Message);
         lock (_gate)
         {
             var events = _buffer.GetValueOrDefault(ns);
@@ -60,8 +62,11 @@ public sealed class EventRecorder : IEventRecorder
         await Task.WhenAll(left.Select(ns => SendLastAsync(ns, soon.Token)));
     }
 
-    private Task SendNextAsync(string ns, CancellationToken cancellationToken) =>
-        Take(ns) is { } next ? SendAsync(next, cancellationToken) : Task.CompletedTask;
+    private Task SendNextAsync(string ns, CancellationToken cancellationToken)
+    {
+        TraceStep.Current?.Dispose(); // writing an Event is not a step of a change
+        return Take(ns) is { } next ? SendAsync(next, cancellationToken) : Task.CompletedTask;
+    }
 
     private async Task SendLastAsync(string ns, CancellationToken cancellationToken)
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Machinery.Client.Informers;
 
@@ -156,13 +157,21 @@ public sealed class Reflector<T>
         await foreach (var change in _client.WatchAsync(_scope.Namespace, options, cancellationToken))
         {
             if (change.Object.ResourceVersion is { Length: > 0 } version) _version = version;
-            if (change.Type != WatchEventType.Bookmark) _sink.Apply(change);
+            if (change.Type != WatchEventType.Bookmark) Apply(change);
             _pause = FirstPause;
             _presence.Seen();
         }
 
         ClientLog.WatchEnded(_log, Kind, _version);
         if (_time.GetElapsedTime(began) < SteadyWatch) await Task.Delay(Jittered(_pause), _time, cancellationToken);
+    }
+
+    private void Apply(WatchEvent<T> change)
+    {
+        using var step = Tracer.Current?.Begin("watch",
+            $"Receives the event {change.Type.ToString().ToUpperInvariant()} for {Kind} {change.Object.Name}.", StepKind.Relay)
+            ?.Saw(Kind, change.Object);
+        _sink.Apply(change);
     }
 
     private async Task PauseAsync(Exception error, CancellationToken cancellationToken)

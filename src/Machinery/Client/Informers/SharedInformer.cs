@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Machinery.Client.Informers;
 
@@ -71,6 +72,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
             gone.ExceptWith(unreadable);
             foreach (var item in items)
             {
+                using var step = Tracer.Current?.Begin("list", $"Finds {_kind} {item.Name} in a list.", StepKind.Relay)?.Saw(_kind, item);
                 gone.Remove(item.Key);
                 Set(item);
             }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Limits;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Machinery.Client.Rest;
 
@@ -188,6 +189,8 @@ internal sealed class KubeTransport : IDisposable
         message.Headers.TryAddWithoutValidation("Accept", request.Accept ?? "application/json");
         foreach (var (name, value) in _identity.Headers()) message.Headers.TryAddWithoutValidation(name, value);
         foreach (var (name, value) in request.Headers ?? []) message.Headers.TryAddWithoutValidation(name, value);
+        if (!IsRead(request.Method) && TraceStep.Current is { } step)
+            message.Headers.TryAddWithoutValidation(Tracer.Header, step.Propagate());
         if (request.ContentType is null) return message;
         message.Content = right is null ? new ReadOnlyMemoryContent(request.Body) : new GuardedContent(request.Body, right);
         message.Content.Headers.TryAddWithoutValidation("Content-Type", request.ContentType);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Machinery.Client.WorkQueues;
 
@@ -42,6 +43,8 @@ public static class ReconcileLoop
         CancellationToken cancellationToken)
         where TKey : notnull
     {
+        var causes = queue.TakeCauses(key);
+        using var step = BeginStep(causes);
         try
         {
             await reconcile(key, cancellationToken);
@@ -51,12 +54,20 @@ public static class ReconcileLoop
         {
             if (e is OperationCanceledException && cancellationToken.IsCancellationRequested) return;
             Report(log, e, key);
-            queue.AddRateLimited(key);
+            if (e is HttpRequestException) step?.Fail(e.Message); // the API server records its own refusals
+            queue.Retry(key, causes);
         }
         finally
         {
             queue.Done(key);
         }
+    }
+
+    private static TraceStep? BeginStep(IReadOnlyList<TraceStep> causes)
+    {
+        const string Name = "work queue", Text = "Takes the next key from a work queue.";
+        return causes.Count > 0 ? causes[0].Begin(Name, Text, StepKind.Frame, causes.Skip(1))
+            : Tracer.Current?.Begin(Name, Text, StepKind.Frame);
     }
 
     private static void Report<TKey>(ILogger log, Exception error, TKey key)

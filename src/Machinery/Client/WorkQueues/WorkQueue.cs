@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Machinery.Client.WorkQueues;
 
@@ -15,6 +16,7 @@ public sealed partial class WorkQueue<TKey>
     private readonly HashSet<TKey> _waiting = [];
     private readonly HashSet<TKey> _working = [];
     private readonly Dictionary<TKey, int> _failures = [];
+    private readonly KeyCauses<TKey> _causes = new();
     private readonly DelayedKeys<TKey> _delayed;
     private readonly RetryBackoff _backoff;
 
@@ -54,6 +56,7 @@ public sealed partial class WorkQueue<TKey>
     {
         lock (_gate)
         {
+            _causes.Add(key, TraceStep.Current);
             if (!_waiting.Add(key) || _working.Contains(key)) return;
             _order.Push(key);
             Wake();
@@ -87,6 +90,7 @@ public sealed partial class WorkQueue<TKey>
             {
                 _waiting.Remove(key);
                 _failures.Remove(key);
+                _causes.Take(key);
             }
         }
     }
@@ -149,6 +153,23 @@ public sealed partial class WorkQueue<TKey>
         }
     }
 
+    /// <summary>Returns the steps of a trace that have added the key since the last call. Work that a timer adds has none.</summary>
+    public IReadOnlyList<TraceStep> TakeCauses(TKey key)
+    {
+        lock (_gate) return _causes.Take(key);
+    }
+
+    /// <summary>Retries the key after a delay, for the same causes.</summary>
+    internal void Retry(TKey key, IReadOnlyList<TraceStep> causes)
+    {
+        lock (_gate)
+        {
+            foreach (var cause in causes) _causes.Add(key, cause);
+        }
+
+        AddRateLimited(key);
+    }
+
     /// <summary>Until its last delay has passed, the timer keeps the queue alive, and with it the controller and its caches.</summary>
     internal void DropDelays()
     {
@@ -163,6 +184,7 @@ public sealed partial class WorkQueue<TKey>
     private void DropDelay(TKey key)
     {
         _delayed.Remove(key);
+        if (!_waiting.Contains(key)) _causes.Take(key);
         _failures.Remove(key);
     }
 

@@ -1,0 +1,12 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Tracing;
+
+namespace MiniKube.Machinery.Client.Informers;
+
+/// <summary>Carries a trace across a watch. Each write has its own resourceVersion, so that names the cause, and neither the object nor
+/// the protocol needs anything else.</summary>
+internal static class WatchSteps
+{
+    public static TraceStep Saw(this TraceStep step, string kind, IKubeObject item) =>
+        step.About(kind, item.Metadata?.Namespace, item.Name).With(record => record with { Saw = item.ResourceVersion });
+}

@@ -1,0 +1,40 @@
+using System.Diagnostics;
+using OpenTelemetry;
+using OpenTelemetry.Exporter;
+using OpenTelemetry.Resources;
+using OpenTelemetry.Trace;
+
+namespace MiniKube.Machinery.Hosting.Tracing;
+
+/// <summary>Sends the spans of one service to a collector, by OTLP over gRPC. Only this type loads OpenTelemetry's libraries.</summary>
+public sealed class OtlpOutput : IDisposable
+{
+    private const int BatchSize = 512;
+
+    private readonly OtlpTraceExporter _exporter;
+    private readonly BatchActivityExportProcessor _batches;
+    private readonly TracerProvider _provider;
+
+    public OtlpOutput(string service, Uri endpoint)
+    {
+        _exporter = new OtlpTraceExporter(new OtlpExporterOptions { Endpoint = endpoint, Protocol = OtlpExportProtocol.Grpc });
+        _batches = new BatchActivityExportProcessor(_exporter, scheduledDelayMilliseconds: 1000, maxExportBatchSize: BatchSize);
+        // The provider only names the service. With a source, it would also get the spans of other components in this process.
+        _provider = Sdk.CreateTracerProviderBuilder().SetResourceBuilder(ResourceBuilder.CreateDefault().AddService(service))
+            .AddProcessor(_batches).Build();
+    }
+
+    /// <summary>Queues a span. It is dropped if the collector does not keep up.</summary>
+    public void Add(Activity span) => _batches.OnEnd(span);
+
+    /// <summary>Sends spans at once, and returns whether the collector has accepted them. Do not mix it with <see cref="Add"/>.</summary>
+    public bool Send(IEnumerable<Activity> spans) =>
+        spans.Chunk(BatchSize).All(batch => _exporter.Export(new Batch<Activity>(batch, batch.Length)) == ExportResult.Success);
+
+    public void Dispose()
+    {
+        _provider.Dispose();
+        _batches.Dispose();
+        _exporter.Dispose();
+    }
+}
