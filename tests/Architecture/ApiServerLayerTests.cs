@@ -6,7 +6,7 @@ namespace MiniKube.Architecture.Tests;
 public sealed partial class ApiServerLayerTests() : LayerTests(Root, InOrder(
     "Configuration", "Identity", "Objects", "Printing", "Requests", "Protobuf", "Backends", "Webhooks", "Storage", "Authentication",
     "Authorization", "Audit", "Registry", "Admission", "FlowControl", "Resources", "CustomResources", "OpenApi", "Aggregation", "Http",
-    "Protections", "Tuning", "Composition"))
+    "Tracing", "Protections", "Tuning", "Composition"))
 {
     private const string Root = "src/ControlPlane/ApiServer";
     private const string Parser = "the size of a text, when it is parsed or printed";

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Composition;
-using MiniKube.Machinery.Hosting;
+using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer;
 
@@ -8,8 +9,9 @@ namespace MiniKube.ControlPlane.ApiServer;
 public static class ApiServerHosting
 {
     public static IServiceCollection AddApiServer(this IServiceCollection services, ApiServerOptions options) =>
-        services.AddComponent((logs, stop) => ApiServerHost.RunAsync(options, logs, stop));
+        services.AddApiServer(options, new Embedding());
 
     public static IServiceCollection AddApiServer(this IServiceCollection services, ApiServerOptions options, Embedding embedding) =>
-        services.AddComponent((logs, stop) => ApiServerHost.RunAsync(options, embedding, logs, stop));
+        services.AddComponent(options.Tracing, "apiserver", () => TracingConfiguration.Load(options.TracingConfigFile),
+            (logs, stop) => ApiServerHost.RunAsync(options, embedding, logs, stop));
 }

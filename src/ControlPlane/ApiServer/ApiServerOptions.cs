@@ -10,6 +10,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer;
 
@@ -97,6 +98,9 @@ public sealed record ApiServerOptions
         + "kube-apiserver does, which suits test clusters.")]
     public bool Protections { get; init; } = true;
 
+    [Flag("tracing-config-file", "File with apiserver tracing configuration.")]
+    public string TracingConfigFile { get; init; } = "";
+
     /// <summary>The address that other components use.</summary>
     public string Advertised =>
         AdvertiseAddress.Length > 0 ? AdvertiseAddress : BindAddress is "0.0.0.0" or "::" ? HostAddress.Value : BindAddress;
@@ -124,6 +128,9 @@ public sealed record ApiServerOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public TracingFlags Tracing { get; init; } = new();
 
     [FlagGroup]
     public FixedOptions Fixed { get; init; } = new();

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Controllers;
-using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.CloudControllerManager;
 
@@ -13,7 +13,7 @@ public static class CloudControllerManagerHosting
     public static IServiceCollection AddCloudControllerManager(this IServiceCollection services, CloudControllerManagerOptions options)
     {
         if (options.Validate() is { } problem) throw new FlagException(problem);
-        return services.AddComponent(async (logs, stop) =>
+        return services.AddComponent(options.Process.Tracing, async (logs, stop) =>
         {
             var controllers = ControllerTable.For(options, await CloudProviders.OpenAsync(options, logs, stop));
             await new ControllerProcess("cloud-controller-manager", options.Process, controllers, logs).RunAsync(stop);

@@ -2,8 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ControllerManager.Controllers;
 using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Controllers;
-using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.ControllerManager;
 
@@ -14,7 +14,7 @@ public static class ControllerManagerHosting
     public static IServiceCollection AddControllerManager(this IServiceCollection services, ControllerManagerOptions options)
     {
         if (options.Validate() is { } problem) throw new FlagException(problem);
-        return services.AddComponent((logs, stop) =>
+        return services.AddComponent(options.Process.Tracing, (logs, stop) =>
             new ControllerProcess("kube-controller-manager", options.Process, ControllerTable.For(options), logs, KeptPods.Reader)
                 .RunAsync(stop));
     }

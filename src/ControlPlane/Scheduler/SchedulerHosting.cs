@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler;
 
@@ -7,5 +7,5 @@ namespace MiniKube.ControlPlane.Scheduler;
 public static class SchedulerHosting
 {
     public static IServiceCollection AddScheduler(this IServiceCollection services, SchedulerOptions options) =>
-        services.AddComponent((logs, stop) => SchedulerApp.RunAsync(options, logs, stop));
+        services.AddComponent(options.Tracing, (logs, stop) => SchedulerApp.RunAsync(options, logs, stop));
 }

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler;
 
@@ -31,4 +32,7 @@ public sealed record SchedulerOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public TracingFlags Tracing { get; init; } = new();
 }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.Store;
 
@@ -12,6 +12,7 @@ public static class StoreHosting
     public static IServiceCollection AddStore(this IServiceCollection services, StoreOptions options, Action? afterReplay = null)
     {
         if (options.Validate() is { } problem) throw new FlagException(problem);
-        return services.AddComponent((logs, stop) => MemberHost.RunAsync(options, logs, TimeProvider.System, afterReplay, stop));
+        return services.AddComponent(options.Tracing,
+            (logs, stop) => MemberHost.RunAsync(options, logs, TimeProvider.System, afterReplay, stop));
     }
 }

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.Store;
 
@@ -158,6 +159,9 @@ public sealed record StoreOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public TracingFlags Tracing { get; init; } = new();
 
     /// <summary>The data folder, including its default.</summary>
     public string DataFolder => DataDir.Length > 0 ? DataDir : $"{Name}.etcd";

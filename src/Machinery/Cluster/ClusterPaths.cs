@@ -19,6 +19,9 @@ public sealed record ClusterPaths(string Root)
 
     public string Logs => Path.Combine(Root, "logs");
 
+    /// <summary>The recent steps of each process, for <c>mk trace</c>.</summary>
+    public string Traces => Path.Combine(Root, "traces");
+
     public string Run => Path.Combine(Root, "run");
 
     public string Images => Path.Combine(Root, "images");
@@ -46,6 +49,8 @@ public sealed record ClusterPaths(string Root)
     public string Binary(string name) => Path.Combine(Binaries, name);
 
     public string Log(string process) => Path.Combine(Logs, process + ".log");
+
+    public string Trace(string process) => Path.Combine(Traces, process + ".jsonl");
 
     public string Store(int n) => Path.Combine(Root, $"store-{n}");
 

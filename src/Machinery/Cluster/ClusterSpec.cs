@@ -65,6 +65,10 @@ public sealed record ClusterSpec
     /// <summary>Whether nodes and pods ask the machine's name servers through a process of the cluster.</summary>
     public bool HasResolver { get; init; }
 
+    /// <summary>False turns off the recording of steps for <c>mk trace</c>. Null unless the user has chosen.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Tracing { get; init; }
+
     /// <summary>Each is <c>URL</c> for Docker Hub, or <c>REGISTRY=URL</c>. Null for none.</summary>
     public IReadOnlyList<string>? RegistryMirrors { get; init; }
 

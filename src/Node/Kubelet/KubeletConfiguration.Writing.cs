@@ -51,6 +51,8 @@ public sealed partial class KubeletConfiguration
         ("containerLogMaxFiles", s.LogMaxFiles),
         ("shutdownGracePeriod", GoDuration.Format(s.ShutdownGrace)),
         ("shutdownGracePeriodCriticalPods", GoDuration.Format(s.ShutdownCriticalGrace)),
+        ("tracing.endpoint", s.TraceExport?.Endpoint.GetComponents(UriComponents.HostAndPort, UriFormat.Unescaped)),
+        ("tracing.samplingRatePerMillion", s.TraceExport?.SamplingRatePerMillion),
         ("evictionHard", new JsonObject(new Dictionary<string, JsonNode?>(StringComparer.Ordinal)
         {
             ["memory.available"] = s.Thresholds.Memory.Text,

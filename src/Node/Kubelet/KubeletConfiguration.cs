@@ -1,5 +1,6 @@
 using System.Globalization;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 using YamlDotNet.RepresentationModel;
 
 namespace MiniKube.Node.Kubelet;
@@ -83,8 +84,24 @@ public sealed partial class KubeletConfiguration
             ShutdownGracePeriod = Or(flags.ShutdownGracePeriod, Span("shutdownGracePeriod")),
             ShutdownGracePeriodCriticalPods = Or(flags.ShutdownGracePeriodCriticalPods, Span("shutdownGracePeriodCriticalPods")),
             EvictionHard = Or(flags.EvictionHard, Pairs("evictionHard", '<')),
+            TraceExport = Or(flags.TraceExport, Tracing()),
         };
         return Unread(_root, "").ToList() is { Count: > 0 } problems ? throw new FormatException(string.Join("; ", problems)) : options;
+    }
+
+    /// <summary>An empty section turns tracing on, with the defaults.</summary>
+    private TraceExport? Tracing()
+    {
+        if (!_root.Children.TryGetValue("tracing", out var section) || section is not YamlMappingNode) return null;
+        var (endpoint, rate) = (Text("tracing.endpoint"), Number("tracing.samplingRatePerMillion"));
+        try
+        {
+            return TraceExport.Of(endpoint, rate);
+        }
+        catch (FormatException e)
+        {
+            throw new FormatException($"tracing.{e.Message}", e);
+        }
     }
 
     /// <summary>Unlike <c>??</c>, this reads the field in any case, so that it does not count as unknown.</summary>

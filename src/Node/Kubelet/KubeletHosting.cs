@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Node.Kubelet.Certificates;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Resources;
@@ -20,7 +20,7 @@ public static class KubeletHosting
         var settings = KubeletSettings.From(options with { NodeIp = addresses }, Environment.MachineName);
         if (settings.CgroupDriver == CgroupDriver.Systemd && SystemdSlices.FindObstacle(Path.Exists) is { } obstacle)
             throw new FlagException($"--cgroup-driver=systemd: {obstacle}");
-        return services.AddComponent(async (logs, cancellationToken) =>
+        return services.AddComponent(options.Tracing, "kubelet", () => settings.TraceExport, async (logs, cancellationToken) =>
         {
             var log = logs.CreateLogger("kubelet");
             var bootstrap = await NodeIdentity.BootstrapAsync(settings, TimeProvider.System, log, cancellationToken);

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.Node.Kubelet;
 
@@ -7,6 +8,12 @@ public sealed record KubeletOptions
 {
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public TracingFlags Tracing { get; init; } = new();
+
+    /// <summary>The field <c>tracing</c> of the file, which has no flag.</summary>
+    public TraceExport? TraceExport { get; init; }
 
     [Flag("kubeconfig", "Path to a kubeconfig file, which says how to connect to the API server.")]
     public string Kubeconfig { get; init; } = "";

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Resources;
@@ -16,6 +17,9 @@ public sealed record KubeletSettings
     public required string NodeName { get; init; }
 
     public required string Kubeconfig { get; init; }
+
+    /// <summary>Null if no spans are exported.</summary>
+    public TraceExport? TraceExport { get; init; }
 
     public required string RuntimeEndpoint { get; init; }
 
@@ -120,6 +124,7 @@ public sealed record KubeletSettings
         {
             NodeName = (flags.HostnameOverride is { Length: > 0 } name ? name : machineName).ToLowerInvariant(),
             Kubeconfig = flags.Kubeconfig,
+            TraceExport = flags.TraceExport,
             RootDir = root,
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.Node.Proxy;
 
@@ -11,6 +11,6 @@ public static class ProxyHosting
     public static IServiceCollection AddProxy(this IServiceCollection services, ProxyOptions options)
     {
         if (options.Validate() is { } problem) throw new FlagException(problem);
-        return services.AddComponent((logs, stop) => ProxyProcess.RunAsync(options, logs, stop));
+        return services.AddComponent(options.Tracing, (logs, stop) => ProxyProcess.RunAsync(options, logs, stop));
     }
 }

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Tracing;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
@@ -133,6 +134,9 @@ public sealed class ProxyLoop : IDisposable
         if (wait > TimeSpan.Zero) await Task.Delay(wait, _time, cancellationToken);
         _lastRules = _time.GetSteadyNow();
         var started = _time.GetTimestamp();
+        // The write also covers the changes that arrived during the wait.
+        using var step = TraceStep.Current?.Begin("kernel rules", $"Writes the rules of Services into the kernel with {_options.ProxyMode}.",
+            StepKind.Relay, _queue.TakeCauses(Rules));
         _healthChecks.SyncStarted();
         var writing = Task.WhenAll(_families.Select(rules => WriteAsync(rules, cancellationToken)));
         await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a family that fails must not hold up the rest
@@ -146,11 +150,13 @@ public sealed class ProxyLoop : IDisposable
             _problem = null;
             _healthChecks.SyncSucceeded();
             _metrics.RulesSynced(took, ports.Count, _families.Sum(f => f.HeldChains));
+            if (changed > 0) step?.Keep();
             if (changed > 0) _log.RulesSynced(changed, ports.Count, took.TotalMilliseconds);
         }
         catch (CommandException e)
         {
             _problem = "cannot write the rules of Services: " + e.Summary;
+            step?.Fail(_problem);
             _metrics.RulesFailed();
             throw;
         }
@@ -187,6 +193,7 @@ public sealed class ProxyLoop : IDisposable
         var changed = await rules.ApplyAsync(ports, _loadBalancers, _healthChecks.Port, set => AddPodNetwork(set, podCidrs, rules),
             cancellationToken);
         _flows.Add(ConntrackPlan.Between(before, rules.Written, family));
+        TraceStep.Current?.Note(RuleChanges.Between(before, rules.Written, _options.UsesNftables));
         if (rules.IsBehind) _queue.Add(Rules);
         return changed;
     }

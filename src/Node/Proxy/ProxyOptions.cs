@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Node.Proxy;
@@ -70,6 +71,9 @@ public sealed record ProxyOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public TracingFlags Tracing { get; init; } = new();
 
     public string NodeName => HostnameOverride.Length > 0 ? HostnameOverride : Environment.MachineName.ToLowerInvariant();
 

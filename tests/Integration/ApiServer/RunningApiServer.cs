@@ -2,13 +2,15 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Authentication;
-using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
@@ -46,7 +48,9 @@ public sealed class RunningApiServer : IAsyncDisposable
         };
         options = configure?.Invoke(options) ?? options;
         ILoggerFactory loggers = LoggerFactory.Create(logs => logs.AddProvider(Errors));
-        _running = ApiServerHost.RunAsync(options, loggers, _stop.Token);
+        var host = Host.CreateEmptyApplicationBuilder(settings: null);
+        host.Services.AddSingleton(loggers).LeaveSignalsToProcess().AddApiServer(options);
+        _running = host.Build().RunAsync(_stop.Token);
     }
 
     /// <summary>The token of a user without permissions.</summary>

@@ -29,6 +29,13 @@ public sealed class SettingsTests
         });
     }
 
+    [Theory]
+    [InlineData("tracing: {}", """{"endpoint":"localhost:4317","samplingRatePerMillion":0}""")]
+    [InlineData("tracing: {endpoint: 'otel:80', samplingRatePerMillion: 5}", """{"endpoint":"otel:80","samplingRatePerMillion":5}""")]
+    [InlineData("tracing: null", null)]
+    public void Tracing_has_the_defaults_of_Kubernetes(string yaml, string? shown) => Assert.Equal(shown, KubeletConfiguration.Of(
+        KubeletSettings.From(new KubeletConfiguration(yaml).Complete(new() { Kubeconfig = "k" }), "node"))["tracing"]?.ToJsonString());
+
     [Fact]
     public void The_addresses_of_the_node_are_spelled_as_the_API_server_requires() => Assert.Equal(["10.0.0.1", "fd00::1"],
         KubeletSettings.From(new KubeletOptions { Kubeconfig = "k", NodeIp = ["::ffff:10.0.0.1", "FD00::1"] }, "node").NodeAddresses);
@@ -57,6 +64,8 @@ public sealed class SettingsTests
     [InlineData("authentication: {anonymous: {enabled: true}}", "authentication.anonymous.enabled must be false")]
     [InlineData("maxPod: 5\nfeatureGates: {A: true}", "maxPod is not supported; featureGates.A is not supported")]
     [InlineData("clusterDNS: 10.96.0.10", "clusterDNS must be a list")]
+    [InlineData("tracing: {endpoint: nowhere}", "tracing.endpoint: Invalid value: \"nowhere\": must be HOST:PORT or dns:///HOST:PORT")]
+    [InlineData("tracing: {rate: 1}", "tracing.rate is not supported")]
     [InlineData("kind: Pod", "kind must be KubeletConfiguration")]
     public void A_field_that_is_not_honoured_is_refused_by_name(string yaml, string message) =>
         Assert.Equal(message, Assert.Throws<FormatException>(() => new KubeletConfiguration(yaml).Complete(new KubeletOptions())).Message);

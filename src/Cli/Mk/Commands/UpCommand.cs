@@ -27,6 +27,8 @@ public sealed class UpCommand
     private readonly Option<bool?> _dualStack = new("--dual-stack") { Description = "give nodes, pods and Services IPv6 addresses, too" };
     private readonly Option<string?> _proxyMode =
         new("--proxy-mode") { Description = "packet filter for Services: iptables (default) or nftables", HelpName = "NAME" };
+    private readonly Option<bool?> _tracing = new("--tracing") { Description = "record changes for `mk trace` (default true)" };
+
     private readonly Option<int?> _console =
         new("--console-port")
         {
@@ -48,7 +50,7 @@ public sealed class UpCommand
         var command = new Command("up", "Start a local cluster, or whatever part of it is not running")
         {
             up._nodes, up._stores, up._apiServers, up._schedulers, up._managers, up._cloudManagers, up._layout, up._dualStack,
-            up._proxyMode, up._console, up._containers,
+            up._proxyMode, up._tracing, up._console, up._containers,
         };
         foreach (var option in up._networks.All.Concat(up._simulated.All).Append(up._timeout).Append(up._state))
             command.Options.Add(option);
@@ -144,6 +146,7 @@ public sealed class UpCommand
         Layout = result.GetValue(_layout) ?? spec.Layout,
         DualStack = result.GetValue(_dualStack) ?? spec.DualStack,
         ProxyMode = result.GetValue(_proxyMode) ?? spec.ProxyMode,
+        Tracing = result.GetValue(_tracing) ?? spec.Tracing,
         ConsolePort = result.GetValue(_console) ?? spec.ConsolePort,
         ContainerNetwork = result.GetValue(_containers) ?? spec.ContainerNetwork,
     };

@@ -15,11 +15,14 @@ using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+using MiniKube.ControlPlane.ApiServer.Tracing;
 using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Limits;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -28,6 +31,10 @@ public static class RequestParts
 {
     /// <summary>More requests than any server has at the same time.</summary>
     private const int UnlimitedSeats = 1_000_000;
+
+    /// <summary>Each caller has this many writes recorded at once, and then one in each interval. That bounds their cost.</summary>
+    private const int TracedBurst = 500;
+    private static readonly TimeSpan TracedInterval = TimeSpan.FromMilliseconds(50);
 
     public static ApiPipeline Pipeline(
         ApiServerOptions options, StorageParts storage, IServiceProvider services, HealthChecks health, MetricRegistry metrics,
@@ -46,6 +53,8 @@ public static class RequestParts
             Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health)),
             authorizer, flows);
         IReadOnlyList<Stage> stages = RequestStages.All(Caller(options, services, time, log), paths, resources, time, options.Protections);
+        if (Tracer.Current is { } tracer)
+            stages = new TracedRequests(tracer, new KeyedRate<string>(null, TracedBurst, TracedInterval, time).TryTake, time).AddTo(stages);
         return new ApiPipeline(embedding?.Stages?.Invoke(stages, new ServerParts(storage, services)) ?? stages,
             new RequestObserver(metrics, time, log), services.GetService<Auditor>(), log);
     }

@@ -8,14 +8,18 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
+using MiniKube.ControlPlane.ApiServer.Tracing;
 using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
 /// <summary>Composes the storage layer. Owns its connections.</summary>
 public sealed class StorageParts : IDisposable
 {
+    private readonly bool _isTraced = Tracer.Current is not null;
+
     public StorageParts(ApiServerOptions options, TimeProvider time, ILoggerFactory logs)
     {
         ILogger log = logs.CreateLogger("storage");
@@ -80,7 +84,7 @@ public sealed class StorageParts : IDisposable
                 yield return WriteStep.Of("size limits", w => WriterLimits.Check(w.Context, w.Incoming, w.Old));
                 yield return WriteStep.Of("share of the store", w => space.CheckGrowth(w.Context, w.Incoming, w.Old));
             }
-            yield return step;
+            yield return _isTraced ? TracedWrites.Measure(step) : step;
         }
     }
 

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer.Registry;
 
@@ -77,16 +78,20 @@ public sealed partial class ObjectRegistry
             return true;
         ObjectMetadata metadata = obj.Metadata;
         WriteResult result;
+        using TraceStep? step = TraceStep.Current?.Begin("storage", $"Removes {c.Resource.Kind} {metadata.Name} from the store.", StepKind.Part)
+            .About(c.Resource.Kind, metadata.Namespace, metadata.Name);
         try
         {
             result = await client.DeleteAsync(keys.Key(c.Resource, metadata.Namespace, metadata.Name), expected, CancellationToken.None);
         }
         catch (RpcException e)
         {
+            step?.Fail(StoreErrors.Reason(e));
             throw StoreErrors.ToStatus(e, write: true);
         }
         if (!result.Written)
             return false;
+        step?.Stored(c.Resource, null, result.Revision);
         metadata.ResourceVersion = result.Revision.ToString(CultureInfo.InvariantCulture);
         if (result.Current is null) // otherwise a new object of this name may use the same addresses or ports
             await c.Resource.Strategy.AfterDeleteAsync(c, obj, CancellationToken.None);

@@ -9,6 +9,7 @@ using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Tracing;
 using Mvccpb;
 
 namespace MiniKube.ControlPlane.ApiServer.Registry;
@@ -105,15 +106,19 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, expected == 0 ? bytes : ObjectCodec.WithNonce(bytes),
             cancellationToken);
+        using TraceStep? step = TraceStep.Current?.Begin("storage", $"Sends {key} to the store in one transaction.", StepKind.Part)
+            .About(resource.Kind, ns, name);
         try
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;
             WriteResult result = expected == 0
                 ? await PutNewAsync(c, key, value, lease, parent, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid))
                 : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
-            if (result.Written)
-                await ConvertBackAsync(c, obj, bytes, result.Revision, cancellationToken);
-            return result.Written;
+            if (!result.Written)
+                return false;
+            await ConvertBackAsync(c, obj, bytes, result.Revision, cancellationToken);
+            step?.Stored(resource, obj, result.Revision);
+            return true;
         }
         catch (RpcException e) when (StoreErrors.IsTooLarge(e) && !c.IsApply && FieldTracking.MayResetOwners(c)
             && obj.Document["metadata"]?["managedFields"] is not null)
@@ -124,6 +129,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         }
         catch (RpcException e)
         {
+            step?.Fail(StoreErrors.Reason(e));
             throw StoreErrors.ToStatus(e, write: true);
         }
     }

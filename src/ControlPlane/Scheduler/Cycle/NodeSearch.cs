@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler.Cycle;
 
@@ -17,10 +18,13 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
     public NodeChoice Select(Profile profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
         if (snapshot.Nodes.Count == 0) return new NodeChoice(null, new FilterDiagnosis(snapshot), null);
+        using var step = TraceStep.Current?.Begin("filter", "Filters the nodes.");
         var (diagnosis, nodes, fault) = PreFilter(profile, state, pod, snapshot);
         if (fault is not null) return new NodeChoice(null, null, fault);
         var (feasible, evaluated, broken) = Filter(profile, state, pod, nodes, diagnosis);
         if (broken is not null) return new NodeChoice(null, null, broken);
+        step?.Filtered(pod, feasible, diagnosis);
+        step?.Dispose();
         if (feasible.Count == 0) return new NodeChoice(null, diagnosis, null, evaluated);
         if (feasible.Count == 1) return new NodeChoice(feasible[0].Name, null, null, evaluated, 1);
         return Best(profile, state, pod, feasible, snapshot) with { Evaluated = evaluated, Feasible = feasible.Count };
@@ -126,6 +130,8 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
 
     private NodeChoice Best(Profile profile, CycleState state, PodInfo pod, List<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
+        using var step = TraceStep.Current?.Begin("score", "Scores the nodes.");
+        List<(string, long[])>? points = step is null ? null : [];
         foreach (var plugin in profile.PreScore)
         {
             var status = plugin.PreScore(state, pod, nodes, snapshot);
@@ -139,10 +145,13 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         {
             for (var i = 0; i < nodes.Count; i++) scores[i] = plugin.Score(state, pod, nodes[i]);
             plugin.Normalize(state, pod, scores);
-            for (var i = 0; i < nodes.Count; i++) totals[i] += scores[i] * weight;
+            for (var i = 0; i < nodes.Count; i++) totals[i] += scores[i] *= weight;
+            points?.Add((plugin.Name, [.. scores]));
         }
 
-        return new NodeChoice(nodes[IndexOfBest(totals)].Name, null, null);
+        var best = IndexOfBest(totals);
+        step?.Scored(nodes, best, totals, points!);
+        return new NodeChoice(nodes[best].Name, null, null);
     }
 
     // One of several equally good nodes is chosen at random, so that names do not matter.

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler.Cycle;
 
@@ -53,6 +54,7 @@ public sealed class SchedulingLoop
             return Task.CompletedTask;
         }
 
+        using var step = queued.Cause?.Begin("scheduling", $"Takes Pod {queued.Pod.Name} from the queue.", StepKind.Frame);
         var began = _parts.Time.GetTimestamp();
         var state = new CycleState();
         var choice = _search.Select(profile, state, queued.Pod, _parts.Cache.Snapshot());
@@ -118,6 +120,7 @@ public sealed class SchedulingLoop
     private async Task BindAsync(Profile profile, CycleState state, QueuedPod queued, Choice choice, SemaphoreSlim? slots,
         CancellationToken cancellationToken)
     {
+        using var step = TraceStep.Current?.Begin("bind", $"Binds Pod {queued.Pod.Name} to {choice.Node}.");
         if (slots is not null) _parts.Queue.BindingStarted(queued.Pod.Namespace);
         await Task.Yield();
         try

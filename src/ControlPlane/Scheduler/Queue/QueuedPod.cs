@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler.Queue;
 
@@ -30,6 +31,9 @@ public sealed class QueuedPod(PodInfo pod, DateTimeOffset added)
     public IReadOnlySet<string> RejectedBy { get; internal set; } = new HashSet<string>();
 
     public QueuePlace Place { get; internal set; }
+
+    /// <summary>The step of a trace that brought the pod, or the latest change of its spec.</summary>
+    internal TraceStep? Cause { get; set; } = TraceStep.Current;
 
     /// <summary>The number of the last event before the pod was taken from the queue.</summary>
     internal long PoppedAt { get; set; }

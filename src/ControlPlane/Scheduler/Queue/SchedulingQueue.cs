@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler.Queue;
 
@@ -173,6 +174,7 @@ public sealed partial class SchedulingQueue : IDisposable
         var wasActive = _active.Remove(known);
         var before = known.Pod;
         known.Pod = pod;
+        if (pod.Metadata.Generation != before.Metadata.Generation) known.Cause = TraceStep.Current;
         if (wasActive || known.Place == QueuePlace.Gated) ToActive(known);
         else if (SpecChanged(before, pod)) Note(new ClusterChange(ClusterEvent.PodUpdated, Pod: pod), known);
     }

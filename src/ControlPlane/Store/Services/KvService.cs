@@ -3,6 +3,7 @@ using Grpc.Core;
 using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.State;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Store.Services;
 
@@ -70,6 +71,9 @@ internal sealed class KvService(StoreNode node, Callers callers) : KV.KVBase
     {
         Require(RequestChecks.Check(request, node.Limits.MaxTxnOperations));
         if (TxnReader.IsReadOnly(request)) return await ReadTxnAsync(request, context);
+        using var step = node.Tracer is { } tracer && context.RequestHeaders.GetValue(Tracer.Header) is { } caller
+            ? tracer.Begin("commit", "Proposes the write, and waits for a majority of the members.", StepKind.Part, tracer.Sample(caller))
+            : null;
         await node.RequireSpaceAsync(request);
         var response = await node.ProposeAsync<TxnResponse>(request, await callers.FindAsync(context));
         node.Sign(response.Header);

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.Space;
 using MiniKube.ControlPlane.Store.State;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Store.Services;
 
@@ -23,6 +24,8 @@ internal sealed class StoreNode(IConsensus consensus, StoreStateMachine state, S
 
     /// <summary>Monitors this member's disk; null if there is none.</summary>
     public SpaceGuard? Space { get; init; }
+
+    public Tracer? Tracer { get; } = Tracer.Current;
 
     public ResponseHeader Header(long revision) => Sign(new ResponseHeader { Revision = revision });
 
@@ -46,11 +49,13 @@ internal sealed class StoreNode(IConsensus consensus, StoreStateMachine state, S
         try
         {
             var result = await consensus.ProposeAsync(command, CancellationToken.None);
+            TraceStep.Current?.Committed(consensus, result);
             if (result.Value is TResponse response) return response;
             throw ((result.Value as StoreError) ?? StoreError.Stopped).ToException();
         }
         catch (ConsensusException e)
         {
+            TraceStep.Current?.Fail(e.Message);
             throw ConsensusErrors.ToException(e);
         }
     }

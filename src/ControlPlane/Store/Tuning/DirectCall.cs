@@ -4,13 +4,14 @@ using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Core;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Store.Tuning;
 
 /// <summary>
-/// The context of one of the <see cref="DirectCalls"/>. Its only metadata is its credentials, which matter if authentication is
-/// enabled while it runs. It does not refer to the HTTP request, because a handler may still run after the deadline. Only a call that has
-/// to wait starts a timer.
+/// The context of one of the <see cref="DirectCalls"/>. Its only metadata is its trace and its credentials, which matter if
+/// authentication is enabled while it runs. It does not refer to the HTTP request, because a handler may still run after the deadline.
+/// Only a call that has to wait starts a timer.
 /// </summary>
 /// <param name="timeout">A valid <c>grpc-timeout</c>, or empty.</param>
 internal sealed class DirectCall(string method, string timeout, TimeProvider time) : ServerCallContext, IDisposable
@@ -29,6 +30,8 @@ internal sealed class DirectCall(string method, string timeout, TimeProvider tim
 
     public string? Token { get; init; }
 
+    public string? TraceParent { get; init; }
+
     public X509Certificate2? Certificate { get; init; }
 
     protected override string MethodCore => method;
@@ -39,7 +42,8 @@ internal sealed class DirectCall(string method, string timeout, TimeProvider tim
 
     protected override DateTime DeadlineCore => _deadline;
 
-    protected override Metadata RequestHeadersCore => Token is null ? Metadata.Empty : new() { { "token", Token } };
+    protected override Metadata RequestHeadersCore => (Token ?? TraceParent) is null ? Metadata.Empty
+        : [.. Entry("token", Token), .. Entry(Tracer.Header, TraceParent)];
 
     protected override Metadata ResponseTrailersCore => Metadata.Empty;
 
@@ -70,6 +74,8 @@ internal sealed class DirectCall(string method, string timeout, TimeProvider tim
 
     protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) =>
         throw new NotSupportedException("A direct call has no metadata.");
+
+    private static Metadata.Entry[] Entry(string name, string? value) => value is null ? [] : [new(name, value)];
 
     private static TimeSpan Parse(string timeout)
     {

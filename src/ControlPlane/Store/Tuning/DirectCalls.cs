@@ -46,6 +46,7 @@ internal sealed class DirectCalls(Func<bool> isEnabled, TimeProvider time) : Ser
         using var call = new DirectCall(method.FullName, headers.GrpcTimeout.ToString(), time)
         {
             Token = (string?)headers["token"] ?? (string?)headers.Authorization,
+            TraceParent = headers.TraceParent,
             Certificate = http.Connection.ClientCertificate,
         };
         Task<TResponse>? running = null;

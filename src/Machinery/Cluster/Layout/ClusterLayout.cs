@@ -8,7 +8,16 @@ public static class ClusterLayout
     public static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec, ClusterPaths paths) =>
         spec.Machine is { } machine ? [.. new MachineLayout(machine, spec, paths).Processes]
         : spec.Simulation is { } simulation ? [.. SimulatedLayout.Processes(simulation, spec, paths)]
-        : [.. Processes(spec, paths).Select(p => spec.HasContainers ? p with { Container = ContainerOf(p) } : p)];
+        : [.. Processes(spec, paths).Select(p => spec.Tracing == false ? p : Traced(p, paths))
+            .Select(p => spec.HasContainers ? p with { Container = ContainerOf(p) } : p)];
+
+    internal static string TraceFlag(ProcessSpec process, ClusterPaths paths) => $"--trace-file={paths.Trace(process.Name)}";
+
+    private static ProcessSpec Traced(ProcessSpec process, ClusterPaths paths) =>
+        process.Kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.Scheduler or ProcessKind.ControllerManager
+            or ProcessKind.CloudControllerManager or ProcessKind.Kubelet or ProcessKind.Proxy
+            ? process with { Arguments = [.. process.Arguments, TraceFlag(process, paths)] }
+            : process;
 
     /// <summary>A node is one container, and every other process has its own.</summary>
     private static string ContainerOf(ProcessSpec process) => process.Node > 0 ? ClusterNetwork.NodeName(process.Node) : process.Name;

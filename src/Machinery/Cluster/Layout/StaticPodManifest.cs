@@ -30,6 +30,8 @@ public static class StaticPodManifest
     public static string Text(ProcessSpec process, ClusterPaths paths, ProgramImage image)
     {
         Folder[] folders = [.. FoldersOf(process, paths), new("dotnet", image.DotnetRoot, ProgramImage.MountedRoot)];
+        if (process.Arguments.Contains(ClusterLayout.TraceFlag(process, paths)))
+            folders = [.. folders, new("traces", paths.Traces, "/var/log/traces", IsWritable: true)];
         return YamlText.From(ApiJson.Serialize(new Pod
         {
             ApiVersion = "v1",

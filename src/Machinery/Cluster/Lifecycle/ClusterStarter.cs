@@ -7,6 +7,7 @@ using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
@@ -34,6 +35,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (_spec.HasContainers) _containers.LinkNodes();
         else await LocalMachine.PrepareAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
         _paths.CreateFolders();
+        FileModes.CreatePrivateFolder(_paths.Traces);
         _spec.Save(_paths);
         var images = progress.StepAsync("images", () => BuildImagesAsync(cancellationToken),
             _ => "pause, busybox, the example's web server and the add-ons are available");
@@ -128,6 +130,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             : ClusterRanges.All.Where(r => r.Get(saved) != r.Get(_spec))
                 .Select(r => $"the network of {r.Of} cannot be changed from {r.Get(saved)} to {r.Get(_spec)}").FirstOrDefault();
         if (changed is not null) throw new ClusterException($"{changed}; to start over without the data, run `mk down --wipe` first");
+        if ((saved.Tracing ?? true) != (_spec.Tracing ?? true) && cluster.Processes.Any(p => p.IsRunning))
+            throw new ClusterException("to change --tracing, run `mk down` first, which keeps the data");
         foreach (var mirror in (_spec.RegistryMirrors ?? []).Except(saved.RegistryMirrors ?? []).Select(RegistryMirror.Parse))
             foreach (var n in _spec.NodeNumbers) mirror.RequireWritable(ContainerdProcess.RegistryFolder(n, _paths));
 

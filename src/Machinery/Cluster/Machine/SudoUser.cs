@@ -28,7 +28,7 @@ public sealed record SudoUser(string Name, uint Id, uint Group, string Home)
         string[] files =
         [
             paths.SpecFile, paths.Conf, paths.Run, paths.Logs, paths.Pki, paths.PkiFile("etcd/healthcheck-client.key"), paths.ConsoleToken,
-            paths.EtcdctlEnvironment, .. Directory.GetFiles(paths.Conf, "*.conf"),
+            paths.EtcdctlEnvironment, paths.Traces, .. Directory.GetFiles(paths.Conf, "*.conf"),
         ];
         (await Tool.RunAsync("chown", ["--no-dereference", $"{Id}", "--", .. files.Where(Path.Exists)],
             cancellationToken: cancellationToken)

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Tracing;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Runtime;
@@ -50,6 +51,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     private async Task KillAsync(Pod pod, Container? spec, string id, string message, long graceSeconds, Task others,
         CancellationToken cancellationToken)
     {
+        using var step = TraceStep.Current?.Begin("stop", $"Signals the container {spec?.Name}, and waits up to {graceSeconds}s for its end.")
+            .Note(message);
         events.Event(spec is null ? pod : pod.Part(spec.Name), "Normal", "Killing", message);
         var (started, grace) = (time.GetTimestamp(), TimeArithmetic.WaitOfSeconds(graceSeconds));
         var remaining = grace;

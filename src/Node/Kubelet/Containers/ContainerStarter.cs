@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Tracing;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
@@ -37,6 +38,7 @@ public sealed class ContainerStarter(
         // Step 1: Pull the image.
         var image = await images.EnsureAsync(context.Pod, container, context.Sandbox, cancellationToken);
 
+        using var step = TraceStep.Current?.Begin("start", $"Has the runtime create and start the container {container.Name}.");
         string id;
         using (var mounts = await subPaths.BeginAsync(context.Pod, container, cancellationToken))
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Tracing;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
 
@@ -34,6 +35,7 @@ public sealed class ImagePuller(
         CancellationToken cancellationToken)
     {
         var (text, subject) = (container.Image ?? "", pod.Part(container.Name));
+        using var step = TraceStep.Current?.Begin("pull", $"Pulls the image {text}.");
         var name = ImageName.Parse(text) ?? throw Invalid(subject, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
         var image = await FindAsync(subject, name, cancellationToken);
@@ -41,6 +43,7 @@ public sealed class ImagePuller(
             && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
         {
             events.Event(subject, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
+            step?.Say($"Finds the image {text} on the node, so it need not be pulled.");
             return Present(name, image);
         }
         if (policy == "Never")
@@ -82,6 +85,7 @@ public sealed class ImagePuller(
         if (_failures.TryGetValue(key, out var failure) && backOff.Remaining(key, failure.At) is var wait && wait > TimeSpan.Zero)
         {
             events.Event(subject, "Normal", "BackOff", $"Back-off pulling image \"{text}\"");
+            TraceStep.Current?.Fail($"Back-off pulling image \"{text}\": {failure.Message}");
             throw new StartException("ImagePullBackOff", $"Back-off pulling image \"{text}\": ErrImagePull: {failure.Message}", wait);
         }
         events.Event(subject, "Normal", "Pulling", $"Pulling image \"{text}\"");

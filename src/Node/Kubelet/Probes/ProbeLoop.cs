@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Node.Kubelet.Probes;
 
@@ -10,6 +11,8 @@ public sealed class ProbeLoop(
 {
     private static readonly TimeSpan StartupPoll = TimeSpan.FromSeconds(1);
     private readonly ProbeCounter _counter = new(probe);
+    private readonly TraceStep? _cause = TraceStep.Current;
+    private ProbeVerdict? _traced;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -35,11 +38,15 @@ public sealed class ProbeLoop(
     /// <returns>False when there is nothing more to ask.</returns>
     private async Task<bool> ProbeOnceAsync(CancellationToken cancellationToken)
     {
+        using var step = _cause?.Begin($"{kind.ToString().ToLowerInvariant()} probe", $"Probes the container {target.Container.Name}.",
+            StepKind.Relay);
         var began = time.GetTimestamp();
         var outcome = await AskAsync(cancellationToken);
         metrics.Record(target, kind, outcome.Verdict, time.GetElapsedTime(began));
+        if (step is not null) Trace(step, outcome);
         Tell(outcome);
         if (_counter.Add(outcome.Verdict) is not { } verdict) return true;
+        using var decided = step?.Begin("verdict", "Tells the pod's worker the verdict of the probe.", StepKind.Frame);
         if (results.Set(target.ContainerId, kind, verdict)) changed();
         return kind switch
         {
@@ -59,6 +66,22 @@ public sealed class ProbeLoop(
         {
             return ProbeOutcome.Unknown(e.Message);
         }
+    }
+
+    /// <summary>Records an outcome that differs from the last one. The step ends before the Event could become its problem, because the
+    /// output of a container can contain a Secret.</summary>
+    private void Trace(TraceStep step, ProbeOutcome outcome)
+    {
+        var isSuccess = outcome.Verdict == ProbeVerdict.Success;
+        step.Say($"Probes the container {target.Container.Name}, which {(isSuccess ? "passes" : "fails")}.");
+        if (outcome.Verdict != _traced)
+        {
+            step.Keep();
+            if (!isSuccess) step.Fail($"{kind} probe failed: {(probe.Exec is null ? outcome.Output : "see the Events for its output")}");
+        }
+
+        _traced = outcome.Verdict;
+        step.Dispose();
     }
 
     private void Tell(ProbeOutcome outcome)

@@ -50,6 +50,9 @@ public sealed class Exchange(HttpContext http, RequestTrace trace)
 
     public UserInfo User { get; set; } = UserInfo.Anonymous;
 
+    /// <summary>The timestamp of the end of authentication; 0 without tracing.</summary>
+    public long AuthenticatedAt { get; set; }
+
     /// <summary>Whether <see cref="User"/> is final.</summary>
     public bool IsIdentified { get; set; }
 

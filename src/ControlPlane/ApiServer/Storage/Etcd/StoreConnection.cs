@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Etcdserverpb;
 using Grpc.Core;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 
@@ -140,7 +141,10 @@ public sealed class StoreConnection : IDisposable
     }
 
     internal CallOptions Options(TimeSpan patience, bool isLocal, CancellationToken cancellationToken) =>
-        new(isLocal ? null : RequireLeader, (_time.GetUtcNow() + patience).UtcDateTime, cancellationToken);
+        new(isLocal ? null : Headers(), (_time.GetUtcNow() + patience).UtcDateTime, cancellationToken);
+
+    private static Metadata Headers() =>
+        TraceStep.Current is { } step ? [.. RequireLeader, new(Tracer.Header, step.Propagate())] : RequireLeader;
 
     private static bool MayHaveArrived(RpcException e) => e.StatusCode != StatusCode.Unavailable ? !StoreErrors.IsFromLearner(e)
         : !(e.Status.Detail.Contains("no leader", StringComparison.Ordinal)

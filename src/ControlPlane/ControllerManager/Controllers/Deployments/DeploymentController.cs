@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 
@@ -40,6 +41,9 @@ public sealed class DeploymentController : KeyedController
         }
         var (owned, _) = await _sets.ClaimAsync(deployment, cancellationToken);
         var actions = DeploymentPlan.For(deployment, owned, RunningPods(owned), Now);
+        TraceStep.Current?.About("Deployment", deployment.Namespace, deployment.Name).Say(owned.Count == 0
+            ? $"Finds no ReplicaSet for Deployment {deployment.Name}, and plans one."
+            : $"Compares Deployment {deployment.Name} with its ReplicaSets, and plans the next step of the rollout.");
         await _writer.ApplyAsync(deployment, actions, cancellationToken);
         EnqueueAt(key, actions.CheckAgainAt);
     }

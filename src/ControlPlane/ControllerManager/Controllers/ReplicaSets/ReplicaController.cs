@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Controllers.Pods;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.ReplicaSets;
 
@@ -44,6 +45,8 @@ public abstract class ReplicaController<T> : KeyedController
         var set = ViewOf(owner);
         var (pods, upToDate) = await _pods.ClaimAsync(owner, cancellationToken, mayAdopt: p => p.IsActive);
         var plan = upToDate ? ReplicaSetPlan.For(set, pods, Related(owner), Now) : new ReplicaSetPlan(0, []);
+        TraceStep.Current?.About(typeof(T).Name, owner.Namespace, owner.Name)
+            .Say($"Counts the pods of {typeof(T).Name} {owner.Name}: {plan.Create} to create, {plan.Delete.Count} to delete.");
         var failure = plan.Create > 0
             ? await _pods.CreateAsync(owner, [.. Enumerable.Repeat(PodFromTemplate.Create(set.Spec?.Template, owner), plan.Create)],
                 cancellationToken)
