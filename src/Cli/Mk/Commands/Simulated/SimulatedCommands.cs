@@ -45,6 +45,7 @@ internal static class SimulatedCommands
         ["store drill"] = NoBackups,
         ["ssh"] = "its nodes have no processes and no files; use `mk describe node NAME`, or `mk logs host`",
         ["shutdown"] = "its nodes have no kubelet to shut down; use `mk drain NODE`, or `mk kill NODE`",
+        ["trace"] = $"it records no changes; use `mk events`, or {Real}",
         ["image"] = "its nodes pull no images, so pods can name any image without loading it",
         ["cut"] = $"its components are in one process, with no network between them; {Faults}",
         ["heal"] = "it has no cuts or disk faults; use `mk start NODE` for a dead node, and `mk fault` for the faults of a client",

@@ -2,12 +2,13 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Applying;
+using MiniKube.Cli.Mk.Traces;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
 /// <summary><c>mk apply</c>, as kubectl does it: a three-way merge by default, the server's merge with <c>--server-side</c>.</summary>
-public sealed class ApplyCommand
+public sealed class ApplyCommand(TimeProvider time)
 {
     private readonly Option<string?> _manager =
         new("--field-manager")
@@ -22,15 +23,18 @@ public sealed class ApplyCommand
         new("--force-conflicts") { Description = "server-side apply will force the changes against conflicts" };
     private readonly Option<bool> _force = new("--force") { Description = "delete and recreate objects that cannot be updated" };
     private readonly Option<string?> _labels = new("--selector", "-l") { Description = "apply only the objects with these labels" };
+    private readonly Option<bool> _trace =
+        new("--trace") { Description = "follow each change through the local cluster, and print its steps as `mk trace` does" };
     private readonly Option<string?> _output = OutputOption.Create();
     private readonly ManifestOptions _manifests = new();
 
-    public static Command Build()
+    public static Command Build(TimeProvider time)
     {
-        var apply = new ApplyCommand();
+        var apply = new ApplyCommand(time);
         var command = new Command("apply", "Apply a configuration to a resource by file name or stdin")
         {
             apply._manager, apply._validate, apply._serverSide, apply._forceConflicts, apply._force, apply._labels, apply._output,
+            apply._trace,
         };
         apply._manifests.AddTo(command);
         return new Connection().Verb(command, apply.RunAsync);
@@ -55,12 +59,17 @@ public sealed class ApplyCommand
             throw new CommandException("--force cannot be used with --server-side");
         if (arguments.GetValue(_force) && _manifests.DryRunQuery(arguments).Length > 0)
             throw new CommandException("--dry-run=server cannot be used with --force");
+        if (arguments.GetValue(_trace) && _manifests.DryRunSuffix(arguments).Length > 0)
+            throw new CommandException("--trace cannot be used with --dry-run, which changes nothing");
+        if (arguments.GetValue(_trace) && arguments.GetValue(_output) is not null)
+            throw new CommandException("--trace cannot be used with --output; run `mk trace -o json` afterwards");
         OutputOption.RequireKnown(arguments.GetValue(_output));
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         CheckOptions(arguments);
+        var traces = arguments.GetValue(_trace) ? new AppliedTraces(session, time) : null;
         var (failures, results, format) = (new Failures(), new List<JsonObject>(), arguments.GetValue(_output));
         var read = _manifests.ReadWithFiles(arguments, failures, Validation(arguments.GetValue(_validate)) != "Ignore");
         var objects = ManifestOptions.Selected(read, arguments.GetValue(_labels)).ToList();
@@ -71,7 +80,7 @@ public sealed class ApplyCommand
             var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
             foreach (var manifest in objects)
             {
-                var result = await TryApplyAsync(session, catalog, arguments, manifest, failures, cancellationToken);
+                var result = await TryApplyAsync(session, catalog, arguments, manifest, failures, traces, cancellationToken);
                 if (result is not var (address, applied)) continue;
                 if (format == "name") await Console.Out.WriteLineAsync(address.Display);
                 else if (!OutputOption.IsTable(format)) results.Add(applied.Object);
@@ -87,11 +96,12 @@ public sealed class ApplyCommand
             await failures.ReportAsync();
         }
 
+        if (traces is not null) await traces.PrintAsync(cancellationToken);
         return failures.Count == 0 ? 0 : 1;
     }
 
     private async Task<(ObjectAddress, AppliedObject)?> TryApplyAsync(ApiSession session, ResourceCatalog catalog, ParseResult arguments,
-        (string File, JsonObject Object) manifest, Failures failures, CancellationToken cancellationToken)
+        (string File, JsonObject Object) manifest, Failures failures, AppliedTraces? traces, CancellationToken cancellationToken)
     {
         try
         {
@@ -99,6 +109,7 @@ public sealed class ApplyCommand
             if ($"{metadata?["name"]}".Length == 0 && $"{metadata?["generateName"]}" is { Length: > 0 } prefix)
                 throw new CommandException($"from {prefix}: cannot use generate name with apply");
             var address = ObjectAddress.Of(manifest.Object, manifest.File, catalog, session);
+            traces?.Add(address);
             var applied = await ApplyAsync(session, arguments, manifest, address, cancellationToken);
             if (applied.Outcome != "created" && applied.Object["metadata"]?["deletionTimestamp"] is not null)
                 await Console.Error.WriteLineAsync(

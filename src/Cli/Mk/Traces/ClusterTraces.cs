@@ -1,0 +1,43 @@
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Tracing;
+using MiniKube.Machinery.Tracing;
+
+namespace MiniKube.Cli.Mk.Traces;
+
+/// <summary>The recorded steps of a local cluster. They are files in its state folder, so no process has to answer.</summary>
+internal sealed class ClusterTraces
+{
+    public const string OnlyLocal = "changes are recorded only in the clusters of `mk up` without --simulated, and of docker compose";
+
+    private readonly TimeProvider _time;
+
+    /// <exception cref="CommandException">The cluster records nothing.</exception>
+    /// <exception cref="ClusterException">There is no cluster, or it belongs to another user.</exception>
+    public ClusterTraces(ClusterPaths paths, TimeProvider time)
+    {
+        (Cluster, _time) = (LocalCluster.Open(paths, time), time);
+        if (Cluster.Spec is not { Machine: null, Simulation: null }) throw new CommandException(OnlyLocal);
+        if (Cluster.Spec.Tracing == false || !Directory.Exists(paths.Traces))
+            throw new CommandException("this cluster records no changes; run `mk down`, and then `mk up --tracing`");
+    }
+
+    public LocalCluster Cluster { get; }
+
+    public static string SubjectOf(ResourceType type, string ns, string name) =>
+        StepRecord.SubjectOf(type.Kind, type.Namespaced ? ns : null, name);
+
+    public StepGraph Read() => new(Cluster.Processes.SelectMany(
+        process => TraceFile.Read(Cluster.Paths.Of(process.Spec.Container ?? process.Name).Trace(process.Name)),
+        (process, step) => (process.Name, step)));
+
+    public ChangeOutcome OutcomeOf(Change change, StepGraph graph) => ChangeOutcome.Of(change, graph, WhyDown, _time.GetUtcNow());
+
+    private string? WhyDown(string component)
+    {
+        var processes = Cluster.Processes.Where(p => (p.Name + "-").StartsWith(component + "-", StringComparison.Ordinal))
+            .Select(p => (p.Name, Stat: p.Find())).ToList();
+        return processes.Count == 0 || processes.Any(p => p.Stat is { IsPaused: false }) ? null
+            : string.Join(", ", processes.Select(p => $"{p.Name} is {(p.Stat is null ? "not running" : "frozen")}")) + ".";
+    }
+}
