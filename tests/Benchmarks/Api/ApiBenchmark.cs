@@ -22,6 +22,8 @@ internal static class ApiBenchmark
                          from build in options.Ours.Index()
                          let name = options.Ours.Count == 1 ? "ours" : $"build {build.Index + 1}"
                          select new ApiColumn($"{name} on {store}", build.Item, store == "etcd" ? options.Etcd : options.Store));
+        columns.AddRange([.. columns.Where(c => options.Tracing && c.Store == options.Store)
+            .Select(c => new ApiColumn($"{c.Title}, traced", c.Program, c.Store) { IsTraced = true })]);
         return await Scratch.RunAsync(async folder =>
         {
             await MeasureAsync(columns, options with { Folder = folder });
@@ -83,8 +85,13 @@ internal static class ApiBenchmark
         var folder = Directory.CreateDirectory(Path.Combine(options.Folder, Path.GetRandomFileName()));
         try
         {
-            await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (2 * index), members: 1);
-            await using var server = new MeasuredServer(column.Program, ServerPort + index, folder.FullName, store.Urls);
+            string[] Flags(string name) => column.IsTraced ? [$"--trace-file={folder.FullName}/{name}.jsonl"] : [];
+            await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (2 * index), members: 1,
+                Flags("store"));
+            await using var server = new MeasuredServer(column.Program, ServerPort + index, folder.FullName, store.Urls)
+            {
+                MoreFlags = Flags("apiserver"),
+            };
             await foreach (var turn in workload(new ApiLoad(server, store, options)))
             {
                 await WaitUntilIdleAsync(() => server.ProcessorTime + store.ProcessorTime());

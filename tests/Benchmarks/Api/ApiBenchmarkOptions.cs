@@ -29,6 +29,9 @@ internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
     [Flag("store", "The path of mk-store.")]
     public string Store { get; init; } = $"{Bundle}/mk-store";
 
+    [Flag("tracing", "Also measure each build on mk-store while both record steps for mk trace.")]
+    public bool Tracing { get; init; }
+
     [Flag("peer", "The path of a kube-apiserver to compare with. It runs on etcd.")]
     public string Peer { get; init; } = "";
 
@@ -58,6 +61,7 @@ internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
             { Rows.Count: 0 } => "--rows must not be empty",
             { Stores.Count: 0 } => "--stores must not be empty",
             { Ours.Count: 0 } => "--apiserver must not be empty",
+            { Tracing: true } when !Stores.Contains("mk-store") => "--tracing requires mk-store in --stores",
             { Rounds: < 1 } => "--rounds must be at least 1",
             { Seconds: not (> 0 and <= MaxSeconds) } => $"--seconds must be greater than 0 and at most {MaxSeconds}",
             { WarmUpSeconds: not (>= 0 and <= MaxSeconds) } => $"--warm-up must be between 0 and {MaxSeconds}",

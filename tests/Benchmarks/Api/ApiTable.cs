@@ -22,6 +22,8 @@ internal sealed record CpuTimes(TimeSpan Server, TimeSpan Store, TimeSpan Client
 /// <summary>An API server on a store, and the results of all its rounds.</summary>
 internal sealed record ApiColumn(string Title, string Program, string Store)
 {
+    public bool IsTraced { get; init; }
+
     public List<ApiResult> Results { get; } = [];
 
     public List<ApiResult> Sorted(string name) => [.. Results.Where(r => r.Name == name).OrderBy(r => r.Value)];

@@ -28,6 +28,8 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
 
     private Process? _process;
 
+    public IReadOnlyList<string> MoreFlags { get; init; } = [];
+
     public double ResidentMegabytes
     {
         get
@@ -149,7 +151,7 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
             $"--tls-private-key-file={Write("server.key", key.ExportECPrivateKeyPem())}",
             $"--token-auth-file={Write("tokens.csv", $"{_token},admin,1,system:masters\n")}",
             $"--service-account-key-file={folder}/sa.pub", $"--service-account-signing-key-file={folder}/sa.key",
-            "--service-account-issuer=https://benchmark",
+            "--service-account-issuer=https://benchmark", .. MoreFlags,
         ];
 
         string Write(string name, string text)

@@ -45,11 +45,14 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         _urls.RemoveAt(0);
     }
 
+    private string[] MoreFlags { get; init; } = [];
+
     public int Members => _processes.Length;
 
-    public static async Task<BenchmarkCluster> StartAsync(string program, string folder, int firstPort, int members = 3)
+    public static async Task<BenchmarkCluster> StartAsync(string program, string folder, int firstPort, int members = 3,
+        params string[] flags)
     {
-        var cluster = new BenchmarkCluster(program, folder, firstPort, members);
+        var cluster = new BenchmarkCluster(program, folder, firstPort, members) { MoreFlags = flags };
         try
         {
             for (var i = 0; i < members; i++) cluster.Start(i);
@@ -68,7 +71,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         var members = Enumerable.Range(0, Members)
             .Select(i => new StoreMember($"m{i}", Path.Combine(_folder, $"m{i}"), Url(i, peer: false), Url(i, peer: true)))
             .ToList();
-        var info = new ProcessStartInfo(_program, [.. members[member].Flags(StoreMember.InitialCluster(members)), Quota])
+        var info = new ProcessStartInfo(_program, [.. members[member].Flags(StoreMember.InitialCluster(members)), Quota, .. MoreFlags])
         {
             RedirectStandardError = true,
             RedirectStandardOutput = true,
