@@ -1,4 +1,3 @@
-using Microsoft.Playwright;
 using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
@@ -11,22 +10,8 @@ public sealed class ConsoleTests(LocalClusterFixture cluster)
     public async Task A_store_is_killed_and_started_by_clicking()
     {
         await cluster.ExampleAsync();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
-        {
-            ExecutablePath = "/usr/bin/chromium",
-            Args = ["--no-sandbox"],
-            Timeout = (float)Shell.Timeout.TotalMilliseconds,
-        });
-        var page = await browser.NewPageAsync();
-        page.SetDefaultTimeout((float)Shell.Timeout.TotalMilliseconds);
-        List<string> errors = [];
-        page.PageError += (_, error) => errors.Add(error);
-        page.Console += (_, message) =>
-        {
-            if (message.Type == "error") errors.Add(message.Text);
-        };
-        await page.GotoAsync((await cluster.MkAsync("console")).MustSucceed().Output.Trim());
+        await using var console = await ConsolePage.OpenAsync(cluster);
+        var page = console.Page;
         Assert.DoesNotContain("token", page.Url, StringComparison.Ordinal);
 
         await page.ClickAsync("#drills");
@@ -45,7 +30,7 @@ public sealed class ConsoleTests(LocalClusterFixture cluster)
         await page.WaitForSelectorAsync("#status[data-state=ok]");
         await page.WaitForSelectorAsync("[data-client=writes][data-state=ok]");
         await page.WaitForSelectorAsync("[data-service='default/web'][data-flows] [data-state=ok]");
-        Assert.Empty(errors);
+        Assert.Empty(console.Errors);
         await cluster.HealAsync();
     }
 }

@@ -55,6 +55,7 @@ public sealed class KubeadmTests : IAsyncLifetime
         var address = (await RunAsync("kubectl get service web -o jsonpath='{.spec.clusterIPs[1]}'")).Output;
         foreach (var host in new[] { $"[{address}]", "[fd00:10:89::211]:30080", "10.89.0.211:30080" })
             await UntilAsync($"curl -s --noproxy '*' -m 5 'http://{host}/'", " from web-");
+        await UntilAsync($"{Mk} trace deployment/web --all", "into the kernel with nftables");
         await UntilAsync("kubectl exec deployment/web -- nslookup -type=aaaa web.default.svc.cluster.local", address);
     }
 

@@ -61,6 +61,7 @@ public sealed class StockMachineTests(PackageFixture packages) : IAsyncLifetime
         await UntilAsync("mk status", "leader");
         (await RunAsync("mk logs resolver && mk certs check-expiration")).MustSucceed().MustSay("127.0.0.53");
         await UntilAsync("sudo ls /var/lib/mk/backups", ".db.json");
+        (await RunAsync("mk trace deployment/mk-dns -n kube-system")).MustSucceed().MustSay("store-1: commit");
         (await RunAsync("mk __complete kill st")).MustSay("store-1");
         await UntilAsync("mk doctor", "✓ this machine can run the cluster");
         (await RunAsync("mk kill store-1")).MustFail().MustSay("sudo mk kill store-1");

@@ -37,7 +37,22 @@ internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluste
         {
             // It goes on when the page is closed: half a command would be worse.
             using var limit = new CancellationTokenSource(Timeout);
-            return await RunAsync(command, arguments, limit.Token);
+            return await RunAsync(command, arguments, MaxOutput, limit.Token);
+        }
+        finally
+        {
+            _seats.Release();
+        }
+    }
+
+    /// <summary>Runs <c>mk trace</c> for a pod. Each name follows a prefix, so it cannot become a flag.</summary>
+    public async Task<CommandResult> TraceAsync(string ns, string pod, bool showsAll, CancellationToken cancellationToken)
+    {
+        await _seats.WaitAsync(cancellationToken);
+        try
+        {
+            return await RunAsync("mk trace", ["trace", $"pod/{pod}", $"--namespace={ns}", $"--all={showsAll}", "--output=json"],
+                int.MaxValue, cancellationToken);
         }
         finally
         {
@@ -56,7 +71,8 @@ internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluste
         return !isKnown ? null : [request.Verb!, .. request.Names, .. request.From is null ? [] : new[] { "--from", request.From }];
     }
 
-    private async Task<CommandResult> RunAsync(string command, IReadOnlyList<string> arguments, CancellationToken cancellationToken)
+    private async Task<CommandResult> RunAsync(string command, IReadOnlyList<string> arguments, int maxOutput,
+        CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo(options.Mk, [.. arguments, $"--state={options.State}"])
         {
@@ -72,7 +88,7 @@ internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluste
                 var error = process.StandardError.ReadToEndAsync(cancellationToken);
                 await process.WaitForExitAsync(cancellationToken);
                 var text = (await output + await error).Trim();
-                return new CommandResult(command, process.ExitCode, text.Length > MaxOutput ? text[..MaxOutput] : text);
+                return new CommandResult(command, process.ExitCode, text.Length > maxOutput ? text[..maxOutput] : text);
             }
             finally
             {

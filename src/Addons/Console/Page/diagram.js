@@ -7,9 +7,11 @@ import { Machines } from './machines.js';
 import { Overview } from './overview.js';
 
 const MAX_PODS = 7;
+const MAX_PENDING = 3;
 
 export class Diagram {
-  constructor(root, select, show) {
+  constructor(root, select, show, openTrace) {
+    this.openTrace = openTrace;
     this.onSelect = select;
     this.boxes = new Map();
     const group = (kind, title, note) => {
@@ -121,13 +123,19 @@ export class Diagram {
     set(card, 'data-ready', state);
     setText(card.parts.state, state);
     sync(card.parts.pods, pods, p => `${p.namespace}/${p.name}`,
-      () => h('li', {}, h('i', { class: 'dot' }), h('span'), h('small')), (item, pod) => this.updatePod(item, pod, trafficOf(pod)));
+      pod => h('li', {}, h('i', { class: 'dot' }), this.createPod(pod), h('small')), (item, pod) => this.updatePod(item, pod, trafficOf(pod)));
     setText(card.parts.more, podCount > pods.length ? `and ${plural(podCount - pods.length, 'more pod')}` : podCount ? '' : 'no pods');
   }
 
   showPending(note, objects) {
-    const waiting = podsOf(objects, '').length;
-    setText(note, waiting ? `${plural(waiting, 'pod')} not scheduled yet` : '');
+    const waiting = podsOf(objects, '');
+    if (!note.firstChild) note.append(h('span'), h('span'));
+    setText(note.firstChild, waiting.length ? `${plural(waiting.length, 'pod')} not scheduled yet` : '');
+    sync(note.lastChild, waiting.slice(0, MAX_PENDING), p => `${p.namespace}/${p.name}`, pod => this.createPod(pod));
+  }
+
+  createPod(pod) {
+    return h('button', { type: 'button', class: 'pod', 'data-pod': `${pod.namespace}/${pod.name}`, onclick: () => this.openTrace(pod) }, pod.name);
   }
 
   createNode(name) {
@@ -139,11 +147,10 @@ export class Diagram {
   }
 
   updatePod(item, pod, traffic) {
-    const [, name, note] = item.children;
-    setText(name, pod.name);
+    const note = item.lastChild;
     setText(note, pod.state !== 'Running' ? pod.state : !pod.ready ? 'not ready' : traffic >= 0.05 ? `${rate(traffic)}/s` : '');
     set(item, 'data-system', pod.namespace === 'kube-system');
-    set(item, 'title', `${pod.namespace}/${pod.name}: ${pod.state}${pod.restarts ? `, restarted ${plural(pod.restarts, 'time')}` : ''}`);
+    set(item, 'title', `${pod.namespace}/${pod.name}: ${pod.state}${pod.restarts ? `, restarted ${plural(pod.restarts, 'time')}` : ''}. Click for its trace.`);
     set(item, 'data-state', pod.ready || pod.state === 'Succeeded' ? 'ok' : /Running|Pending|Creating|Terminating/.test(pod.state) ? 'warning' : 'down');
   }
 }

@@ -7,6 +7,7 @@ import { Details } from './details.js';
 import { Status } from './status.js';
 import { Timeline } from './timeline.js';
 import { Tour } from './tour.js';
+import { Trace } from './trace.js';
 import { address, request } from './session.js';
 
 const MAX_SILENCE = 6000;
@@ -14,7 +15,8 @@ const MAX_SILENCE = 6000;
 const byId = id => document.getElementById(id);
 const history = new History();
 const status = new Status(byId('status'), run);
-const diagram = new Diagram(byId('diagram'), select, show);
+const diagram = new Diagram(byId('diagram'), select, show, openTrace);
+const trace = new Trace(byId('trace'), byId('diagram'));
 const details = new Details(byId('details'), history, run, () => select(null));
 const timeline = new Timeline(byId('timeline'), history, show);
 const tour = new Tour(byId('tour'), document.querySelector('dialog'));
@@ -26,7 +28,13 @@ async function run(verb, names, from = null) {
   return ok ? JSON.parse(text) : { exitCode: 1, output: text };
 }
 
+function openTrace(pod) {
+  if (selected) select(selected);
+  trace.open(pod);
+}
+
 function select(name) {
+  trace.close();
   const before = selected;
   selected = name === selected ? null : name;
   diagram.select(selected);
@@ -48,6 +56,8 @@ function show() {
   byId('drills').hidden = view.machines.length > 0 || isSimulated(view);
   status.show(view, history.isPast);
   diagram.show(view, objects, history);
+  trace.shell = view.shell;
+  if (trace.isOpen) trace.marker.draw();
   const process = selectedProcess();
   details.show(view, process);
   // The search has moved on from the selected node.
@@ -101,9 +111,11 @@ byId('theme').addEventListener('click', () => {
 if (localStorage.getItem('theme')) setTheme(localStorage.getItem('theme'));
 byId('drills').addEventListener('click', () => {
   if (selected) select(selected);
+  trace.close();
   tour.showList();
 });
 addEventListener('keydown', e => {
+  if (e.key === 'Escape' && !document.querySelector('dialog[open]')) trace.close();
   if (e.key === 'Escape' && selected && !tour.dialog.open) select(selected);
 });
 connect();

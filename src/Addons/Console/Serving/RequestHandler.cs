@@ -49,6 +49,7 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
     {
         ("GET", "/updates") => StreamAsync(http),
         ("GET", "/log") => LogAsync(http),
+        ("GET", "/trace") => TraceAsync(http),
         ("GET", "/nodes") => http.Response.WriteAsJsonAsync(objects.Inventory.Find(http.Request.Query["name"].ToString()),
             ConsoleJson.Default.NodeCards, cancellationToken: http.RequestAborted),
         ("POST", "/run") => RunAsync(http),
@@ -89,6 +90,13 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
             : null;
         if (part is null) await WriteAsync(http.Response, StatusCodes.Status404NotFound, "There is no such log");
         else await http.Response.WriteAsJsonAsync(part, ConsoleJson.Default.LogPart, cancellationToken: http.RequestAborted);
+    }
+
+    private async Task TraceAsync(HttpContext http)
+    {
+        var query = http.Request.Query;
+        var result = await commands.TraceAsync($"{query["namespace"]}", $"{query["pod"]}", query["all"] == "true", http.RequestAborted);
+        await http.Response.WriteAsJsonAsync(result, ConsoleJson.Default.CommandResult, cancellationToken: http.RequestAborted);
     }
 
     private async Task RunAsync(HttpContext http)

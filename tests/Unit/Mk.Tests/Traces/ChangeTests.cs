@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Traces;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Mk.Tests.Traces;
@@ -109,6 +110,20 @@ public sealed class ChangeTests
         Add("apiserver-2", null, "gap", StepKind.Gap, r => r);
 
         Assert.Equal(["apiserver-2"], View(PodA).Incomplete);
+    }
+
+    [Fact]
+    public async Task A_change_is_exported_as_one_trace_with_a_service_for_each_process()
+    {
+        Act(See(Write(null, "create", PodA)), "start");
+        await using var collector = await OtlpCollector.StartAsync();
+
+        var id = TraceUpload.Send(new Change(new StepGraph(_steps).Steps[0]), new Uri($"http://{collector.Endpoint}"), TimeProvider.System);
+
+        CollectedSpan[] spans = [.. collector.Spans];
+        Assert.Equal([("create", id), ("storage", id), ("watch", id), ("start", id)], spans.Select(span => (span.Name, span.Trace)));
+        Assert.Equal(["", .. spans[..^1].Select(span => span.Id)], spans.Select(span => span.Parent));
+        Assert.Contains("kubelet-node-1", spans[^1].Text, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Names(TraceView view) => view.Steps.Select(step => step.Name);

@@ -1,0 +1,46 @@
+using System.Collections.Concurrent;
+using Microsoft.Playwright;
+
+namespace MiniKube.EndToEnd.Tests.Machine;
+
+/// <summary>The console of the shared cluster in Debian's chromium.</summary>
+public sealed class ConsolePage(IPlaywright playwright, IBrowser browser, IPage page) : IAsyncDisposable
+{
+    public IPage Page => page;
+
+    /// <summary>The exceptions of the page, and the errors that the browser has logged.</summary>
+    public ConcurrentQueue<string> Errors { get; } = new();
+
+    public static async Task<ConsolePage> OpenAsync(LocalClusterFixture cluster)
+    {
+        var (address, timeout) = ((await cluster.MkAsync("console")).MustSucceed().Output.Trim(), (float)Shell.Timeout.TotalMilliseconds);
+        var playwright = await Playwright.CreateAsync();
+        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = "/usr/bin/chromium", Timeout = timeout });
+        var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = 1440, Height = 810 } });
+        var console = new ConsolePage(playwright, browser, page);
+        page.SetDefaultTimeout(timeout);
+        page.PageError += (_, error) => console.Errors.Enqueue(error);
+        page.Console += (_, message) =>
+        {
+            if (message.Type == "error") console.Errors.Enqueue(message.Text);
+        };
+        await page.GotoAsync(address);
+        return console;
+    }
+
+    /// <summary>Leaves a light and a dark picture in <c>artifacts/test-results</c>.</summary>
+    public async Task TakePicturesAsync(string name)
+    {
+        foreach (var (scheme, suffix) in new[] { (ColorScheme.Dark, "dark"), (ColorScheme.Light, "light") })
+        {
+            await page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            await page.ScreenshotAsync(new() { Path = $"{LocalClusterFixture.Root}/artifacts/test-results/{name}-{suffix}.png" });
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await browser.DisposeAsync();
+        playwright.Dispose();
+    }
+}
