@@ -23,7 +23,8 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         await AnswersAsync();
         (await compose.ShellAsync($"curl -s -m 60 http://127.0.0.1:{ComposeFixture.WebPort}/")).MustSay("Hello");
         await LoadedImageRunsAndResolvesNamesAsync();
-        (await compose.ExecAsync("console", "mk trace deployment/web --all")).MustSay(": commit").MustSay(": sandbox").MustSay(": kernel rules");
+        (await compose.ExecAsync("console", "mk trace deployment/web --all"))
+            .MustSay(": commit").MustSay(": sandbox").MustSay(": kernel rules");
 
         await NodesAreKeptOutAsync();
         await ConsoleBreaksAndRepairsAsync(token);

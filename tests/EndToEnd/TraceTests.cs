@@ -6,7 +6,7 @@ namespace MiniKube.EndToEnd.Tests;
 
 /// <summary>Traces in a real browser. Their pictures are left in <c>artifacts/test-results</c>.</summary>
 [Collection(ClusterCollection.Name)]
-public sealed class TraceTests(LocalClusterFixture cluster)
+public sealed class TraceTests(LocalClusterFixture cluster) : IAsyncLifetime
 {
     private const string ReadSteps = """
         items => JSON.stringify(items.map(li => ({ ...li.dataset, text: li.textContent,
@@ -38,13 +38,29 @@ public sealed class TraceTests(LocalClusterFixture cluster)
         ("kernel rules", "proxy", @"a-trace/web:http.*DNAT to 10\.244\."),
     ];
 
+    /// <summary>A node that another test has killed keeps its taint for a while.</summary>
+    public async Task InitializeAsync()
+    {
+        await cluster.EnsureHealthyAsync();
+        await Shell.UntilAsync("nodes without taints", async () =>
+        {
+            var taints = await cluster.KubectlAsync("get nodes -o jsonpath='{.items[*].spec.taints}'");
+            return (taints is { ExitCode: 0, Output: "" }, taints.Output);
+        });
+    }
+
+    public async Task DisposeAsync() => (await cluster.ShellAsync("""
+        kubectl delete service web -n a-trace --ignore-not-found &&
+        kubectl delete namespace/a-trace pod/a-large-pod pod/careless secret/careless --ignore-not-found --wait=false
+        """)).MustSucceed();
+
     [Fact]
     public async Task The_example_is_followed_from_its_request_to_the_rule_in_the_kernel()
     {
-        await AllNodesTakePodsAsync();
         (await cluster.ShellAsync($"""
             kubectl create namespace a-trace && until kubectl get serviceaccount default -n a-trace; do sleep 0.2; done &&
-            grep -v nodePort {LocalClusterFixture.Root}/deploy/examples/web.yaml | {LocalClusterFixture.Root}/mk apply --trace -n a-trace -f -
+            grep -v nodePort {LocalClusterFixture.Root}/deploy/examples/web.yaml |
+              {LocalClusterFixture.Root}/mk apply --trace -n a-trace -f -
             """)).MustSucceed().MustSay("ConfigMap a-trace/web: Done after").MustSay(": deployment-controller");
         var pod = await FollowedPodAsync();
         await using var console = await ConsolePage.OpenAsync(cluster);
@@ -61,13 +77,11 @@ public sealed class TraceTests(LocalClusterFixture cluster)
         await console.Page.WaitForSelectorAsync("[data-process^=scheduler][data-trace=current]");
         await console.TakePicturesAsync("trace");
         Assert.Empty(console.Errors);
-        (await cluster.KubectlAsync("delete deployment,service web -n a-trace && kubectl delete namespace a-trace --wait=false")).MustSucceed();
     }
 
     [Fact]
     public async Task A_pod_that_cannot_be_scheduled_shows_why_each_node_was_refused()
     {
-        await AllNodesTakePodsAsync();
         (await cluster.KubectlAsync("create -f - --as '<img src=x>' --as-group system:masters", """
             apiVersion: v1
             kind: Pod
@@ -88,7 +102,39 @@ public sealed class TraceTests(LocalClusterFixture cluster)
         Assert.Matches("<img src=x>", await console.Page.TextContentAsync("#trace [data-step=authentication]"));
         await console.TakePicturesAsync("trace-stuck");
         Assert.Empty(console.Errors);
-        (await cluster.KubectlAsync("delete pod a-large-pod")).MustSucceed();
+    }
+
+    [Fact]
+    public async Task A_Secret_that_a_command_or_a_probe_reveals_in_Events_is_not_recorded()
+    {
+        (await cluster.KubectlAsync("create -f -", """
+            apiVersion: v1
+            kind: Secret
+            metadata: {name: careless}
+            stringData: {WORD: hunter2}
+            ---
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: careless}
+            spec:
+              terminationGracePeriodSeconds: 1
+              containers:
+              - {name: a, image: "mk-web:1", envFrom: [secretRef: {name: careless}], command: ["login -p$(WORD)"]}
+              - name: b
+                image: mk-web:1
+                envFrom: [secretRef: {name: careless}]
+                readinessProbe: {exec: {command: [sh, -c, "echo $WORD; exit 1"]}, timeoutSeconds: 60}
+            """)).MustSucceed();
+
+        await Shell.UntilAsync("both problems in Events and in the trace", async () =>
+        {
+            var text = (await cluster.ShellAsync($"kubectl describe pod careless; {LocalClusterFixture.Root}/mk trace pod/careless"))
+                .Output;
+            string[] wanted = ["login -phunter2", "failed: hunter2", "could quote a Secret", "see the Events for its output"];
+            return (wanted.All(part => text.Contains(part, StringComparison.Ordinal)), text);
+        });
+
+        Assert.All(Directory.GetFiles(LocalClusterFixture.Paths.Traces), file => Assert.DoesNotMatch("hunter2", File.ReadAllText(file)));
     }
 
     private static void CheckWay(Shown[] steps)
@@ -106,17 +152,6 @@ public sealed class TraceTests(LocalClusterFixture cluster)
         Assert.Matches(@"^[\d.]+ m?s$", steps.First(step => step.Step == "start").Took);
     }
 
-    /// <summary>A node that another test has killed keeps its taint for a while.</summary>
-    private async Task AllNodesTakePodsAsync()
-    {
-        await cluster.EnsureHealthyAsync();
-        await Shell.UntilAsync("nodes without taints", async () =>
-        {
-            var taints = await cluster.KubectlAsync("get nodes -o jsonpath='{.items[*].spec.taints}'");
-            return (taints is { ExitCode: 0, Output: "" }, taints.Output);
-        });
-    }
-
     /// <summary>The pod that <c>mk trace</c> follows for the Deployment, once it gets traffic.</summary>
     private async Task<string> FollowedPodAsync()
     {
@@ -124,7 +159,8 @@ public sealed class TraceTests(LocalClusterFixture cluster)
         await Shell.UntilAsync("the end of the trace", async () =>
         {
             json = (await cluster.MkAsync("trace deployment/web -n a-trace -o json")).MustSucceed().Output;
-            return (json.Contains("\"state\": \"done\"", StringComparison.Ordinal) && json.Contains("DNAT", StringComparison.Ordinal), json);
+            return (json.Contains("\"state\": \"done\"", StringComparison.Ordinal)
+                && json.Contains("DNAT", StringComparison.Ordinal), json);
         });
         return JsonElement.Parse(json).GetProperty("steps").EnumerateArray().First(step => step.GetProperty("name").ValueEquals("sandbox"))
             .GetProperty("subject").GetString()!["Pod ".Length..];

@@ -22,7 +22,7 @@ public enum StepKind
     /// <summary>A relay that only holds other steps together, and tells nothing itself.</summary>
     Frame,
 
-    /// <summary>Stands for steps that were not recorded, because there were too many.</summary>
+    /// <summary>Stands for steps that were not recorded, because there was no room for them.</summary>
     Gap,
 }
 
@@ -49,6 +49,9 @@ public sealed record StepRecord(string Name, StepKind Kind, string Text, string 
     /// <summary>The object that it is about; see <see cref="SubjectOf"/>.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>For a step about one container of a pod: its name.</summary>
+    public string? Container { get; init; }
+
     /// <summary>The resourceVersion that this step gave its subject.</summary>
     public string? Wrote { get; init; }
 
@@ -61,6 +64,9 @@ public sealed record StepRecord(string Name, StepKind Kind, string Text, string 
     public string? Problem { get; init; }
 
     public IReadOnlyList<string> Details { get => field ?? []; init; }
+
+    public static StepRecord Gap(DateTimeOffset start, DateTimeOffset end) =>
+        new("gap", StepKind.Gap, "Skips steps.", "", start) { Duration = end - start };
 
     /// <summary>Such as <c>Pod default/web</c> or <c>Node node-1</c>.</summary>
     public static string SubjectOf(string? kind, string? ns, string? name) =>
@@ -76,7 +82,7 @@ public sealed record StepRecord(string Name, StepKind Kind, string Text, string 
         var source = Source.Split(':');
         span.DisplayName = Name;
         span.SetTag("mk.text", Text).SetTag("mk.object", Subject).SetTag("code.file.path", source[0])
-            .SetTag("mk.resource_version", Wrote ?? Saw).SetTag("mk.waits_for", Pending?.What);
+            .SetTag("mk.resource_version", Wrote ?? Saw).SetTag("mk.waits_for", Pending?.What).SetTag("k8s.container.name", Container);
         if (int.TryParse(source[^1], CultureInfo.InvariantCulture, out var line)) span.SetTag("code.line.number", line);
         if (Details.Count > 0) span.SetTag("mk.details", Details.ToArray());
         if (Problem is not null) span.SetStatus(ActivityStatusCode.Error, Problem);

@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 namespace MiniKube.Machinery.Tracing;
 
 /// <summary>One step of a change on its way through the cluster. It is the current step from its beginning until it is disposed, and can
-/// cause further steps after that. Without tracing there are no steps, so <c>TraceStep.Current?.Begin(…)</c> does not even build its text.
+/// cause further steps after that. Without tracing there are no steps, so <c>TraceStep.Current?.Begin(…)</c> does not build its text.
 /// Thread-safe.</summary>
 [SuppressMessage("Usage", "CA2213", Justification = "The outer step has its own owner, and the tracer stops the span.")]
 public sealed class TraceStep : IDisposable
@@ -62,6 +62,8 @@ public sealed class TraceStep : IDisposable
 
     public TraceStep About(string? kind, string? ns, string? name) =>
         With(r => r with { Subject = Shorten(StepRecord.SubjectOf(kind, ns, name)) });
+
+    public TraceStep OfContainer(string name) => With(r => r with { Container = name });
 
     /// <summary>Replaces the sentence, once more is known. The caller becomes the source.</summary>
     public TraceStep Say(string text, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>

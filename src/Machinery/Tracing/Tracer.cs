@@ -79,7 +79,7 @@ public sealed class Tracer : IDisposable
     public void Skip() => Interlocked.Increment(ref _skipped);
 
     /// <summary>Keeps a gap if work was skipped, and each step that has been running for a while, once. A change that hangs in a step
-    /// then shows it. Call this periodically.</summary>
+    /// then shows it. Call this at intervals of <paramref name="olderThan"/>.</summary>
     public void ReportUnfinished(TimeSpan olderThan)
     {
         foreach (var (step, _) in _running)
@@ -87,7 +87,7 @@ public sealed class Tracer : IDisposable
             if (Now - step.Record.Start >= olderThan && _running.TryRemove(step, out _)) Offer(step.Record);
         }
 
-        if (Interlocked.Exchange(ref _skipped, 0) > 0) Offer(new StepRecord("gap", StepKind.Gap, "Skips steps.", "", Now));
+        if (Interlocked.Exchange(ref _skipped, 0) > 0) Offer(StepRecord.Gap(Now - olderThan, Now));
     }
 
     public void Dispose()

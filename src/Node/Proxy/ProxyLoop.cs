@@ -135,8 +135,8 @@ public sealed class ProxyLoop : IDisposable
         _lastRules = _time.GetSteadyNow();
         var started = _time.GetTimestamp();
         // The write also covers the changes that arrived during the wait.
-        using var step = TraceStep.Current?.Begin("kernel rules", $"Writes the rules of Services into the kernel with {_options.ProxyMode}.",
-            StepKind.Relay, _queue.TakeCauses(Rules));
+        using var step = TraceStep.Current?.Begin("kernel rules",
+            $"Writes the rules of Services into the kernel with {_options.ProxyMode}.", StepKind.Relay, _queue.TakeCauses(Rules));
         _healthChecks.SyncStarted();
         var writing = Task.WhenAll(_families.Select(rules => WriteAsync(rules, cancellationToken)));
         await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a family that fails must not hold up the rest

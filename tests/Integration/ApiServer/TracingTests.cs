@@ -35,7 +35,8 @@ public sealed class TracingTests
         Assert.Equal(["create", "create", "list"], requests.Select(span => span.Name).Order());
         Assert.All(collector.Spans, span => Assert.Equal(TraceId, span.Trace));
         Assert.Equal(
-            ["authentication", "authorization", "priority and fairness", "mutating admission", "validation", "validating admission", "storage"],
+            ["authentication", "authorization", "priority and fairness", "mutating admission", "validation",
+                "validating admission", "storage"],
             collector.Spans.Where(span => span.Parent == requests.Single(r => r.Text.Contains("default/good", StringComparison.Ordinal)).Id)
                 .Select(span => span.Name));
         Assert.Matches("(?s)service.name.{1,16}apiserver", exported);
@@ -65,8 +66,10 @@ public sealed class TracingTests
         const string Secrets = "/api/v1/namespaces/default/secrets";
         await server.CreateConfigMapAsync("not-sampled");
         server.Http.DefaultRequestHeaders.Add("traceparent", $"00-{TraceId}-{CallerId}-01");
-        var good = await server.SendAsync(HttpMethod.Post, Secrets, JsonNode.Parse("""{"metadata":{"name":"good"},"stringData":{"a":"hunter2"}}"""));
-        var bad = await server.SendAsync(HttpMethod.Post, Secrets, JsonNode.Parse("""{"metadata":{"name":"bad"},"stringData":{"hunter2!":"a"}}"""));
+        var good = await server.SendAsync(HttpMethod.Post, Secrets,
+            JsonNode.Parse("""{"metadata":{"name":"good"},"stringData":{"a":"hunter2"}}"""));
+        var bad = await server.SendAsync(HttpMethod.Post, Secrets,
+            JsonNode.Parse("""{"metadata":{"name":"bad"},"stringData":{"hunter2!":"a"}}"""));
         Assert.Equal(201, good.Code);
         Assert.Null(good.Body["metadata"]!["annotations"]);
         Assert.Contains("hunter2", bad.Body.ToJsonString(), StringComparison.Ordinal);

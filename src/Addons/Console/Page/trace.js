@@ -6,7 +6,8 @@ import { TraceMarker } from './trace-marker.js';
 
 const MAX_STEPS = 1000;
 const STEP_INTERVAL = 1400;
-const REFRESH_INTERVAL = 3000;
+const PAUSE = 2000;
+const MAX_PAUSE = 15000;
 
 export class Trace {
   constructor(root, diagram) {
@@ -53,22 +54,31 @@ export class Trace {
 
   /** Reads the trace again until it is done and has stopped growing. The answer to an earlier visit is dropped. */
   async load(visit) {
+    if (document.hidden) return this.loadLater(visit);
     const { ok, text } = await request('GET', '/trace', { namespace: this.pod.namespace, pod: this.pod.name, all: this.showsAll });
     if (visit !== this.visit) return;
     const result = ok ? JSON.parse(text) : { exitCode: 1, output: text };
+    if (result.exitCode !== 0 && visit.steps) return this.loadLater(visit);
     if (result.exitCode !== 0) return this.show({ summary: 'There is no trace.', reason: result.output.replace(/^error: /, '') });
     const trace = JSON.parse(result.output);
     this.show(trace);
-    const isFinal = ['done', 'refused'].includes(trace.state) && trace.allSteps === visit.steps && trace.steps.every(step => step.took !== null);
+    const isFinal = ['done', 'failed', 'refused'].includes(trace.state) && trace.allSteps === visit.steps && trace.steps.every(step => step.took !== null);
+    if (trace.allSteps !== visit.steps) visit.pause = 0;
     visit.steps = trace.allSteps;
-    if (!isFinal) this.timer = setTimeout(() => this.load(visit), REFRESH_INTERVAL);
+    if (!isFinal) this.loadLater(visit);
+  }
+
+  /** Each reading starts a process, so the pauses grow while nothing happens. */
+  loadLater(visit) {
+    visit.pause = Math.min((visit.pause ?? 0) + PAUSE, MAX_PAUSE);
+    this.timer = setTimeout(() => this.load(visit), visit.pause);
   }
 
   show({ state = null, summary, reason, steps = [], incomplete = [] }) {
     this.steps = steps.slice(0, MAX_STEPS);
     set(this.root, 'data-outcome', state);
     setText(this.summary, summary);
-    setText(this.reason, [reason, incomplete.length > 0 && `Steps may be missing: there were too many to record in ${incomplete.join(', ')}.`,
+    setText(this.reason, [reason, incomplete.length > 0 && `Steps may be missing: there was no room for all in ${incomplete.join(', ')}.`,
       steps.length > MAX_STEPS && `Only the first ${plural(MAX_STEPS, 'step')} are listed.`].filter(Boolean).join(' '));
     this.controls.hidden = steps.length === 0;
     sync(this.list, this.steps, step => `${step.id} ${step.took} ${step.times} ${step.cause}`, step => this.createStep(step));

@@ -52,7 +52,7 @@ internal sealed class AppliedTraces
             var changes = _subjects.Distinct().SelectMany(subject => graph.ChangesOf(subject).Take(1))
                 .Where(request => request.Record.Start >= _began).Select(request => new Change(request))
                 .Select(change => (Change: change, Outcome: _traces.OutcomeOf(change, graph))).ToList();
-            var isSettled = now - applied >= Quiet && changes.All(c => c.Outcome.State is ChangeState.Stuck or ChangeState.Refused
+            var isSettled = now - applied >= Quiet && changes.All(c => c.Outcome.State is not (ChangeState.Running or ChangeState.Done)
                 || (c.Outcome.State == ChangeState.Done && c.Change.After.All(s => s.Record.Duration is not null && now - s.End >= Quiet)));
             if (isSettled || now - applied >= MaxWait)
                 return [.. changes.Select(c => TraceView.Of(c.Change, c.Outcome, graph, showsAll: false))];

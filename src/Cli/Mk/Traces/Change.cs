@@ -8,6 +8,8 @@ internal sealed class Change
     /// <summary>How many pods of one batch are compared to choose the one that is followed.</summary>
     private const int MaxCandidates = 5;
 
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(5);
+
     private readonly HashSet<LinkedStep> _before;
     private readonly HashSet<string?> _owners;
 
@@ -27,6 +29,22 @@ internal sealed class Change
     public IReadOnlyList<LinkedStep> After { get; }
 
     public IReadOnlyList<LinkedStep> All { get; }
+
+    /// <summary>When the change first came to rest with nothing pending. A restart of its pod, hours later, still follows from it.
+    /// </summary>
+    public DateTimeOffset FirstRest()
+    {
+        HashSet<string?> pending = [];
+        var end = Request.End;
+        foreach (var step in After.TakeWhile(next => pending.Count > 0 || next.Record.Start - end < Rest))
+        {
+            if (step.End > end) end = step.End;
+            if (step.Record.Pending is not null) pending.Add(step.Record.Subject);
+            else if (step.Record.Wrote is not null) pending.Remove(step.Record.Subject);
+        }
+
+        return end;
+    }
 
     /// <summary>The steps that tell the story: the first request with its parts, one pod of each batch, and nothing that had no effect.
     /// </summary>

@@ -5,13 +5,14 @@ namespace MiniKube.Cli.Mk.Traces;
 internal enum ChangeState
 {
     Done,
+    Failed,
     Running,
     Stuck,
     Refused,
 }
 
 /// <summary>How far a change has come. Pure.</summary>
-/// <param name="Stop">The step that fails or hangs, or else the write that nobody has acted on. Null if the change is done.</param>
+/// <param name="Stop">The step that fails or hangs, or else the write that nobody has acted on. Null if nothing was left.</param>
 /// <param name="Waiting">What waits for what.</param>
 internal sealed record ChangeOutcome(ChangeState State, LinkedStep? Stop = null, string? Waiting = null, string? Reason = null)
 {
@@ -30,9 +31,15 @@ internal sealed record ChangeOutcome(ChangeState State, LinkedStep? Stop = null,
 
         var bySubject = change.After.ToLookup(step => step.Record.Subject);
         return change.After.Where(step => step.Record is { Wrote: not null, Subject: not null }).GroupBy(write => write.Record.Subject!)
-            .Where(writes => writes.Last().Record.Pending is not null && graph.LastWriteOf(writes.Key).Record.Pending is not null)
-            .Select(writes => OfObject([.. writes], [.. bySubject[writes.Key]], whyDown, now))
-            .MaxBy(outcome => (outcome.State, outcome.Reason is not null, outcome.Stop!.IsAboutPod)) ?? new(ChangeState.Done);
+            .Select(writes => writes.Last().Record switch
+            {
+                { Problem: { } problem } => new(ChangeState.Failed, writes.Last(), $"{writes.Key} has ended.", problem),
+                { Pending: null } => new(ChangeState.Done),
+                { Pending.What: var what } when graph.LastWriteOf(writes.Key).Record.Pending is null =>
+                    new(ChangeState.Done, writes.Last(), $"Until then, {writes.Key} waited for {what}."),
+                _ => OfObject([.. writes], [.. bySubject[writes.Key]], whyDown, now),
+            })
+            .MaxBy(outcome => (outcome.State, outcome.Reason is not null, outcome.Stop?.IsAboutPod)) ?? new(ChangeState.Done);
     }
 
     private static ChangeOutcome OfObject(LinkedStep[] writes, LinkedStep[] steps, Func<string, string?> whyDown, DateTimeOffset now)
@@ -47,7 +54,7 @@ internal sealed record ChangeOutcome(ChangeState State, LinkedStep? Stop = null,
         if (reactions.LastOrDefault(step => step.Record.Problem is not null && !IsOvercome(step, reactions)) is { } failed)
         {
             // A container in a crash loop is ready for a moment each time.
-            var first = steps.First(step => step == since || step.Record.Problem == failed.Record.Problem);
+            var first = steps.First(step => step.Record.Problem is not null && IsSameStep(step, failed));
             return waiting with { State = StateSince(first, now), Stop = failed, Reason = failed.Record.Problem };
         }
 
@@ -68,5 +75,8 @@ internal sealed record ChangeOutcome(ChangeState State, LinkedStep? Stop = null,
     /// <summary>Whether the same step has succeeded since. For a frame, any action shows that.</summary>
     private static bool IsOvercome(LinkedStep failed, LinkedStep[] steps) => steps.Any(later =>
         later.Record is { Problem: null, Duration: not null } && later.Record.Start >= failed.End
-        && (failed.Record.Kind == StepKind.Frame ? later.Record.Kind == StepKind.Action : later.Record.Name == failed.Record.Name));
+        && (failed.Record.Kind == StepKind.Frame ? later.Record.Kind == StepKind.Action : IsSameStep(later, failed)));
+
+    private static bool IsSameStep(LinkedStep a, LinkedStep b) =>
+        a.Record.Name == b.Record.Name && a.Record.Container == b.Record.Container;
 }

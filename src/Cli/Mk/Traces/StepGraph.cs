@@ -82,7 +82,8 @@ internal sealed class StepGraph
     {
         return [.. Steps.Where(IsChange).Select(request => request.Ancestry().Last(IsChange)).Distinct().OrderByDescending(s => s.Order)];
 
-        bool IsChange(LinkedStep step) => step.Record is { Kind: StepKind.Request, Name: not "status" } request && request.Subject == subject
+        bool IsChange(LinkedStep step) =>
+            step.Record is { Kind: StepKind.Request, Name: not "status" } request && request.Subject == subject
             && (request.Problem is not null || request.Duration is null || step.Write is not null);
     }
 

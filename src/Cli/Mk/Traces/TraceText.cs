@@ -50,6 +50,6 @@ internal static class TraceText
             yield return $"These are {trace.Steps.Count} of {trace.AllSteps} steps{pods}; `mk trace --all` shows all.";
         if (trace.Earlier > 0) yield return $"Earlier changes of this object: {trace.Earlier}; see `mk trace --back N`.";
         if (trace.Incomplete.Count > 0)
-            yield return $"Steps may be missing: there were too many to record in {string.Join(", ", trace.Incomplete)}.";
+            yield return $"Steps may be missing: there was no room for all in {string.Join(", ", trace.Incomplete)}.";
     }
 }

@@ -12,7 +12,7 @@ internal sealed record StepView(string Id, string? Cause, string Process, string
     double? Took, string Text, string Source, string? Problem, IReadOnlyList<string> Details, int Times);
 
 /// <summary>A change as <c>mk trace</c> prints it, and as the console draws it.</summary>
-/// <param name="State">done, running, stuck or refused.</param>
+/// <param name="State">done, failed, running, stuck or refused.</param>
 /// <param name="Summary">The state in words, with the place where the change has stopped.</param>
 /// <param name="OtherPods">The number of pods whose steps are left out.</param>
 /// <param name="Earlier">The number of earlier changes of the object that are still recorded.</param>
@@ -29,10 +29,11 @@ internal sealed record TraceView(string Subject, DateTimeOffset Start, string St
         var (shown, otherPods) = showsAll ? (change.All.ToDictionary(step => step, _ => 1), 0)
             : change.MainSteps(outcome.Stop?.Record.Subject);
         var causes = ShownCauses(change.All, shown.ContainsKey);
-        return new TraceView(subject, start, outcome.State.ToString().ToLowerInvariant(), Summarize(outcome, end - start), outcome.Reason,
-            [.. change.All.Where(shown.ContainsKey).Select(step => ViewOf(step, causes[step], start, shown[step]))],
+        return new TraceView(subject, start, outcome.State.ToString().ToLowerInvariant(), Summarize(outcome, change.FirstRest() - start),
+            outcome.Reason, [.. change.All.Where(shown.ContainsKey).Select(step => ViewOf(step, causes[step], start, shown[step]))],
             change.All.Count, otherPods, graph.ChangesOf(subject).Count(other => other.Order < change.Request.Order),
-            [.. graph.Gaps.Where(gap => gap.End >= start && gap.End <= end + GapDelay).Select(gap => gap.Process).Distinct()]);
+            [.. graph.Gaps.Where(gap => gap.End >= start && gap.Record.Start <= end + GapDelay)
+                .Select(gap => gap.Process).Distinct()]);
     }
 
     private static Dictionary<LinkedStep, LinkedStep?> ShownCauses(IReadOnlyList<LinkedStep> steps, Func<LinkedStep, bool> isShown)
@@ -54,6 +55,7 @@ internal sealed record TraceView(string Subject, DateTimeOffset Start, string St
     private static string Summarize(ChangeOutcome outcome, TimeSpan took)
     {
         if (outcome.Stop is not { } stop) return $"Done after {TraceText.Duration(took.TotalMilliseconds)}.";
+        if (outcome.State == ChangeState.Done) return $"Taken over by a later change. {outcome.Waiting}";
         var place = stop.Record.Wrote is null ? $" at \"{stop.Record.Name}\" in {stop.Process}" : "";
         return $"{(outcome.State == ChangeState.Running ? "Under way" : outcome.State)}{place}. {outcome.Waiting}".TrimEnd();
     }

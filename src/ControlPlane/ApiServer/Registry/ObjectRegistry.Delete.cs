@@ -78,7 +78,8 @@ public sealed partial class ObjectRegistry
             return true;
         ObjectMetadata metadata = obj.Metadata;
         WriteResult result;
-        using TraceStep? step = TraceStep.Current?.Begin("storage", $"Removes {c.Resource.Kind} {metadata.Name} from the store.", StepKind.Part)
+        using TraceStep? step = TraceStep.Current
+            ?.Begin("storage", $"Removes {c.Resource.Kind} {metadata.Name} from the store.", StepKind.Part)
             .About(c.Resource.Kind, metadata.Namespace, metadata.Name);
         try
         {

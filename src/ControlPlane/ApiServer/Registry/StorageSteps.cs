@@ -17,14 +17,19 @@ internal static class StorageSteps
     private const string Controllers = "controller-manager";
 
     /// <param name="obj">Null if it has been removed.</param>
-    public static void Stored(this TraceStep step, ResourceDescriptor resource, ApiObject? obj, long revision) => step.With(r => r with
+    public static void Stored(this TraceStep step, ResourceDescriptor resource, ApiObject? obj, long revision)
     {
-        Wrote = revision.ToString(CultureInfo.InvariantCulture),
-        Pending = obj is null ? null : PendingOf(resource.Group, resource.Kind, obj),
-        Details = obj is not null && resource is { Group: "", Kind: "Pod" } ? [StateOf(obj.As<Pod>())] : [],
-    });
+        PendingWork? pending = obj is null ? null : PendingOf(resource.Group, resource.Kind, obj);
+        step.With(r => r with { Wrote = revision.ToString(CultureInfo.InvariantCulture), Pending = pending });
+        if (resource is not { Group: "", Kind: "Pod" } || obj?.As<Pod>() is not { } pod)
+            return;
+        if (pod.Status?.Phase == "Failed" && !pod.IsBeingDeleted)
+            step.Fail($"{StateOf(pod)} {pod.Status.Message}".TrimEnd());
+        else
+            step.Note(StateOf(pod));
+    }
 
-    internal static PendingWork? PendingOf(string group, string kind, ApiObject obj) => (group, kind) switch
+    private static PendingWork? PendingOf(string group, string kind, ApiObject obj) => (group, kind) switch
     {
         ("", "Pod") when obj.Metadata.DeletionGracePeriodSeconds > 0 => OnNode(obj.As<Pod>(), "to stop it"),
         _ when obj.Metadata.IsBeingDeleted => obj.Metadata.Finalizers is { Count: > 0 } finalizers
@@ -35,13 +40,14 @@ internal static class StorageSteps
         ("", "Service") when obj.As<Service>() is { Spec.Type: "LoadBalancer" } s && s.Status?.LoadBalancer?.Ingress is null or [] =>
             new("the address of its load balancer", "cloud-" + Controllers),
         ("apps", "Deployment") when obj.As<Deployment>() is var d =>
-            OfWorkload(d, d.Status?.ObservedGeneration, d.Spec?.Replicas, d.Status?.ReadyReplicas),
+            OfWorkload(d, d.Status?.ObservedGeneration, d.Spec?.Replicas, d.Status?.ReadyReplicas)
+            ?? Of(RolloutStatus.Of(d), d.Spec?.Paused == true ? "`kubectl rollout resume`" : null),
         ("apps", "ReplicaSet") when obj.As<ReplicaSet>() is var r =>
             OfWorkload(r, r.Status?.ObservedGeneration, r.Spec?.Replicas, r.Status?.ReadyReplicas),
         ("apps", "StatefulSet") when obj.As<StatefulSet>() is var s =>
-            OfWorkload(s, s.Status?.ObservedGeneration, s.Spec?.Replicas, s.Status?.ReadyReplicas),
+            OfWorkload(s, s.Status?.ObservedGeneration, s.Spec?.Replicas, s.Status?.ReadyReplicas) ?? Of(RolloutStatus.Of(s)),
         ("apps", "DaemonSet") when obj.As<DaemonSet>() is var d =>
-            OfWorkload(d, d.Status?.ObservedGeneration, d.Status?.DesiredNumberScheduled, d.Status?.NumberReady),
+            OfWorkload(d, d.Status?.ObservedGeneration, d.Status?.DesiredNumberScheduled, d.Status?.NumberReady) ?? Of(RolloutStatus.Of(d)),
         ("batch", "Job") when obj.As<Job>().Status is null or { StartTime: null, Conditions: null or [] } =>
             new("its controller", Controllers),
         _ => null,
@@ -51,6 +57,9 @@ internal static class StorageSteps
         (observed ?? 0) < workload.Metadata?.Generation ? new("its controller", Controllers)
         : (ready ?? 0) < wanted ? new($"its pods, of which {ready ?? 0} of {wanted} are ready")
         : null;
+
+    private static PendingWork? Of(RolloutStatus rollout, string? obstacle = null) =>
+        rollout.IsDone ? null : new(obstacle ?? "the end of its rollout");
 
     private static PendingWork? Of(Pod pod) => pod.IsTerminal || pod.IsReady ? null : pod.Spec switch
     {

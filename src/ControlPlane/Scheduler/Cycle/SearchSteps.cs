@@ -11,7 +11,8 @@ internal static class SearchSteps
     {
         var nodes = diagnosis.Snapshot.Nodes;
         step.With(r => r with { Text = $"Filters the nodes: {feasible.Count} of {nodes.Count} can run Pod {pod.Name}." });
-        step.Note(nodes.Except(feasible).Select(node => (node.Name, Status: diagnosis.For(node.Name))).Where(n => n.Status.Reasons.Count > 0)
+        step.Note(nodes.Except(feasible).Select(node => (node.Name, Status: diagnosis.For(node.Name)))
+            .Where(n => n.Status.Reasons.Count > 0)
             .Select(n => $"{n.Name}: {n.Status.Message}{(n.Status.Plugin.Length > 0 ? $" ({n.Status.Plugin})" : "")}"));
         if (feasible.Count == 0) step.Fail(diagnosis.Describe());
         if (feasible.Count == 1) step.Note($"{feasible[0].Name} is the only candidate, so it needs no score");

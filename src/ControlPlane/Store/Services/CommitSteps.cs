@@ -10,10 +10,11 @@ internal static class CommitSteps
     {
         var (leader, members) = (consensus.Leader, consensus.Members);
         var voters = members.Members.Count(member => !member.IsLearner);
+        var majority = $"{(voters / 2) + 1} of {voters}";
         var way = leader.IsLeader ? "as the leader" : $"through the leader {members.Find(leader.LeaderId)?.Name}";
         step.With(record => record with
         {
-            Text = $"Commits entry {entry.Index} of term {entry.Term} {way}, once a majority ({(voters / 2) + 1} of {voters}) has it on disk.",
+            Text = $"Commits entry {entry.Index} of term {entry.Term} {way}, once a majority ({majority}) has it on disk.",
         });
     }
 }

@@ -19,14 +19,16 @@ public sealed class TraceFile(string path, ILogger log)
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
 
     private readonly Channel<StepRecord> _waiting = Channel.CreateBounded<StepRecord>(MaxWaiting);
-    private bool _hasFailed;
+    private DateTimeOffset? _failingSince;
 
-    /// <summary>Returns the steps in the order in which they were written, without damaged lines. The file need not be trusted.</summary>
+    /// <summary>Returns the steps in the order in which they were written, without damaged lines. If older ones may have been replaced,
+    /// the first is a gap. The file need not be trusted.</summary>
     public static IReadOnlyList<StepRecord> Read(string path)
     {
         // If the file is replaced in between, this order reads it twice instead of missing it.
         var newer = ReadOne(path);
-        return [.. ReadOne(path + ".1"), .. newer];
+        var older = ReadOne(path + ".1");
+        return older.Count == 0 ? newer : [StepRecord.Gap(DateTimeOffset.UnixEpoch, older[0].Start), .. older, .. newer];
     }
 
     /// <summary>Returns false if too many steps are waiting.</summary>
@@ -46,6 +48,8 @@ public sealed class TraceFile(string path, ILogger log)
     /// </summary>
     public void Flush()
     {
+        if (!_waiting.Reader.TryPeek(out var first)) return;
+        if (_failingSince is { } since) TryAdd(StepRecord.Gap(since, first.Start));
         try
         {
             while (_waiting.Reader.Count > 0)
@@ -53,12 +57,12 @@ public sealed class TraceFile(string path, ILogger log)
                 if (Append() >= MaxBytes) File.Move(path, path + ".1", overwrite: true);
             }
 
-            _hasFailed = false;
+            _failingSince = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (!_hasFailed) HostingLog.TraceNotWritten(log, path, e.Message);
-            _hasFailed = true;
+            if (_failingSince is null) HostingLog.TraceNotWritten(log, path, e.Message);
+            _failingSince ??= first.Start;
             for (var left = _waiting.Reader.Count; left > 0; left--) _waiting.Reader.TryRead(out _);
         }
     }

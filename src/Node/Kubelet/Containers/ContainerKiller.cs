@@ -51,7 +51,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     private async Task KillAsync(Pod pod, Container? spec, string id, string message, long graceSeconds, Task others,
         CancellationToken cancellationToken)
     {
-        using var step = TraceStep.Current?.Begin("stop", $"Signals the container {spec?.Name}, and waits up to {graceSeconds}s for its end.")
+        using var step = TraceStep.Current
+            ?.Begin("stop", $"Signals the container {spec?.Name}, and waits up to {graceSeconds}s for its end.")
             .Note(message);
         events.Event(spec is null ? pod : pod.Part(spec.Name), "Normal", "Killing", message);
         var (started, grace) = (time.GetTimestamp(), TimeArithmetic.WaitOfSeconds(graceSeconds));

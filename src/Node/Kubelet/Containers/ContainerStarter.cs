@@ -38,7 +38,8 @@ public sealed class ContainerStarter(
         // Step 1: Pull the image.
         var image = await images.EnsureAsync(context.Pod, container, context.Sandbox, cancellationToken);
 
-        using var step = TraceStep.Current?.Begin("start", $"Has the runtime create and start the container {container.Name}.");
+        using var step = TraceStep.Current?.Begin("start", $"Has the runtime create and start the container {container.Name}.")
+            .OfContainer(container.Name);
         string id;
         using (var mounts = await subPaths.BeginAsync(context.Pod, container, cancellationToken))
         {
@@ -100,8 +101,20 @@ public sealed class ContainerStarter(
         }
     }
 
+    /// <summary>The runtime quotes the command, and the kubelet a sub-path or a line of an env file. Variables are expanded by then.
+    /// </summary>
+    private static bool MayQuoteSecret(Container container, string reason)
+    {
+        var hasSecrets = container.EnvFrom?.Any(from => from.SecretRef is not null) == true
+            || container.Env?.Any(v => v.ValueFrom?.SecretKeyRef is not null) == true;
+        var isExpanded = reason != "CreateContainerConfigError" || container.VolumeMounts?.Any(m => m.SubPathExpr is not null) == true;
+        return (hasSecrets && isExpanded) || container.Env?.Any(v => v.ValueFrom?.FileKeyRef is not null) == true;
+    }
+
     private StartException Failed(Pod pod, Container container, string reason, string problem)
     {
+        if (MayQuoteSecret(container, reason))
+            TraceStep.Current?.Fail($"{reason}; the message could quote a Secret, so it is only in the Events of the pod");
         events.Event(pod.Part(container.Name), "Warning", "Failed", $"Error: {problem}");
         return new StartException(reason, problem);
     }

@@ -35,7 +35,7 @@ public sealed class ImagePuller(
         CancellationToken cancellationToken)
     {
         var (text, subject) = (container.Image ?? "", pod.Part(container.Name));
-        using var step = TraceStep.Current?.Begin("pull", $"Pulls the image {text}.");
+        using var step = TraceStep.Current?.Begin("pull", $"Pulls the image {text}.").OfContainer(container.Name);
         var name = ImageName.Parse(text) ?? throw Invalid(subject, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
         var image = await FindAsync(subject, name, cancellationToken);
@@ -148,6 +148,8 @@ public sealed class ImagePuller(
 
     private async Task<IReadOnlyList<Secret>> SecretsAsync(Pod pod, CancellationToken cancellationToken)
     {
+        // A step of its own, because the pull can succeed despite its warnings.
+        using var step = TraceStep.Current?.Begin("pull secrets", "Reads the pull secrets of the pod.", StepKind.Frame);
         var secrets = new List<Secret>();
         var references = (pod.Spec?.ImagePullSecrets ?? []).DistinctBy(s => s.Name).ToList();
         if (references.Count > PullSecrets.MaxSecrets)

@@ -39,7 +39,7 @@ public sealed class ProbeLoop(
     private async Task<bool> ProbeOnceAsync(CancellationToken cancellationToken)
     {
         using var step = _cause?.Begin($"{kind.ToString().ToLowerInvariant()} probe", $"Probes the container {target.Container.Name}.",
-            StepKind.Relay);
+            StepKind.Relay).OfContainer(target.Container.Name);
         var began = time.GetTimestamp();
         var outcome = await AskAsync(cancellationToken);
         metrics.Record(target, kind, outcome.Verdict, time.GetElapsedTime(began));
@@ -47,6 +47,7 @@ public sealed class ProbeLoop(
         Tell(outcome);
         if (_counter.Add(outcome.Verdict) is not { } verdict) return true;
         using var decided = step?.Begin("verdict", "Tells the pod's worker the verdict of the probe.", StepKind.Frame);
+        if (kind == ProbeKind.Startup && verdict == ProbeVerdict.Failure) decided?.Fail("The startup probe has failed too often.");
         if (results.Set(target.ContainerId, kind, verdict)) changed();
         return kind switch
         {
@@ -77,7 +78,9 @@ public sealed class ProbeLoop(
         if (outcome.Verdict != _traced)
         {
             step.Keep();
-            if (!isSuccess) step.Fail($"{kind} probe failed: {(probe.Exec is null ? outcome.Output : "see the Events for its output")}");
+            var problem = $"{kind} probe failed: {(probe.Exec is null ? outcome.Output : "see the Events for its output")}";
+            if (!isSuccess && kind == ProbeKind.Startup) step.Note(problem); // expected, up to its threshold
+            else if (!isSuccess) step.Fail(problem);
         }
 
         _traced = outcome.Verdict;

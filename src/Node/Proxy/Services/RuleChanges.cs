@@ -12,7 +12,8 @@ internal static class RuleChanges
         foreach (var port in after.Where(now => !old[now.Name].Any(was => LooksSame(was, now))))
         {
             var targets = string.Join(", ", Ready(port));
-            var entrances = port.Entrances.Select(e => e.Address.Length == 0 ? $"node port {e.Port}" : IpFamily.WithPort(e.Address, e.Port));
+            var entrances = port.Entrances
+                .Select(e => e.Address.Length == 0 ? $"node port {e.Port}" : IpFamily.WithPort(e.Address, e.Port));
             yield return $"{port.Name} at {string.Join(", ", entrances)} " + (targets.Length == 0 ? "has no ready endpoints"
                 : $"→ {(nftables ? "" : port.Name.ClusterChain + " → ")}DNAT to {targets}");
         }

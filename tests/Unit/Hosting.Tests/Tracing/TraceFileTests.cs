@@ -27,7 +27,7 @@ public sealed class TraceFileTests : IDisposable
 
         var names = TraceFile.Read(FilePath).Select(step => step.Name).ToList();
         Assert.InRange(_folder.GetFiles().Sum(f => f.Length), TraceFile.MaxBytes, (2 * TraceFile.MaxBytes) + 2000);
-        Assert.Equal(Enumerable.Range(added - names.Count, names.Count).Select(n => $"{n}"), names);
+        Assert.Equal(["gap", .. Enumerable.Range(0, added).TakeLast(names.Count - 1).Select(n => $"{n}")], names);
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class TraceFileTests : IDisposable
         Directory.Delete(FilePath);
         Write(Step("kept"), file);
 
-        Assert.Equal("kept", Assert.Single(TraceFile.Read(FilePath)).Name);
+        Assert.Equal(["kept", "gap"], TraceFile.Read(FilePath).Select(step => step.Name));
     }
 
     [Fact]

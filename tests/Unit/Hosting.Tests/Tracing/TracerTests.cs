@@ -114,5 +114,6 @@ public sealed class TracerTests : IDisposable
     [InlineData("unix:///run/otel.sock", null)]
     [InlineData("localhost:99999", null)]
     [InlineData("", null)]
-    public void An_endpoint_is_a_host_and_a_port(string text, string? url) => Assert.Equal(url, TraceExport.ParseEndpoint(text)?.ToString());
+    public void An_endpoint_is_a_host_and_a_port(string text, string? url) =>
+        Assert.Equal(url, TraceExport.ParseEndpoint(text)?.ToString());
 }

@@ -10,8 +10,9 @@ public sealed class ChangeTests
     private static readonly PendingWork OnNode = new("the kubelet", "kubelet-node-1");
 
     private readonly List<(string Process, StepRecord Record)> _steps = [];
+    private TimeSpan _waited;
 
-    private DateTimeOffset Now => DateTimeOffset.UnixEpoch.AddMilliseconds(10 * _steps.Count);
+    private DateTimeOffset Now => DateTimeOffset.UnixEpoch.AddMilliseconds(10 * _steps.Count) + _waited;
 
     [Fact]
     public void A_watch_event_follows_from_the_write_of_its_version_and_from_no_other()
@@ -49,7 +50,8 @@ public sealed class ChangeTests
 
         var view = View(Set);
 
-        Assert.Equal(("Stuck at \"pull\" in kubelet-node-1. Pod default/b waits for the kubelet.", "not found"), (view.Summary, view.Reason));
+        Assert.Equal(("Stuck at \"pull\" in kubelet-node-1. Pod default/b waits for the kubelet.", "not found"),
+            (view.Summary, view.Reason));
         Assert.Equal((1, 3), (view.OtherPods, view.Steps[^1].Times));
         Assert.DoesNotContain(view.Steps, step => step.Subject == PodA);
         Assert.Equal("running", View(Set, seconds: 1).State);
@@ -67,6 +69,29 @@ public sealed class ChangeTests
         }
 
         Assert.Equal("stuck", View(PodA, seconds: 0).State);
+    }
+
+    [Fact]
+    public void A_failed_probe_counts_from_its_own_time_and_for_its_own_container()
+    {
+        var seen = See(Write(null, "create", PodA, OnNode));
+        _waited = TimeSpan.FromMinutes(1);
+        Add("kubelet-node-1", seen, "probe", StepKind.Action, r => r with { Container = "main", Problem = "refused" });
+        Add("kubelet-node-1", seen, "probe", StepKind.Action, r => r with { Container = "sidecar" });
+
+        Assert.Equal(("running", "stuck"), (View(PodA, seconds: 1).State, View(PodA).State));
+    }
+
+    [Fact]
+    public void A_later_restart_does_not_lengthen_a_change_but_a_failed_pod_fails_it()
+    {
+        var seen = See(Write(null, "create", PodA));
+        _waited = TimeSpan.FromHours(3);
+        Act(seen, "start");
+        Assert.Equal("Done after 21ms.", View(PodA).Summary);
+
+        Add("apiserver-1", seen, "storage", StepKind.Part, r => r with { Wrote = "9", Problem = "The pod is Failed." });
+        Assert.Equal("failed", View(PodA).State);
     }
 
     [Fact]
@@ -88,7 +113,7 @@ public sealed class ChangeTests
         Assert.Equal("frozen", View(PodA, down: "frozen").Reason);
 
         Write(null, "delete", PodA);
-        Assert.Equal("done", View(PodA, back: 1).State);
+        Assert.Equal("Taken over by a later change. Until then, Pod default/a waited for the kubelet.", View(PodA, back: 1).Summary);
     }
 
     [Fact]
