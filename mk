@@ -98,6 +98,7 @@ run_tool() { # project folder, program, arguments
 }
 
 case "${1:-} ${2:-}" in "drill run" | "certs renew" | "token create") require_root "$@" ;; esac
+case "${1:-} ${2:-}" in "mystery start" | "mystery hint" | "mystery check" | "mystery reveal" | "mystery end" | "mystery verify") require_root "$@" ;; esac
 case "${1:-}" in
   up | down | init | join | leave | upgrade | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
   test)

@@ -27,7 +27,7 @@ internal static class ConsoleProcess
         var drills = new DrillCommands(options, pages, TimeProvider.System, log);
         using var commands = new ProcessCommands(options, cluster, objects, log);
         var handler = new RequestHandler(new Access(token, options.Port), pages, commands, drills, objects,
-            new ProcessLogs(options.LogsDir, cluster), log);
+            new ProcessLogs(options.LogsDir, cluster), new MysteryCommands(options, drills, log, cancellationToken), log);
         var listener = new HealthServerOptions { Address = options.BindAddress, Port = options.Port, Tls = false };
         await using var server = await HealthServer.StartAsync(listener, handler.HandleAsync, logs, cancellationToken);
         // Not before the port is taken: `mk console` must not send the token to another server.

@@ -102,7 +102,7 @@ internal sealed partial class DrillCommands(ConsoleOptions options, OpenPages pa
 
     /// <param name="follow">Gets the process, and null before it is disposed.</param>
     /// <returns>What went wrong; empty if the exit code was 0.</returns>
-    private async Task<string> RunAsync(string[] arguments, Action<Process?> follow, Action<string> read, TimeSpan limit,
+    public async Task<string> RunAsync(string[] arguments, Action<Process?> follow, Action<string> read, TimeSpan limit,
         CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

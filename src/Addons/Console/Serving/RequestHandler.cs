@@ -10,7 +10,7 @@ namespace MiniKube.Addons.Console.Serving;
 
 /// <summary>Answers all requests: the files of the page, its stream of updates, logs, searches, commands and drills.</summary>
 internal sealed class RequestHandler(Access access, OpenPages pages, ProcessCommands commands, DrillCommands drills,
-    ObjectFeed objects, ProcessLogs processLogs, ILogger log)
+    ObjectFeed objects, ProcessLogs processLogs, MysteryCommands mysteries, ILogger log)
 {
     private const int MaxBody = 1024;
 
@@ -52,6 +52,7 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
         ("GET", "/nodes") => http.Response.WriteAsJsonAsync(objects.Inventory.Find(http.Request.Query["name"].ToString()),
             ConsoleJson.Default.NodeCards, cancellationToken: http.RequestAborted),
         ("POST", "/run") => RunAsync(http),
+        ("GET" or "POST", "/mystery") => mysteries.ServeAsync(http),
         ("GET", "/drills") => ListDrillsAsync(http),
         ("POST", "/drill") => StartDrillAsync(http),
         ("DELETE", "/drill") => AcceptAsync(http.Response, drills.Stop()),

@@ -27,6 +27,7 @@ public static class CommandTree
             DoctorCommand.Build(time),
             DrillCommand.Build(time),
             DrillCommand.Chaos(time),
+            MysteryCommand.Build(time),
             Faults.FaultCommand.Build(),
             CertsCommand.Build(time),
             WatchCommand.Build(time),

@@ -15,14 +15,17 @@ public static class DoctorCommand
             Description = "output format: prometheus, the number of findings of each check",
             HelpName = "FORMAT",
         }.AcceptOnlyFromAmong("prometheus");
+        var spoil = new Option<bool>("--spoil") { Description = "examine the cluster even if that gives a running mystery away" };
         var state = StateOption.Create();
         var command = new Command("doctor", "Find what is wrong or risky in the cluster or on this machine, and how to fix it")
         {
-            output, state,
+            output, spoil, state,
         };
         command.SetAction(async (result, cancellationToken) =>
         {
             var paths = ClusterPaths.From(result.GetValue(state));
+            if (!result.GetValue(spoil) && Mysteries.MysteryState.Find(paths) is { IsSolved: false, IsRevealed: false })
+                throw new CommandException("this could give the running mystery away; use `mk mystery hint`, or `mk doctor --spoil`");
             var hasCluster = File.Exists(paths.SpecFile);
             var findings = hasCluster
                 ? Examination.Of(await FactsReader.ReadAsync(LocalCluster.Open(paths, time), time, cancellationToken))

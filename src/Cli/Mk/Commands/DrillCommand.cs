@@ -98,6 +98,7 @@ public static class DrillCommand
         }
 
         var (text, json) = isJson ? (TextWriter.Null, Console.Out) : (Console.Out, TextWriter.Null);
+        Mysteries.MysteryRunner.RequireNone(cluster.Paths);
         using var alone = FileLock.TryTake(Path.Combine(cluster.Paths.Run, "drilling"))
             ?? throw new CommandException("another drill is running, in a terminal or in the console");
         await using var client = cluster.Connect();

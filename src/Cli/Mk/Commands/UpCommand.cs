@@ -78,6 +78,7 @@ public sealed class UpCommand
             saved is null ? _networks.Given(result) : null, cancellationToken);
         var user = await SudoUser.FindAsync(cancellationToken);
         var cluster = new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = user };
+        await Mysteries.MysteryRunner.PrepareUpAsync(paths, progress, time, cancellationToken);
         await cluster.StartAsync(progress, cancellationToken);
         await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);

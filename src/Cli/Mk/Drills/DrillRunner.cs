@@ -1,6 +1,5 @@
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Cli.Mk.Drills.Report;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 
@@ -9,13 +8,11 @@ namespace MiniKube.Cli.Mk.Drills;
 /// <summary>Runs a drill from a healthy cluster to a healthy cluster, under load, and judges it.</summary>
 public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWriter output, TimeProvider time) : IAsyncDisposable
 {
-    private static readonly TimeSpan RepairLimit = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
-
     /// <summary>How long the load runs before the first fault and after the last repair, for comparison.</summary>
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(3);
 
     private readonly DrillWorkload _workload = new(client, cluster.Spec.Network, time);
+    private readonly ClusterHealth _health = new(cluster, client, time);
     private bool _hasBegun;
 
     /// <summary>Gets each step at the time when it is printed.</summary>
@@ -25,7 +22,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     public async Task<DrillReport> RunAsync(Drill drill, CancellationToken cancellationToken)
     {
         await output.WriteLineAsync(DrillText.Introduction(drill));
-        await RequireHealthyAsync(cancellationToken);
+        await _health.RequireAsync("a drill", cancellationToken);
         _hasBegun = true;
         var service = await _workload.EnsureAsync(cancellationToken);
         var before = await PodAudit.ReadAsync(client, cancellationToken);
@@ -40,7 +37,8 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         var run = new DrillRun(cluster, client, load, timeline, time, cancellationToken);
         await run.StayAsync(Calm);
         await StepsAsync(drill, run, timeline);
-        await RecoveryAsync(timeline, cancellationToken);
+        await _health.WaitAsync(cancellationToken);
+        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Spec.NodeNumbers.Count} nodes");
         await run.StayAsync(Calm);
         var duration = timeline.Now;
         var result = await load.StopAsync(client, cancellationToken);
@@ -81,60 +79,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         {
             // Also after an interruption: a drill leaves nothing broken.
             if (run.CancellationToken.IsCancellationRequested) await output.WriteLineAsync("\nInterrupted. Repairing the cluster…");
-            await RepairAsync();
-        }
-    }
-
-    /// <summary>Health checks get time, because the machine may be busy. What a user has broken is reported at once.</summary>
-    private async Task RequireHealthyAsync(CancellationToken cancellationToken)
-    {
-        var isBroken = cluster.Faults.Read().Count > 0 || cluster.Processes.Any(p => p.Find() is not { IsPaused: false });
-        var problems = await LastingProblemsAsync(isBroken ? TimeSpan.Zero : RepairLimit, cancellationToken);
-        if (problems.Count > 0)
-            throw new CommandException(
-                $"a drill needs a healthy cluster; repair it with `mk up` first:\n  {string.Join("\n  ", problems)}");
-    }
-
-    /// <summary>Ends all faults, and starts what is not running.</summary>
-    private async Task RepairAsync()
-    {
-        foreach (var process in cluster.Processes) process.Resume();
-        // First, because a member of the store must not be started without its disk.
-        await cluster.Faults.HealAsync(null, CancellationToken.None);
-        foreach (var process in cluster.Processes) await process.StartAsync(CancellationToken.None);
-    }
-
-    /// <summary>Waits until every process and node is healthy.</summary>
-    private async Task RecoveryAsync(Timeline timeline, CancellationToken cancellationToken)
-    {
-        if (await LastingProblemsAsync(RepairLimit, cancellationToken) is { Count: > 0 } problems)
-            throw new CommandException($"the cluster does not recover:\n  {string.Join("\n  ", problems)}");
-        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Spec.NodeNumbers.Count} nodes");
-    }
-
-    private async Task<IReadOnlyList<string>> LastingProblemsAsync(TimeSpan limit, CancellationToken cancellationToken)
-    {
-        var begin = time.GetTimestamp();
-        while (true)
-        {
-            var problems = await ProblemsAsync(cancellationToken);
-            if (problems.Count == 0 || time.GetElapsedTime(begin) > limit) return problems;
-            await Task.Delay(PollInterval, time, cancellationToken);
-        }
-    }
-
-    private async Task<IReadOnlyList<string>> ProblemsAsync(CancellationToken cancellationToken)
-    {
-        var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
-        var problems = processes.Where(p => !p.IsHealthy).Select(p => $"{p.Process.Name}: {p.Reason}").ToList();
-        if (problems.Count > 0) return problems;
-        try
-        {
-            return [.. (await Nodes.NotReadyAsync(client, cancellationToken)).Select(n => $"{n} is not Ready")];
-        }
-        catch (Exception e) when (e is StatusException or HttpRequestException or IOException)
-        {
-            return [e.Message];
+            await _health.RepairAsync();
         }
     }
 }

@@ -52,6 +52,8 @@ internal static class SimulatedCommands
         ["slow-disk"] = $"its store has no disk of its own; {Faults}",
         ["drill"] = $"drills break separate processes, and measure real pods; {Faults}",
         ["chaos"] = $"drills break separate processes, and measure real pods; {Faults}",
+        ["mystery"] = $"mysteries break separate processes and real pods; use {Real}",
+        ["mystery list"] = null,
         ["init"] = OneMachine,
         ["join"] = OneMachine,
         ["leave"] = OneMachine,

@@ -1,0 +1,60 @@
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cli.Mk.Mysteries.Cases;
+
+/// <summary>The disk is a small file system in a file. A child process moves the data, so killing this one cannot interrupt that.</summary>
+internal sealed class FullStoreDisk() : Mystery("all-green", Grade.Hard, "Every release fails, and every dashboard is green")
+{
+    private const long MinFreeBytes = 16 << 20;
+
+    public override Story Tell(Cast cast) => new()
+    {
+        Report = $"""
+            Our release fails at `{cast.Kubectl($"set image deployment/{cast.App} web=mk-web:2")}`. All pods are ready, and we have spent
+            two hours in the application's logs without finding anything.
+            """,
+        Hints =
+        [
+            "Reads work and writes do not. Where does a write end up?",
+            $"Ask the store, as root: `{Etcdctl(cast)} alarm list`. Is its database really large? Its data is in `{cast.Root}/store-N`.",
+            $"The file `{Folder(cast)}/filler` has filled the disk of {cast.Stores[0]}. Delete only that file, and disarm the alarm.",
+        ],
+        Cause = $"""
+            {cast.Stores[0]} shared its disk with a file that grew until no space was left. The member raised the NOSPACE alarm, and the
+            whole store refused writes. Reads still worked, and showed the last healthy state. Give the store a disk of its own, and alert
+            at 70%. If the database itself has grown, also compact and defragment it.
+            """,
+        Investigation = [$"{Etcdctl(cast)} alarm list", $"df -h {cast.PathOf("store-")}?", $"du -sh {Folder(cast)}/*"],
+        Repair = [$"rm {Folder(cast)}/filler", $"{Etcdctl(cast)} alarm disarm"],
+    };
+
+    public override async Task BreakAsync(Scene scene)
+    {
+        await scene.ServeAsync(App(scene));
+        (await scene.MkAsync("fill-disk " + scene.Cast.Stores[0])).Require();
+        await scene.UntilAsync(async () => await scene.CheckWriteAsync() is not null
+            && (await scene.MkAsync("store alarms list")).Output.Contains("NOSPACE", StringComparison.Ordinal));
+    }
+
+    public override async Task<string?> CheckAsync(Scene scene) => await scene.CheckWriteAsync()
+        ?? await scene.CheckServiceAsync(App(scene))
+        ?? Reasons.Unless(scene.Processes(ProcessKind.Store).All(p => p.IsRunning)
+            && new DriveInfo(DataOf(scene)).AvailableFreeSpace > MinFreeBytes, Reasons.Cause);
+
+    /// <summary>Also removes the unfinished disk that remains if the child process was killed too.</summary>
+    public override async Task RestoreMachineAsync(Scene scene)
+    {
+        (await scene.MkAsync("heal " + scene.Cast.Stores[0])).Require();
+        await Tool.RunAsync("sh", ["-c", """umount "$0.copy"; rmdir "$0.copy"; rm -f "$0.new" """, DataOf(scene) + ".disk"],
+            cancellationToken: scene.CancellationToken);
+    }
+
+    private static string DataOf(Scene scene) => Path.Combine(scene.Cluster.Paths.Root, scene.Cast.Stores[0]);
+
+    private static string Folder(Cast cast) => cast.PathOf(cast.Stores[0]);
+
+    private static string Etcdctl(Cast cast) => $". {cast.PathOf("conf/etcdctl.env")}; etcdctl";
+
+    private static Deployment App(Scene scene) => Workloads.Web(scene.Cast.App, 2);
+}
