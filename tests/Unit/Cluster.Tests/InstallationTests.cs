@@ -51,6 +51,7 @@ public sealed class InstallationTests : IDisposable
     [InlineData("restart it first: mk stop a && mk start a", "restart it first: sudo ./mk stop a && sudo ./mk start a")]
     [InlineData("`mk up`, or `mk up --simulated`", "`sudo ./mk up`, or `./mk up --simulated`")]
     [InlineData("mk store backups; mk status", "./mk store backups; ./mk status")]
+    [InlineData("`mk mystery list`, `mk mystery end`", "`./mk mystery list`, `sudo ./mk mystery end`")]
     [InlineData("`mk drill list`, `mk drill run all`", "`./mk drill list`, `sudo ./mk drill run all`")]
     [InlineData("started by an older mk; see /var/lib/mk or \"mk up\"", "started by an older mk; see /var/lib/mk or \"mk up\"")]
     [InlineData("kubectl delete role 'a; mk up' \"b: mk up\"", "kubectl delete role 'a; mk up' \"b: mk up\"")]

@@ -53,7 +53,8 @@ internal sealed partial class MysteryCommands(ConsoleOptions options, DrillComma
         if (record is null) return Task.FromResult(new Answer(StatusCodes.Status200OK, "null"));
         lock (_gate)
         {
-            if (_status.Record != record) _status = (record, RunAsync(arguments));
+            var hasFailed = _status.Answer is { IsCompletedSuccessfully: true, Result.Status: not StatusCodes.Status200OK };
+            if (_status.Record != record || hasFailed) _status = (record, RunAsync(arguments));
             return _status.Answer!;
         }
     }

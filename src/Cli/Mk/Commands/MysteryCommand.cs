@@ -84,7 +84,7 @@ internal static class MysteryCommand
             var reason = await new MysteryRunner(cluster, client, Console.Error, time).CheckAsync(state, limit, cancellationToken);
             (state with { IsSolved = reason is null, Reason = reason }).Save(cluster.Paths);
             return reason is not null ? await SayAsync("✗ Not solved. " + reason, exitCode: 1)
-                : await SayAsync(Installation.Hint("✓ Solved. `mk mystery reveal` tells the whole story, and `mk mystery end` cleans up."));
+                : await SayAsync(Installation.Hint("✓ Solved. `mk mystery reveal` tells the story, and `mk mystery end` cleans up."));
         });
     }
 

@@ -93,7 +93,11 @@ internal sealed class MysteryRunner(LocalCluster cluster, KubeClient client, Tex
             var (mystery, scene) = (MysteryCatalogue.Find(state.Name), new Scene(cluster, client, state.Cast, time, cancellationToken));
             await mystery.RestoreMachineAsync(scene);
             await RepairProcessesAsync(cancellationToken);
-            await mystery.RestoreObjectsAsync(scene);
+            await Polling.RequireAsync(async () =>
+            {
+                await mystery.RestoreObjectsAsync(scene);
+                return null;
+            }, time, cancellationToken);
         }
 
         await Polling.RequireAsync(new OwnedObjects(client, cancellationToken).DeleteAsync, time, cancellationToken);

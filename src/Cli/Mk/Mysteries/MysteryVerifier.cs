@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk.Mysteries.Cases;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Api.Types.Scheduling;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
@@ -95,6 +96,8 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
     private async Task<HashSet<string>> DescribeClusterAsync(CancellationToken cancellationToken) =>
     [
         .. await DescribeAsync<Namespace>(_ => "", cancellationToken),
+        .. await DescribeAsync<ClusterRole>(_ => "", cancellationToken),
+        .. await DescribeAsync<ClusterRoleBinding>(_ => "", cancellationToken),
         .. await DescribeAsync<PriorityClass>(_ => "", cancellationToken),
         .. await DescribeAsync<ValidatingWebhookConfiguration>(_ => "", cancellationToken),
         .. await DescribeAsync<Node>(n => $"{n.Spec?.Unschedulable == true} {string.Join(',', (n.Spec?.Taints ?? []).Select(t => t.Key))}",

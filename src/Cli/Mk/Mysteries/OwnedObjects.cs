@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Api.Types.Scheduling;
 using MiniKube.Machinery.Client.Rest;
 
@@ -21,6 +22,8 @@ internal sealed class OwnedObjects(KubeClient client, CancellationToken cancella
         var namespaces = await DeleteAsync<Namespace>();
         foreach (var ns in namespaces) await RemoveFinalizersAsync(ns);
         if (namespaces.Count > 0) return $"the namespace {namespaces[0]} is still being deleted; run `mk mystery end` again";
+        await DeleteAsync<ClusterRoleBinding>();
+        await DeleteAsync<ClusterRole>();
         await DeleteAsync<PriorityClass>();
         return null;
     }

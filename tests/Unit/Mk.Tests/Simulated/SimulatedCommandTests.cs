@@ -38,6 +38,7 @@ public sealed class SimulatedCommandTests : IDisposable
     [InlineData("ssh", "node-1", "mk describe node")]
     [InlineData("image load", "web:1", "any image")]
     [InlineData("cut", "host", "mk fault")]
+    [InlineData("mystery start", "launch-day", "a real cluster")]
     [InlineData("drill run", "all", "mk fault")]
     [InlineData("store members remove", "1", "single member")]
     [InlineData("store backups create", "", "mk store snapshot save")]

@@ -44,13 +44,9 @@ internal sealed class ExpiredCertificate() : Mystery("in-the-dark", Grade.Hard, 
             Organizations = ["kubeadm:cluster-admins"],
             Validity = TimeSpan.FromSeconds(1),
         }).Save(CertificateFile(scene), KeyFile(scene));
-        // Open connections would go on using the old certificate.
-        foreach (var kubelet in scene.Processes(ProcessKind.Kubelet))
-        {
-            await kubelet.StopAsync(scene.CancellationToken);
-            await kubelet.StartAsync(scene.CancellationToken);
-        }
-
+        // Open connections would go on using the old certificate. A child process finishes the restart even if this one is killed.
+        foreach (var node in scene.Cluster.Spec.NodeNumbers.Select(scene.Cluster.Spec.NodeName))
+            (await scene.MkAsync($"ssh {node} -- systemctl restart kubelet")).Require();
         await scene.UntilAsync(async () => await scene.CheckProcessesAsync(ProcessKind.Kubelet) is null && !await ShowsLogsAsync(scene));
     }
 

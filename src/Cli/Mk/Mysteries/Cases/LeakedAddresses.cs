@@ -22,7 +22,7 @@ internal sealed class LeakedAddresses() : Mystery("after-the-storm", Grade.Hard,
         Hints =
         [
             "The pods have a node. What does a kubelet set up before it starts a container? The events tell you.",
-            $"The network plugin keeps a file for each address in `{Folder(cast)}`. Compare them with `crictl pods` in `mk ssh {cast.Node}`.",
+            $"Each address in use has a file in `{Folder(cast)}`. Compare them with `mk ssh {cast.Node} -- crictl pods`.",
             "Each file begins with the ID of a sandbox. Delete those whose ID is not in `crictl pods -q`, and keep the others.",
         ],
         Cause = $"""

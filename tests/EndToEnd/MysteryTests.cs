@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using Microsoft.Playwright;
+using MiniKube.EndToEnd.Tests.Machine;
+
+namespace MiniKube.EndToEnd.Tests;
+
+/// <summary>Three of the mysteries. <c>mk mystery verify all</c> tests every one.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
+{
+    private const string Owned = "get namespaces,priorityclasses -l mk.dev/mystery -o name";
+    private const string Taints = "kubectl get nodes -o jsonpath='{..taints}'";
+
+    public Task InitializeAsync() => cluster.EnsureHealthyAsync();
+
+    public async Task DisposeAsync()
+    {
+        await MysteryAsync("end");
+        Assert.Equal("", (await cluster.KubectlAsync(Owned)).MustSucceed().Output);
+    }
+
+    [Fact]
+    public async Task A_mystery_is_played_in_the_console()
+    {
+        using var playwright = await Playwright.CreateAsync();
+        var timeout = (float)Shell.Timeout.TotalMilliseconds;
+        await using var browser = await playwright.Chromium.LaunchAsync(
+            new BrowserTypeLaunchOptions { ExecutablePath = "/usr/bin/chromium", Args = ["--no-sandbox"], Timeout = timeout });
+        var page = await browser.NewPageAsync();
+        page.SetDefaultTimeout(timeout);
+        List<string> errors = [];
+        page.PageError += (_, error) => errors.Add(error);
+        await page.GotoAsync((await cluster.MkAsync("console")).MustSucceed().Output.Trim());
+
+        await page.ClickAsync("#mysteries");
+        await page.ClickAsync("[data-mystery=launch-day]");
+        await page.ClickAsync("[data-mystery-verb=check]");
+        await page.WaitForSelectorAsync("#mystery >> text=Not solved");
+        foreach (var part in (string[])["#status", "#summary", "#diagram", "#timeline"]) Assert.False(await page.IsVisibleAsync(part));
+        await page.ClickAsync("[data-mystery-verb=hint]");
+        await page.WaitForSelectorAsync("[data-hint='1']");
+        await page.ClickAsync("[data-mystery-verb=spoil]");
+        await page.WaitForSelectorAsync("#timeline");
+
+        await page.ClickAsync("[data-mystery-verb=reveal]");
+        (await cluster.ShellAsync(await page.InnerTextAsync("#mystery pre:last-child"))).MustSucceed();
+        await MysteryAsync("check --wait 5m");
+        await page.WaitForSelectorAsync("[data-outcome=solved]");
+        await page.ClickAsync("[data-mystery-verb=end]");
+        await page.WaitForSelectorAsync("#mysteries");
+        Assert.Empty(errors);
+    }
+
+    [Fact]
+    public async Task Shortcuts_do_not_solve_a_mystery()
+    {
+        await MysteryAsync("start big-sale");
+        var ns = (await cluster.KubectlAsync("get namespaces -l mk.dev/mystery -o jsonpath={.items[0].metadata.name}")).Output;
+        (await cluster.MkAsync("mystery start")).MustFail().MustSay("a mystery is running");
+        (await cluster.MkAsync("mystery check")).MustFail().MustSay("still happens");
+
+        (await cluster.KubectlAsync($"-n {ns} scale deployment --all --replicas=2")).MustSucceed();
+        (await cluster.MkAsync("mystery check")).MustFail().MustSay("scaled down");
+        (await cluster.KubectlAsync($"-n {ns} delete quota team && kubectl -n {ns} scale deployment --all --replicas=4")).MustSucceed();
+        (await cluster.MkAsync("mystery check")).MustFail().MustSay("safeguard");
+
+        await MysteryAsync("reveal");
+        var repair = (string)JsonNode.Parse((await MysteryAsync("status -o json")).Output)!["solution"]!["repair"]![0]!;
+        (await cluster.ShellAsync($"{repair} && kubectl -n {ns} rollout status $(kubectl -n {ns} get deployment -o name) --timeout=5m "
+            + $"&& kubectl -n {ns} create quota team --hard=requests.cpu=500m")).MustSucceed();
+        await MysteryAsync("check --wait 5m");
+    }
+
+    [Fact]
+    public async Task End_restores_the_cluster_after_start_was_killed()
+    {
+        await cluster.ShellAsync($"""
+            {LocalClusterFixture.Root}/mk mystery start blind-spot &
+            until {Taints} | grep -q example.com; do sleep 0.1; done
+            kill -9 $!; wait
+            """);
+        (await cluster.MkAsync("mystery check")).MustFail();
+
+        await MysteryAsync("end");
+
+        Assert.DoesNotContain("example.com", (await cluster.ShellAsync(Taints)).MustSucceed().Output, StringComparison.Ordinal);
+    }
+
+    private async Task<ToolResult> MysteryAsync(string arguments) => (await cluster.MkAsync("mystery " + arguments)).MustSucceed();
+}
