@@ -124,13 +124,20 @@ public sealed class MysteryTests : IDisposable
         State("launch-day").Save(_paths);
         await RefusedAsync("mystery status", "mk mystery end");
         await RefusedAsync("doctor", "mk doctor --spoil");
-        new ClusterSpec().Save(_paths);
+        await SaveAsync(new ClusterSpec());
         await RefusedAsync("chaos", "mk mystery end");
-        new ClusterSpec { ContainerNetwork = "10.90.0" }.Save(_paths);
+        await SaveAsync(new ClusterSpec { ContainerNetwork = "10.90.0" });
         await RefusedAsync("mystery start", "need a cluster of `mk up`");
         Assert.Contains("mk mystery list", Assert.Throws<CommandException>(() => MysteryCatalogue.Find("")).Message,
             StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("x")]
+    [InlineData("99999999999")]
+    public void A_seed_must_be_a_number(string seed) => Assert.StartsWith("--seed must be a whole number",
+        Assert.Single(CommandTree.Build(TimeProvider.System).Parse(["mystery", "start", "--seed", seed]).Errors).Message,
+        StringComparison.Ordinal);
 
     private async Task RefusedAsync(string command, string advice)
     {
@@ -138,6 +145,9 @@ public sealed class MysteryTests : IDisposable
         var error = await Assert.ThrowsAsync<CommandException>(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }));
         Assert.Contains(advice, error.Message, StringComparison.Ordinal);
     }
+
+    private Task SaveAsync(ClusterSpec spec) =>
+        File.WriteAllTextAsync(_paths.SpecFile, JsonSerializer.Serialize(spec, JsonSerializerOptions.Web));
 
     private void Record(string text) =>
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(MysteryState.Folder(_paths)).FullName, "state.json"), text);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using MiniKube.Cli.Mk.Mysteries;
@@ -123,8 +124,17 @@ internal static class MysteryCommand
         });
     }
 
-    private static Option<int?> SeedOption() =>
-        new("--seed") { Description = "the same seed draws the same mystery, names and victim (default random)", HelpName = "N" };
+    private static Option<int?> SeedOption() => new("--seed")
+    {
+        Description = "the same seed draws the same mystery, names and victim (default random)",
+        HelpName = "N",
+        CustomParser = result =>
+        {
+            if (int.TryParse(result.Tokens[0].Value, CultureInfo.InvariantCulture, out var seed)) return seed;
+            result.AddError($"--seed must be a whole number up to {int.MaxValue}");
+            return null;
+        },
+    };
 
     private static int NewSeed() => RandomNumberGenerator.GetInt32(1, 100_000);
 
