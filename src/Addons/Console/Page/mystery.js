@@ -7,7 +7,7 @@ const BUSY = { start: 'Setting up the mystery. This can take a minute…', check
 
 const panel = h('section', { id: 'mystery', 'aria-label': 'Mystery', hidden: true });
 const content = h('div');
-const verdict = h('p', { class: 'verdict', role: 'status' });
+const verdict = h('p', { role: 'status' });
 const actions = h('footer');
 const dialog = h('dialog', { id: 'mystery-list', 'aria-label': 'Mysteries' });
 const opener = h('button', { id: 'mysteries', type: 'button', class: 'primary', 'aria-haspopup': 'dialog', onclick: showList }, 'Solve a mystery');
@@ -108,6 +108,7 @@ function show() {
   set(document.body, 'data-cover', !isRunning ? 'none' : isOpen() || isSpoiled() ? 'lifted' : 'full');
   panel.hidden = !isRunning && !error;
   content.replaceChildren(...story());
+  (content.querySelector('h3') ?? content.querySelector('[data-hint]:last-child'))?.scrollIntoView();
   actions.replaceChildren(...buttons());
   const [kind, text] = outcome();
   set(verdict, 'data-outcome', kind);

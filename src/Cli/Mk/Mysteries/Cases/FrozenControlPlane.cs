@@ -40,7 +40,7 @@ internal sealed class FrozenControlPlane() : Mystery("night-shift", Grade.Medium
 
     private static string Start(Cast cast) => "mk start " + string.Join(' ', Majority(cast));
 
-    private static string Health(Cast cast) => $". {cast.PathOf("conf/etcdctl.env")}; etcdctl endpoint health";
+    private static string Health(Cast cast) => $"source {cast.PathOf("conf/etcdctl.env")}; etcdctl endpoint health";
 
     private static Deployment App(Scene scene) => Workloads.Web(scene.Cast.App, 2);
 }

@@ -54,7 +54,7 @@ internal sealed class FullStoreDisk() : Mystery("all-green", Grade.Hard, "Every 
 
     private static string Folder(Cast cast) => cast.PathOf(cast.Stores[0]);
 
-    private static string Etcdctl(Cast cast) => $". {cast.PathOf("conf/etcdctl.env")}; etcdctl";
+    private static string Etcdctl(Cast cast) => $"source {cast.PathOf("conf/etcdctl.env")}; etcdctl";
 
     private static Deployment App(Scene scene) => Workloads.Web(scene.Cast.App, 2);
 }
