@@ -1,10 +1,8 @@
-using System.Text.Json.Nodes;
-using Microsoft.Playwright;
 using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
 
-/// <summary>Three of the mysteries. <c>mk mystery verify all</c> tests every one.</summary>
+/// <summary>Three of the mysteries. <c>mk mystery verify all</c> tests those that suit a cluster.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
 {
@@ -22,15 +20,8 @@ public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
     [Fact]
     public async Task A_mystery_is_played_in_the_console()
     {
-        using var playwright = await Playwright.CreateAsync();
-        var timeout = (float)Shell.Timeout.TotalMilliseconds;
-        await using var browser = await playwright.Chromium.LaunchAsync(
-            new BrowserTypeLaunchOptions { ExecutablePath = "/usr/bin/chromium", Args = ["--no-sandbox"], Timeout = timeout });
-        var page = await browser.NewPageAsync();
-        page.SetDefaultTimeout(timeout);
-        List<string> errors = [];
-        page.PageError += (_, error) => errors.Add(error);
-        await page.GotoAsync((await cluster.MkAsync("console")).MustSucceed().Output.Trim());
+        await using var console = await ConsolePage.OpenAsync(cluster);
+        var page = console.Page;
 
         await page.ClickAsync("#mysteries");
         await page.ClickAsync("[data-mystery=launch-day]");
@@ -48,7 +39,7 @@ public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
         await page.WaitForSelectorAsync("[data-outcome=solved]");
         await page.ClickAsync("[data-mystery-verb=end]");
         await page.WaitForSelectorAsync("#mysteries");
-        Assert.Empty(errors);
+        Assert.Empty(console.Errors);
     }
 
     [Fact]
@@ -64,21 +55,20 @@ public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
         (await cluster.KubectlAsync($"-n {ns} delete quota team && kubectl -n {ns} scale deployment --all --replicas=4")).MustSucceed();
         (await cluster.MkAsync("mystery check")).MustFail().MustSay("safeguard");
 
-        await MysteryAsync("reveal");
-        var repair = (string)JsonNode.Parse((await MysteryAsync("status -o json")).Output)!["solution"]!["repair"]![0]!;
-        (await cluster.ShellAsync($"{repair} && kubectl -n {ns} rollout status $(kubectl -n {ns} get deployment -o name) --timeout=5m "
-            + $"&& kubectl -n {ns} create quota team --hard=requests.cpu=500m")).MustSucceed();
+        // Not the repair that `reveal` shows, but the most that the quota allows.
+        (await cluster.KubectlAsync($"-n {ns} create quota team --hard=requests.cpu=500m "
+            + $"&& kubectl -n {ns} set resources deployment --all --requests=cpu=125m")).MustSucceed();
         await MysteryAsync("check --wait 5m");
     }
 
     [Fact]
     public async Task End_restores_the_cluster_after_start_was_killed()
     {
-        await cluster.ShellAsync($"""
+        (await cluster.ShellAsync($"""
             {LocalClusterFixture.Root}/mk mystery start blind-spot &
-            until {Taints} | grep -q example.com; do sleep 0.1; done
+            until {Taints} | grep -q example.com; do kill -0 $! || exit 1; sleep 0.1; done
             kill -9 $!; wait
-            """);
+            """)).MustSucceed();
         (await cluster.MkAsync("mystery check")).MustFail();
 
         await MysteryAsync("end");

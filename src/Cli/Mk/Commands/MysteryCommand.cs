@@ -120,7 +120,8 @@ internal static class MysteryCommand
                 else passed.Add(await verifier.VerifyAsync(mystery, result.GetValue(seed) ?? NewSeed(), cancellationToken));
             }
 
-            return await SayAsync($"\n{passed.Count(p => p)} of {passed.Count} mysteries passed", passed.Contains(false) ? 1 : 0);
+            var skipped = chosen.Count > passed.Count ? $", {chosen.Count - passed.Count} skipped" : "";
+            return await SayAsync($"\n{passed.Count(p => p)} of {passed.Count} mysteries passed{skipped}", passed.Contains(false) ? 1 : 0);
         });
     }
 

@@ -60,6 +60,11 @@ internal abstract class Mystery(string name, Grade grade, string title)
 
     /// <summary>The same for changes to objects, with the API. The objects that the scene has created are left to the caller.</summary>
     public virtual Task RestoreObjectsAsync(Scene scene) => Task.CompletedTask;
+
+    /// <summary>The same for what can be restored only when the pods of the mystery are gone.</summary>
+    public virtual void RestoreAfterPods(Scene scene)
+    {
+    }
 }
 
 /// <summary>Why a check fails. All mysteries share these, so that a reason does not give a cause away.</summary>

@@ -26,6 +26,7 @@ internal sealed class MysteryRunner(LocalCluster cluster, KubeClient client, Tex
     public static async Task PrepareUpAsync(ClusterPaths paths, Progress steps, TimeProvider time, CancellationToken cancellationToken)
     {
         if (MysteryState.Find(paths) is not { } state || !File.Exists(paths.AdminKubeconfig)) return;
+        using var alone = Lock(paths);
         steps.Line("!", "mystery", Installation.Hint("one is running, and this may repair it; `mk mystery end` removes the rest"));
         var cluster = LocalCluster.Open(paths, time);
         await using var client = cluster.Connect();
@@ -85,30 +86,35 @@ internal sealed class MysteryRunner(LocalCluster cluster, KubeClient client, Tex
         {
             await progress.WriteLineAsync(Installation.Hint("warning: the record of the mystery is damaged, so changes to nodes and files "
                 + "may remain; look for them with `mk doctor` and `kubectl describe nodes`"));
-            await RepairProcessesAsync(cancellationToken);
+            await _health.RepairAsync();
+            await DeleteObjectsAsync(cancellationToken);
         }
         else
         {
-            (state with { IsPlayable = false }).Save(cluster.Paths);
-            var (mystery, scene) = (MysteryCatalogue.Find(state.Name), new Scene(cluster, client, state.Cast, time, cancellationToken));
-            await mystery.RestoreMachineAsync(scene);
-            await RepairProcessesAsync(cancellationToken);
-            await Polling.RequireAsync(async () =>
-            {
-                await mystery.RestoreObjectsAsync(scene);
-                return null;
-            }, time, cancellationToken);
+            await RestoreAsync((state with { IsPlayable = false }).Save(cluster.Paths), cancellationToken);
         }
 
-        await Polling.RequireAsync(new OwnedObjects(client, cancellationToken).DeleteAsync, time, cancellationToken);
         MysteryState.Delete(cluster.Paths);
-    }
-
-    private async Task RepairProcessesAsync(CancellationToken cancellationToken)
-    {
-        await _health.RepairAsync();
+        // Last, so that a fault that is not the mystery's keeps nothing from being restored.
         await _health.WaitAsync(cancellationToken);
     }
+
+    private async Task RestoreAsync(MysteryState state, CancellationToken cancellationToken)
+    {
+        var (mystery, scene) = (MysteryCatalogue.Find(state.Name), new Scene(cluster, client, state.Cast, time, cancellationToken));
+        await mystery.RestoreMachineAsync(scene);
+        await _health.RepairAsync();
+        await Polling.RequireAsync(async () =>
+        {
+            await mystery.RestoreObjectsAsync(scene);
+            return null;
+        }, time, cancellationToken);
+        await DeleteObjectsAsync(cancellationToken);
+        mystery.RestoreAfterPods(scene);
+    }
+
+    private Task DeleteObjectsAsync(CancellationToken cancellationToken) =>
+        Polling.RequireAsync(new OwnedObjects(client, cancellationToken).DeleteAsync, time, cancellationToken);
 
     private void RequireRunning(string verb)
     {

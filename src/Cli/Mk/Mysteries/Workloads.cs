@@ -52,4 +52,8 @@ internal static class Workloads
             ?? Reasons.Unless(now.ReadinessProbe is not null && MilliCpu(PodOf(found)) > 0, Reasons.Weakened)
             ?? Reasons.Unless(string.IsNullOrEmpty(PodOf(found).NodeName), Reasons.Cause);
     }
+
+    /// <summary>Where room is short, a rolling update would wait forever for that of another pod.</summary>
+    public static Deployment WithoutSurge(this Deployment deployment) =>
+        deployment with { Spec = deployment.Spec! with { Strategy = new() { Type = "Recreate" } } };
 }

@@ -32,7 +32,7 @@ internal sealed class ExhaustedQuota() : Mystery("big-sale", Grade.Easy, "Scalin
     {
         await scene.CreateAsync<ResourceQuota>("team", $"spec:\n  hard:\n    requests.cpu: {MaxMilliCpu}m");
         await scene.UntilAsync(async () => await scene.FindAsync<ResourceQuota>("team") is { Status.Used.Count: > 0 });
-        await scene.DeployAsync(App(scene));
+        await scene.DeployAsync(App(scene).WithoutSurge());
         await scene.UntilEventAsync("exceeded quota");
         await scene.UntilAsync(async () => (await scene.PodsAsync()).Count(p => p.IsReady) == 2);
     }

@@ -40,9 +40,7 @@ internal sealed class FullNode() : Mystery("quiet-afternoon", Grade.Easy, "An ap
         var free = FreeMilliCpu(await scene.NodeAsync(), pods.Where(p => p.Spec?.NodeName == scene.Cast.Node));
         var neighbor = Workloads.Web(Neighbor, 1).On(scene.Cast.Node).WithCpu(free - 50);
         await scene.CreateNamespaceAsync(scene.Cast.Staging);
-        // A rolling update would need room for a second pod.
-        await scene.DeployAsync(neighbor with { Spec = neighbor.Spec! with { Strategy = new() { Type = "Recreate" } } },
-            scene.Cast.Staging);
+        await scene.DeployAsync(neighbor.WithoutSurge(), scene.Cast.Staging);
         await scene.UntilRolledOutAsync(neighbor, scene.Cast.Staging);
         await scene.DeployAsync(App(scene));
         await scene.UntilEventAsync("Insufficient cpu");

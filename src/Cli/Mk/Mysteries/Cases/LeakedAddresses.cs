@@ -64,9 +64,15 @@ internal sealed class LeakedAddresses() : Mystery("after-the-storm", Grade.Hard,
 
     public override Task RestoreMachineAsync(Scene scene)
     {
-        foreach (var (file, sandbox) in Lost(scene)) Reserve(scene, file, Reservation(sandbox));
+        RestoreAfterPods(scene);
         foreach (var file in Leaked(NodeFolder(scene))) File.Delete(file);
         return Task.CompletedTask;
+    }
+
+    /// <summary>If the learner has deleted all files, pods of the mystery may hold, and later release, the addresses of others.</summary>
+    public override void RestoreAfterPods(Scene scene)
+    {
+        foreach (var (file, sandbox) in Lost(scene)) Reserve(scene, file, Reservation(sandbox));
     }
 
     /// <summary>The reservations of running sandboxes that the learner has deleted.</summary>
