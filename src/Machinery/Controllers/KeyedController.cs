@@ -125,6 +125,14 @@ public abstract class KeyedController(ControllerContext context, string name, in
         Queue.AddAfter(key, wait > TimeSpan.Zero ? wait : TimeSpan.FromMilliseconds(1));
     }
 
+    /// <summary>Like <see cref="EnqueueAfter"/>, for the rest of the same change: see <see cref="WorkQueue{TKey}.ContinueTrace"/>.
+    /// </summary>
+    protected void ContinueAfter(string key, TimeSpan? delay)
+    {
+        if (delay is not null) Queue.ContinueTrace(key);
+        EnqueueAfter(key, delay);
+    }
+
     /// <summary>Acts on all objects before it throws the first refusal, so that one of them does not block the others. It waits
     /// for each, so objects of different namespaces need their own keys instead.</summary>
     protected static async Task ForEachAsync<T>(IEnumerable<T> objects, Func<T, Task> act)

@@ -72,6 +72,10 @@ public sealed record StepRecord(string Name, StepKind Kind, string Text, string 
     public static string SubjectOf(string? kind, string? ns, string? name) =>
         string.IsNullOrEmpty(ns) ? $"{kind} {name}" : $"{kind} {ns}/{name}";
 
+    /// <summary>A kind as subjects name it: with its group, unless that is one of Kubernetes.</summary>
+    public static string KindOf(string group, string kind) =>
+        group.Contains('.', StringComparison.Ordinal) && !group.EndsWith(".k8s.io", StringComparison.Ordinal) ? $"{kind}.{group}" : kind;
+
     /// <summary>The file of a type whose namespace follows its folder.</summary>
     public static string SourceOf(Type type) =>
         $"src/{type.Namespace?.Split('.', 2)[^1].Replace('.', '/')}/{type.Name.Split('`')[0]}.cs";

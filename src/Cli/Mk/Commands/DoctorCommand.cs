@@ -24,7 +24,7 @@ public static class DoctorCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var paths = ClusterPaths.From(result.GetValue(state));
-            if (!result.GetValue(spoil) && Mysteries.MysteryState.Find(paths) is { IsSolved: false, IsRevealed: false })
+            if (!result.GetValue(spoil) && Mysteries.MysteryState.IsUnsolved(paths))
                 throw new CommandException("this could give the running mystery away; use `mk mystery hint`, or `mk doctor --spoil`");
             var hasCluster = File.Exists(paths.SpecFile);
             var findings = hasCluster

@@ -46,6 +46,7 @@ internal static class MysteryCommand
         {
             Description = "a mystery that `mk mystery list` shows; by default, one is drawn",
             Arity = ArgumentArity.ZeroOrOne,
+            HelpName = "NAME",
         };
         name.CompletionSources.Add(_ => MysteryCatalogue.All.Select(m => m.Name));
         var seed = SeedOption();
@@ -104,7 +105,7 @@ internal static class MysteryCommand
 
     private static Command Verify(TimeProvider time)
     {
-        var names = new Argument<string[]>("NAME") { Description = "mysteries, or all", Arity = ArgumentArity.OneOrMore };
+        var names = new Argument<string[]>("NAME") { Description = "mysteries, or all", Arity = ArgumentArity.OneOrMore, HelpName = "NAME" };
         names.CompletionSources.Add(_ => MysteryCatalogue.All.Select(m => m.Name).Append("all"));
         var (seed, spoil) = (SeedOption(), new Option<bool>("--spoil") { Description = "show the commands and their output" });
         var command = new RepairingCommand("verify", "Test that mysteries can be started, solved and ended") { names, seed, spoil };

@@ -53,6 +53,7 @@ public static class StatusCommand
 
         var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
         var simulated = cluster.Spec.Simulation is null ? "" : Simulated.SimulatedTables.Text(cluster.Paths, processes, allNodes);
-        return (StatusTable.Full(processes) + simulated, processes.All(p => p.IsHealthy));
+        return (StatusTable.Full(processes, Mysteries.MysteryState.IsUnsolved(cluster.Paths)) + simulated,
+            processes.All(p => p.IsHealthy));
     }
 }

@@ -13,11 +13,12 @@ public static class StatusTable
         ["PROCESS", "PID", "ROLE", "ADDRESS"],
         processes.Select(p => new[] { p.Process.Name, Pid(p), Role(p), p.Process.Address }));
 
-    public static string Full(IReadOnlyList<ProcessStatus> processes)
+    /// <param name="hidesReasons">During a mystery: a reason names the fault, and the command that ends it.</param>
+    public static string Full(IReadOnlyList<ProcessStatus> processes, bool hidesReasons = false)
     {
         processes = [.. processes.Where(p => p.Process.Kind != ProcessKind.SimulatedNode)];
         var table = TextTable.Format(["PROCESS", "PID", "STATE", "UPTIME", "RESTARTS", "CPU", "MEMORY", "ROLE", "HEALTH"],
-            processes.Select(Row));
+            processes.Select(p => Row(p, hidesReasons)));
         // The first view of `mk watch` has no CPU usage, which takes two readings.
         var cpu = processes.Any(p => p.CpuPercent is not null) ? $"{Cpu(processes.Sum(p => p.CpuPercent))} of one CPU and " : "";
         var memory = Memory(processes.Sum(p => p.ResidentBytes ?? 0));
@@ -25,9 +26,9 @@ public static class StatusTable
         return $"{table}{healthy} of {processes.Count} processes are healthy. In total they use {cpu}{memory} of memory.\n";
     }
 
-    private static string[] Row(ProcessStatus p) =>
+    private static string[] Row(ProcessStatus p, bool hidesReason) =>
         [p.Process.Name, Pid(p), p.State, Age.Short(p.Uptime), p.Restarts.ToString(CultureInfo.InvariantCulture), Cpu(p.CpuPercent),
-            Memory(p.ResidentBytes), Role(p), Health(p)];
+            Memory(p.ResidentBytes), Role(p), hidesReason && !p.IsHealthy ? "not healthy" : Health(p)];
 
     private static string Health(ProcessStatus p) =>
         !p.IsHealthy ? Installation.Hint(p.Reason)

@@ -61,7 +61,8 @@ internal sealed class TraceCommand(TimeProvider time)
 
     private static LinkedStep Choose(StepGraph graph, string subject, int back) => graph.ChangesOf(subject) switch
     {
-        [] => throw new CommandException($"no change of {subject} is recorded; only recent changes are kept, and none of Leases or Events"),
+        [] => throw new CommandException($"no change of {subject} is recorded; check its name and namespace. "
+            + "Only recent changes are kept, and none of Leases or Events"),
         var changes => changes.ElementAtOrDefault(back)
             ?? throw new CommandException($"--back can be at most {changes.Count - 1} for {subject}; no earlier change is recorded"),
     };

@@ -38,6 +38,7 @@ internal sealed class MysteryRunner(LocalCluster cluster, KubeClient client, Tex
     public async Task<MysteryState> StartAsync(Mystery? wanted, int seed, CancellationToken cancellationToken)
     {
         RequireNone(cluster.Paths);
+        RequireRunning("start");
         if (wanted?.Needs(cluster.Spec) is { } needs) throw new CommandException($"the mystery {wanted.Name} needs {needs}");
         await _health.RequireAsync("a mystery", cancellationToken);
         var state = await DrawAsync(wanted, seed, cancellationToken);

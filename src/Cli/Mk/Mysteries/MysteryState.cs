@@ -27,6 +27,9 @@ internal sealed record MysteryState(string Name, int Seed, Cast Cast, DateTimeOf
 
     public static bool Exists(ClusterPaths paths) => File.Exists(FileOf(paths));
 
+    /// <summary>Whether a mystery runs whose cause the user does not know yet.</summary>
+    public static bool IsUnsolved(ClusterPaths paths) => Find(paths) is { IsSolved: false, IsRevealed: false };
+
     /// <returns>Null if there is no record, or if it is damaged.</returns>
     public static MysteryState? Find(ClusterPaths paths)
     {

@@ -24,7 +24,12 @@ internal sealed record ChangeOutcome(ChangeState State, LinkedStep? Stop = null,
     {
         var request = change.Request;
         if (request.Record.Problem is { } refusal)
-            return new(ChangeState.Refused, request.Parts.LastOrDefault(p => p.Record.Problem is not null) ?? request, null, refusal);
+        {
+            // A write that the store has not confirmed may have been applied.
+            var stop = request.Parts.LastOrDefault(p => p.Record.Problem is not null) ?? request;
+            return new(stop.Record.Name is "storage" or "commit" ? ChangeState.Failed : ChangeState.Refused, stop, null, refusal);
+        }
+
         if (request.Record.Duration is null)
             return new(StateSince(request, now), request.Parts.LastOrDefault(p => p.Record.Duration is null) ?? request,
                 "The request has not been answered.", whyDown(request.Process));
@@ -33,10 +38,13 @@ internal sealed record ChangeOutcome(ChangeState State, LinkedStep? Stop = null,
         return change.After.Where(step => step.Record is { Wrote: not null, Subject: not null }).GroupBy(write => write.Record.Subject!)
             .Select(writes => writes.Last().Record switch
             {
-                { Problem: { } problem } => new(ChangeState.Failed, writes.Last(), $"{writes.Key} has ended.", problem),
+                { Problem: { } problem } =>
+                    new(ChangeState.Failed, writes.Last(), $"{writes.Key} has failed for good; a controller may try another.", problem),
                 { Pending: null } => new(ChangeState.Done),
-                { Pending.What: var what } when graph.LastWriteOf(writes.Key).Record.Pending is null =>
-                    new(ChangeState.Done, writes.Last(), $"Until then, {writes.Key} waited for {what}."),
+                { Pending.What: var what } when graph.IsSettledAfter(writes.Last()) =>
+                    writes.Key == request.Record.Subject && graph.ChangesOf(writes.Key).Any(later => IsOfUser(later, after: writes.Last()))
+                        ? new(ChangeState.Done, writes.Last(), $"Until then, {writes.Key} waited for {what}.")
+                        : new(ChangeState.Done),
                 _ => OfObject([.. writes], [.. bySubject[writes.Key]], whyDown, now),
             })
             .MaxBy(outcome => (outcome.State, outcome.Reason is not null, outcome.Stop?.IsAboutPod)) ?? new(ChangeState.Done);
@@ -65,9 +73,12 @@ internal sealed record ChangeOutcome(ChangeState State, LinkedStep? Stop = null,
             : waiting with { State = pending.Component is null && IsUntouched(last) ? waiting.State : ChangeState.Running };
     }
 
-    /// <summary>A user's own write, such as a deletion that a finalizer holds, to which nothing has responded.</summary>
+    /// <summary>A user's own write, or a deletion that a finalizer holds, to which nothing has responded.</summary>
     private static bool IsUntouched(LinkedStep write) =>
-        write.Origin == write.Parent && write.Effects.All(effect => effect.Record.Kind == StepKind.Part);
+        (write.Origin == write.Parent || write.Parent?.Record.Name is "delete" or "deletecollection")
+        && write.Effects.All(effect => effect.Record.Kind == StepKind.Part);
+
+    private static bool IsOfUser(LinkedStep request, LinkedStep after) => request.Order > after.Order && request.Parent is null;
 
     private static ChangeState StateSince(LinkedStep step, DateTimeOffset now) =>
         now - step.Record.Start < Patience ? ChangeState.Running : ChangeState.Stuck;

@@ -58,7 +58,7 @@ internal sealed class LinkedStep(string process, StepRecord record)
 /// another saw. The processes share a clock, so the order of their starts is a causal order. Pure.</summary>
 internal sealed class StepGraph
 {
-    private readonly Dictionary<string, LinkedStep> _lastWrites = [];
+    private readonly Dictionary<string, int> _lastSettled = [];
 
     public StepGraph(IEnumerable<(string Process, StepRecord Record)> recorded)
     {
@@ -74,7 +74,8 @@ internal sealed class StepGraph
 
     public IReadOnlyList<LinkedStep> Gaps { get; }
 
-    public LinkedStep LastWriteOf(string subject) => _lastWrites[subject];
+    /// <summary>Whether a later write, of any change, has left the subject of this one with nothing pending.</summary>
+    public bool IsSettledAfter(LinkedStep write) => _lastSettled.GetValueOrDefault(write.Record.Subject!) > write.Order;
 
     /// <summary>The requests that changed an object or tried to, the latest first. One that follows from another, as the binding of a pod
     /// follows from its creation, is a part of that change.</summary>
@@ -107,7 +108,9 @@ internal sealed class StepGraph
             step.Parent = step.Causes.MaxBy(cause => (cause.Origin.Record.Kind == StepKind.Request, cause.Origin.Order, cause.Order));
             step.Origin = step.Parent?.Origin ?? step;
             byId[record.Id] = step;
-            if (record is { Wrote: not null, Subject: { } subject }) _lastWrites[subject] = writes[(subject, record.Wrote)] = step;
+            if (record is not { Wrote: not null, Subject: { } subject }) continue;
+            writes[(subject, record.Wrote)] = step;
+            if (record.Pending is null) _lastSettled[subject] = order;
         }
     }
 }

@@ -16,7 +16,8 @@ internal static class TraceUpload
         {
             using var output = new OtlpOutput(process.Key, endpoint);
             if (!output.Send(process))
-                throw new CommandException($"{endpoint.Authority} has not accepted the trace; it must serve OTLP over gRPC, without TLS");
+                throw new CommandException(
+                    $"{endpoint.Authority} has not accepted the trace; check its log, and that it serves OTLP over gRPC without TLS");
         }
 
         return spans[0].Span.TraceId.ToHexString();

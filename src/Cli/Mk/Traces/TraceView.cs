@@ -54,7 +54,8 @@ internal sealed record TraceView(string Subject, DateTimeOffset Start, string St
 
     private static string Summarize(ChangeOutcome outcome, TimeSpan took)
     {
-        if (outcome.Stop is not { } stop) return $"Done after {TraceText.Duration(took.TotalMilliseconds)}.";
+        if (outcome.Stop is not { } stop)
+            return $"Done after {TraceText.Duration(took.TotalMilliseconds)}{(outcome.Reason is null ? "" : ", but more may follow")}.";
         if (outcome.State == ChangeState.Done) return $"Taken over by a later change. {outcome.Waiting}";
         var place = stop.Record.Wrote is null ? $" at \"{stop.Record.Name}\" in {stop.Process}" : "";
         return $"{(outcome.State == ChangeState.Running ? "Under way" : outcome.State)}{place}. {outcome.Waiting}".TrimEnd();

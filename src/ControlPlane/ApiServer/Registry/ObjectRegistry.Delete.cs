@@ -80,7 +80,7 @@ public sealed partial class ObjectRegistry
         WriteResult result;
         using TraceStep? step = TraceStep.Current
             ?.Begin("storage", $"Removes {c.Resource.Kind} {metadata.Name} from the store.", StepKind.Part)
-            .About(c.Resource.Kind, metadata.Namespace, metadata.Name);
+            .About(StepRecord.KindOf(c.Resource.Group, c.Resource.Kind), metadata.Namespace, metadata.Name);
         try
         {
             result = await client.DeleteAsync(keys.Key(c.Resource, metadata.Namespace, metadata.Name), expected, CancellationToken.None);

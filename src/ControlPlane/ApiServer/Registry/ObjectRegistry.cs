@@ -107,7 +107,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, expected == 0 ? bytes : ObjectCodec.WithNonce(bytes),
             cancellationToken);
         using TraceStep? step = TraceStep.Current?.Begin("storage", $"Sends {key} to the store in one transaction.", StepKind.Part)
-            .About(resource.Kind, ns, name);
+            .About(StepRecord.KindOf(resource.Group, resource.Kind), ns, name);
         try
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;

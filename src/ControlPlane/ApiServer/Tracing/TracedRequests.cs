@@ -93,7 +93,8 @@ internal sealed class TracedRequests(Tracer tracer, Func<string, bool> hasBudget
         var (kind, name) = (e.Resource?.Kind ?? e.Info.ResourceName, e.Context?.Name ?? e.Info.Name);
         string target = name.Length > 0 ? $"{kind} {name}" : e.Info.ResourceName;
         string part = e.Info.Subresource.Length > 0 ? $"the {e.Info.Subresource} of " : "";
-        return step.About(kind, e.Info.Namespace, name).Say($"Handles a request to {e.Verb} {part}{target}.").In(typeof(ApiPipeline));
+        return step.About(StepRecord.KindOf(e.Info.Group, kind), e.Info.Namespace, name)
+            .Say($"Handles a request to {e.Verb} {part}{target}.").In(typeof(ApiPipeline));
     }
 
     private static string ResourceOf(RequestInfo info) => $"{info.ResourceName}/{info.Subresource}".TrimEnd('/');

@@ -27,6 +27,6 @@ internal static class SearchSteps
             .Select(i => $"{nodes[i].Name}: {totals[i]} points, {(totals[i] == totals[best] ? "lost the random draw" : Behind(i))}"));
 
         string Behind(int i) => "behind in " + string.Join(", ",
-            points.Where(p => p.Points[i] < p.Points[best]).Select(p => $"{p.Plugin} ({p.Points[i]} to {p.Points[best]})"));
+            points.Where(p => p.Points[i] < p.Points[best]).Select(p => $"{p.Plugin} ({p.Points[i]} against {p.Points[best]})"));
     }
 }

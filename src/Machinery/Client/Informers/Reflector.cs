@@ -170,7 +170,7 @@ public sealed class Reflector<T>
     {
         using var step = Tracer.Current?.Begin("watch",
             $"Receives the event {change.Type.ToString().ToUpperInvariant()} for {Kind} {change.Object.Name}.", StepKind.Relay)
-            ?.Saw(Kind, change.Object);
+            ?.Saw(_client.Type, change.Object);
         _sink.Apply(change);
     }
 

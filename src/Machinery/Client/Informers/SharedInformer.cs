@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Tracing;
@@ -17,12 +18,12 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
     private readonly List<Handler> _deleteEventHandlers = [];
     private readonly Reflector<T> _reflector;
     private readonly ILogger _log;
-    private readonly string _kind;
+    private readonly ResourceType _type;
     private Action? _relisted;
 
     internal SharedInformer(ResourceClient<T> client, ReflectorScope scope, ServerPresence presence, TimeProvider time, ILogger log)
     {
-        (_log, _kind) = (log, client.Type.Kind);
+        (_log, _type) = (log, client.Type);
         _reflector = new Reflector<T>(client, scope, this, presence, time, log);
     }
 
@@ -72,7 +73,8 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
             gone.ExceptWith(unreadable);
             foreach (var item in items)
             {
-                using var step = Tracer.Current?.Begin("list", $"Finds {_kind} {item.Name} in a list.", StepKind.Relay)?.Saw(_kind, item);
+                using var step = Tracer.Current?.Begin("list", $"Finds {_type.Kind} {item.Name} in a list.", StepKind.Relay)
+                    ?.Saw(_type, item);
                 gone.Remove(item.Key);
                 Set(item);
             }
@@ -138,7 +140,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
         }
         catch (Exception e)
         {
-            ClientLog.HandlerFailed(_log, e, _kind, (after ?? before!).Key);
+            ClientLog.HandlerFailed(_log, e, _type.Kind, (after ?? before!).Key);
         }
     }
 

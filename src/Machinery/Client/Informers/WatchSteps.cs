@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Tracing;
 
@@ -7,6 +8,7 @@ namespace MiniKube.Machinery.Client.Informers;
 /// the protocol needs anything else.</summary>
 internal static class WatchSteps
 {
-    public static TraceStep Saw(this TraceStep step, string kind, IKubeObject item) =>
-        step.About(kind, item.Metadata?.Namespace, item.Name).With(record => record with { Saw = item.ResourceVersion });
+    public static TraceStep Saw(this TraceStep step, ResourceType type, IKubeObject item) =>
+        step.About(StepRecord.KindOf(type.Group, type.Kind), item.Metadata?.Namespace, item.Name)
+            .With(record => record with { Saw = item.ResourceVersion });
 }

@@ -153,6 +153,14 @@ public sealed partial class WorkQueue<TKey>
         }
     }
 
+    /// <summary>Makes the next processing of the key a part of the current trace, although a timer adds it. Not for periodic work, whose
+    /// trace would never end.</summary>
+    public void ContinueTrace(TKey key)
+    {
+        TraceStep.Current?.Propagate(); // a step that is recorded lets go of its own causes
+        lock (_gate) _causes.Add(key, TraceStep.Current);
+    }
+
     /// <summary>Returns the steps of a trace that have added the key since the last call. Work that a timer adds has none.</summary>
     public IReadOnlyList<TraceStep> TakeCauses(TKey key)
     {

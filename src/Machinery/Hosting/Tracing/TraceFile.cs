@@ -104,7 +104,8 @@ public sealed class TraceFile(string path, ILogger log)
         try
         {
             var step = line is [(byte)'{', .., (byte)'}'] ? JsonSerializer.Deserialize(line, StepJson.Default.StepRecord) : null;
-            return step is null || step.Causes.Concat(step.Details).Any(text => text is null) ? null : step;
+            return step is not { Start.Year: > 1900 and < 9000, Duration: null or { Days: >= 0 and < 100_000 } }
+                || step.Causes.Concat(step.Details).Any(text => text is null) ? null : step;
         }
         catch (JsonException)
         {

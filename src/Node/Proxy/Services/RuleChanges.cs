@@ -14,7 +14,8 @@ internal static class RuleChanges
             var targets = string.Join(", ", Ready(port));
             var entrances = port.Entrances
                 .Select(e => e.Address.Length == 0 ? $"node port {e.Port}" : IpFamily.WithPort(e.Address, e.Port));
-            yield return $"{port.Name} at {string.Join(", ", entrances)} " + (targets.Length == 0 ? "has no ready endpoints"
+            yield return $"{port.Name} at {string.Join(", ", entrances)} " + (targets.Length == 0
+                ? "has no ready endpoints at this moment"
                 : $"→ {(nftables ? "" : port.Name.ClusterChain + " → ")}DNAT to {targets}");
         }
 

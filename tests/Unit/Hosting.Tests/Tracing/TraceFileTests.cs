@@ -33,6 +33,7 @@ public sealed class TraceFileTests : IDisposable
     [Theory]
     [InlineData("""{"name":"half a li""")]
     [InlineData("{}")]
+    [InlineData("""{"name":"","kind":"Action","text":"","source":"","start":"2027-01-01T00:00:00Z","duration":"9999999.00:00:00"}""")]
     [InlineData("""{"name":null,"kind":"Action","text":"","source":"","start":"2027-01-01T00:00:00Z"}""")]
     [InlineData("""{"name":"","kind":"Action","text":"","source":"","start":"2027-01-01T00:00:00Z","causes":[null]}""")]
     public void A_damaged_line_costs_no_other_step(string line)

@@ -95,6 +95,18 @@ public sealed class ChangeTests
     }
 
     [Fact]
+    public void A_claim_that_a_provisioner_has_bound_stays_done_when_it_is_pending_again()
+    {
+        const string Claim = "PersistentVolumeClaim default/data";
+        Write(See(Write(null, "create", Set)), "create", Claim, new("a volume"));
+        Write(null, "status", Claim);
+        Write(null, "delete", Claim, new("its finalizers"));
+
+        Assert.StartsWith("Done after", View(Set).Summary, StringComparison.Ordinal);
+        Assert.Equal("stuck", View(Claim).State);
+    }
+
+    [Fact]
     public void A_problem_that_was_overcome_is_no_reason()
     {
         var seen = See(Write(null, "create", PodA, OnNode));

@@ -4,14 +4,14 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Mysteries.Cases;
 
-internal sealed class ExhaustedQuota() : Mystery("big-sale", Grade.Easy, "Scaling up has no effect")
+internal sealed class ExhaustedQuota() : Mystery("big-sale", Grade.Easy, "Half of the replicas are missing")
 {
     private const int MaxMilliCpu = 500;
 
     public override Story Tell(Cast cast) => new()
     {
         Report = $"""
-            We scaled `{cast.App}` in the namespace `{cast.Namespace}` to four replicas for the sale, but there are still two, and no pod
+            We want four replicas of `{cast.App}` in the namespace `{cast.Namespace}` for the sale, but there are only two, and no pod
             shows an error. Whatever you do, it must not cost us more than was agreed.
             """,
         Hints =
@@ -21,8 +21,8 @@ internal sealed class ExhaustedQuota() : Mystery("big-sale", Grade.Easy, "Scalin
             $"The quota allows {MaxMilliCpu}m of CPU, and each pod requests 200m, although 20m is plenty. Lower the request.",
         ],
         Cause = """
-            A request of 20m was mistyped as 200m, so two pods used up the team's ResourceQuota. A quota refuses pods when they are
-            created, so the error went to the ReplicaSet controller, and not to whoever scaled the Deployment.
+            The CPU request was far too high, so two pods used up the team's ResourceQuota. A quota refuses pods when they are
+            created, so the error went to the ReplicaSet controller, and not to whoever applied the Deployment.
             """,
         Investigation = [cast.Kubectl("get events --field-selector reason=FailedCreate"), cast.Kubectl("describe resourcequota")],
         Repair = [cast.Kubectl($"set resources deployment {cast.App} --requests=cpu=20m")],

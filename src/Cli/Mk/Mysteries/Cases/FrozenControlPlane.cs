@@ -19,7 +19,7 @@ internal sealed class FrozenControlPlane() : Mystery("night-shift", Grade.Medium
         ],
         Cause = """
             A majority of the store's members died, so nothing could be written. Pods and Services do not need the control plane to keep
-            running, and the API servers answered reads from their caches, so everything looked healthy. Only an alert on the store or on
+            running, and the API servers answered reads from their caches, so dashboards looked healthy. Only an alert on the store or on
             failing writes notices this in time.
             """,
         Investigation = [cast.Kubectl("get pods"), Health(cast) + " 2>&1 | grep healthy", "mk status | grep store-"],

@@ -15,7 +15,7 @@ internal sealed class StuckRollout() : Mystery("two-prices", Grade.Medium, "Cust
     {
         Report = $"""
             We released version 2 of `{cast.App}` in the namespace `{cast.Namespace}` at peak time. Now customers get old and new prices
-            at random, and our pipeline can neither finish nor roll back. We need one version, whichever it is.
+            at random, and our pipeline gets no answer when it tries to finish or roll back. We need one version, whichever it is.
             """,
         Hints =
         [

@@ -54,7 +54,7 @@ internal static class StoreErrors
             return ApiErrors.Timeout($"the store did not confirm the write, which may or may not be applied: {Reason(e)}");
         if (IsFull(e))
             return ApiErrors.ServiceUnavailable(
-                "the store refuses writes, its disk quota is used up (NOSPACE): etcdserver: mvcc: database space exceeded", e);
+                "the store refuses writes, its disk is full or its quota is used up (NOSPACE): etcdserver: mvcc: database space exceeded", e);
         if (IsDiskFull(e))
             return ApiErrors.ServiceUnavailable($"the store refuses writes, its disk is full (NOSPACE): {e.Status.Detail}", e);
         if (IsTooLarge(e))

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.LoadBalancers;
 
@@ -73,6 +74,8 @@ public sealed class ServiceController : KeyedController
         service = await _writer.AddFinalizerAsync(service, cancellationToken);
         var known = _ensured.GetValueOrDefault(service.Key);
         if (known?.Wanted.IsSame(wanted) != true) known = await ChangeAsync(service, known, wanted, cancellationToken);
+        TraceStep.Current?.About("Service", service.Namespace, service.Name)
+            .Say($"Gets a load balancer for Service {service.Name}: {string.Join(", ", known.Ingress.Select(i => i.Ip ?? i.Hostname))}.");
         await _writer.WriteAddressesAsync(service, known.Ingress, _failures.ContainsKey(service.Key), cancellationToken);
     }
 

@@ -49,7 +49,7 @@ public sealed class NamespaceController : KeyedController
         if (!_seen.TryGetValue(key, out var seen) || seen.Uid != ns.Uid) _seen[key] = seen = (ns.Uid, SteadyNow);
         if (seen.At + GracePeriod - SteadyNow is { Ticks: > 0 } wait)
         {
-            EnqueueAfter(key, wait);
+            ContinueAfter(key, wait);
             return;
         }
 
@@ -59,7 +59,7 @@ public sealed class NamespaceController : KeyedController
             ns = await Client.Resource<Namespace>().UpdateStatusAsync(
                 ns with { Status = new NamespaceStatus { Phase = "Terminating", Conditions = conditions } }, cancellationToken);
         if (content.IsGone) await FinalizeAsync(ns, cancellationToken);
-        else Queue.AddAfter(key, CheckPeriod(Now - ns.Metadata!.DeletionTimestamp!.Value.Value));
+        else ContinueAfter(key, CheckPeriod(Now - ns.Metadata!.DeletionTimestamp!.Value.Value));
     }
 
     /// <summary>Finalizers can delay a deletion, and nothing here watches them. A namespace that is stuck is checked less often, so that

@@ -54,7 +54,7 @@ public abstract class ReplicaController<T> : KeyedController
         var updated = WithStatus(owner, ReplicaSetPlan.Status(set, pods, failure?.Message, plan.Create > 0, Now));
         // The view has only the fields that the kind stores: a ReplicationController does not count terminating pods.
         if (!Statuses.Same(set.Status, ViewOf(updated).Status!)) await Client.Resource<T>().UpdateStatusAsync(updated, cancellationToken);
-        EnqueueAt(key, ReplicaSetPlan.NextAvailable(set, pods, Now));
+        ContinueAfter(key, ReplicaSetPlan.NextAvailable(set, pods, Now) - Now);
         if (failure is not null) throw failure;
     }
 }
