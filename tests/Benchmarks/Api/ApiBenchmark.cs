@@ -23,7 +23,7 @@ internal static class ApiBenchmark
                          let name = options.Ours.Count == 1 ? "ours" : $"build {build.Index + 1}"
                          select new ApiColumn($"{name} on {store}", build.Item, store == "etcd" ? options.Etcd : options.Store));
         columns.AddRange([.. columns.Where(c => options.Tracing && c.Store == options.Store)
-            .Select(c => new ApiColumn($"{c.Title}, traced", c.Program, c.Store) { IsTraced = true })]);
+            .Select(c => new ApiColumn($"{c.Title.Split(" on ")[0]}, traced", c.Program, c.Store) { IsTraced = true })]);
         return await Scratch.RunAsync(async folder =>
         {
             await MeasureAsync(columns, options with { Folder = folder });

@@ -105,7 +105,12 @@ internal static class MysteryCommand
 
     private static Command Verify(TimeProvider time)
     {
-        var names = new Argument<string[]>("NAME") { Description = "mysteries, or all", Arity = ArgumentArity.OneOrMore, HelpName = "NAME" };
+        var names = new Argument<string[]>("NAME")
+        {
+            Description = "mysteries, or all",
+            Arity = ArgumentArity.OneOrMore,
+            HelpName = "NAME",
+        };
         names.CompletionSources.Add(_ => MysteryCatalogue.All.Select(m => m.Name).Append("all"));
         var (seed, spoil) = (SeedOption(), new Option<bool>("--spoil") { Description = "show the commands and their output" });
         var command = new RepairingCommand("verify", "Test that mysteries can be started, solved and ended") { names, seed, spoil };

@@ -157,7 +157,9 @@ public sealed class NodeAgent(
         if (!NodeConditions.Differ(conditions, before) && _conditions.Count > 0 && isRecent && !ServerDisagrees()
             && _volumes.SequenceEqual(volumesInUse()) && _handlers.SequenceEqual(readiness.Handlers))
             return _ready == true;
-        return await WriteAsync(readiness, conditions, flipped, cancellationToken) && _ready == true;
+        // A new node that still waits for its network has not stopped being ready, so that is no Event.
+        var isNews = flipped && (_ready == true || before.Any(c => c is { Type: "Ready", Status: "True" }));
+        return await WriteAsync(readiness, conditions, isNews, cancellationToken) && _ready == true;
     }
 
     /// <summary>If the machine cannot be measured, the last result stays.</summary>

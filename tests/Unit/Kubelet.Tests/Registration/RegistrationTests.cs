@@ -99,6 +99,16 @@ public sealed class RegistrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_a_node_that_was_ready_reports_that_it_is_not()
+    {
+        await ReportAsync();
+        await ReportAsync("10.0.0.1");
+        await ReportAsync();
+
+        Assert.Equal(["NodeReady", "NodeNotReady"], _world.Events.Select(e => e.Split("status is now: ")).SelectMany(parts => parts[1..]));
+    }
+
+    [Fact]
     public async Task The_status_is_reported_even_if_the_machine_cannot_be_measured()
     {
         await using var client = _api.Client("kubelet");
