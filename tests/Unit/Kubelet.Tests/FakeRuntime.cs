@@ -104,8 +104,10 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public Task<Cri.VersionResponse> VersionAsync(CancellationToken cancellationToken) => Task.FromResult(new Cri.VersionResponse());
 
+    public List<Cri.RuntimeCondition> Conditions { get; } = [];
+
     public Task<Cri.StatusResponse> StatusAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new Cri.StatusResponse { RuntimeHandlers = { Handlers } });
+        Task.FromResult(new Cri.StatusResponse { RuntimeHandlers = { Handlers }, Status = new() { Conditions = { Conditions } } });
 
     public Task UpdatePodCidrAsync(string podCidr, CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -101,6 +101,8 @@ public sealed class RegistrationTests : IAsyncLifetime
     [Fact]
     public async Task Only_a_node_that_was_ready_reports_that_it_is_not()
     {
+        _world.Runtime.Conditions.AddRange(new() { Type = "RuntimeReady", Status = true }, new() { Type = "NetworkReady", Status = true });
+
         await ReportAsync();
         await ReportAsync("10.0.0.1");
         await ReportAsync();
