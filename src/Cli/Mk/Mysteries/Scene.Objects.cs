@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Scheduling;
@@ -104,7 +105,7 @@ internal sealed partial class Scene
         var response = await DrillWorkload.GetAsync(new UriBuilder("http", service.ClusterIP).Uri, cancellationToken);
         var labels = (await FindAsync<Deployment>(planned.Name))?.Spec?.Template?.Metadata?.Labels;
         return Reasons.Unless(response?.Contains($"from {planned.Name}-", StringComparison.Ordinal) == true, Reasons.Symptom)
-            ?? Reasons.Unless(service.Selector is { Count: > 0 } selector && selector.All(l => labels?.GetValueOrDefault(l.Key) == l.Value),
+            ?? Reasons.Unless(service.Selector is { Count: > 0 } selector && labels is not null && Selector.Matches(selector, labels),
                 Reasons.Cause);
     }
 

@@ -27,9 +27,6 @@ public static class ApiServerHost
     /// <summary>Time for leaving the endpoints of the kubernetes service, draining, and closing the remaining connections.</summary>
     private static readonly TimeSpan StopTime = DrainTime * 3;
 
-    public static Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken cancellationToken) =>
-        RunAsync(options, new Embedding(), logs, cancellationToken);
-
     public static async Task RunAsync(ApiServerOptions options, Embedding embedding, ILoggerFactory logs,
         CancellationToken cancellationToken)
     {

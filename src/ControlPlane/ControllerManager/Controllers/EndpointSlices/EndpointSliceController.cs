@@ -54,11 +54,11 @@ public sealed class EndpointSliceController : KeyedController
             return;
         }
         var selector = Selector.From(service.Spec!.Selector);
-        var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels));
+        var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels)).ToList();
         var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
         var client = Client.Resource<EndpointSlice>();
         TraceStep.Current?.About("Service", service.Namespace, service.Name).Say(
-            $"Collects the addresses of the pods of Service {service.Name}: {pods.Count(p => p.IsReady)} of {pods.Count()} ready.");
+            $"Collects the addresses of the pods of Service {service.Name}: {pods.Count(p => p.IsReady)} of {pods.Count} ready.");
         // Create no slices for a Service that is being deleted: the garbage collector may be waiting for them to be removed.
         if (service.IsBeingDeleted) plan = plan with { Create = [] };
         if (plan.Create.Count > 0)
