@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MiniKube.Machinery.Hosting.Streams;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
@@ -17,7 +18,7 @@ public sealed class OtlpOutput : IDisposable
 
     public OtlpOutput(string service, Uri endpoint)
     {
-        _exporter = new OtlpTraceExporter(new OtlpExporterOptions { Endpoint = endpoint, Protocol = OtlpExportProtocol.Grpc });
+        _exporter = new OtlpTraceExporter(Options(endpoint));
         _batches = new BatchActivityExportProcessor(_exporter, scheduledDelayMilliseconds: 1000, maxExportBatchSize: BatchSize);
         // The provider only names the service. With a source, it would also get the spans of other components in this process.
         _provider = Sdk.CreateTracerProviderBuilder().SetResourceBuilder(ResourceBuilder.CreateDefault().AddService(service))
@@ -36,5 +37,26 @@ public sealed class OtlpOutput : IDisposable
         _provider.Dispose();
         _batches.Dispose();
         _exporter.Dispose();
+    }
+
+    private static OtlpExporterOptions Options(Uri endpoint)
+    {
+        var options = new OtlpExporterOptions { Endpoint = endpoint, Protocol = OtlpExportProtocol.Grpc };
+        var hasTls = endpoint.Scheme == Uri.UriSchemeHttps;
+        // Only the library's own client reads the certificates that these variables name.
+        string[] certificates = ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE"];
+        if (hasTls && certificates.Any(name => Environment.GetEnvironmentVariable(name) is { Length: > 0 })) return options;
+        // .NET cannot send HTTP/2 without TLS through a proxy.
+        options.HttpClientFactory = () => new HttpClient(new SocketsHttpHandler
+        {
+            UseProxy = hasTls,
+            Proxy = EnvironmentProxy.OfProcess,
+            ConnectCallback = HttpConnections.ConnectAsync,
+        })
+        {
+            Timeout = TimeSpan.FromMilliseconds(options.TimeoutMilliseconds),
+            MaxResponseContentBufferSize = options.MaxResponseSizeBytes,
+        };
+        return options;
     }
 }
