@@ -72,7 +72,7 @@ public sealed partial class PortabilityTests
         .Append(project);
 
     [GeneratedRegex(@"\[(Library|Dll)Import\(|""/(proc|sys)/|RawSocketOption|UnixCreateMode|[GS]etUnixFileMode|CipherSuitesPolicy"
-        + @"|CreateDirectory\(\w+, |\b(RSA|ECDsa)OpenSsl\b|PosixSignal\.SIG(?!TERM|INT)")]
+        + @"|CreateDirectory\(\w+, |\b(RSA|ECDsa)OpenSsl\b|PosixSignal\.SIG(?!TERM|INT|QUIT)")]
     private static partial Regex SystemCall();
 
     [GeneratedRegex(@"Platform\.UsesLinuxCalls|OperatingSystem\.Is|SupportedOSPlatform")]

@@ -21,8 +21,8 @@ public static class ProcessHost
         return await builder.RunAsProcessAsync(name, logs, trimsAfterBursts).ConfigureAwait(false);
     }
 
-    /// <summary>Builds the host, and runs it until a component ends, or until SIGTERM or SIGINT. A second signal ends the process at once.
-    /// </summary>
+    /// <summary>Builds the host, and runs it until a component ends, or until SIGTERM, SIGINT or SIGQUIT. A second signal ends the
+    /// process at once.</summary>
     /// <param name="trimsAfterBursts">Whether the process may pause to collect a large heap: see <see cref="MemoryTrim"/>.</param>
     /// <returns>1 if a component failed, otherwise 0.</returns>
     public static async Task<int> RunAsProcessAsync(this HostApplicationBuilder builder, string name, ILoggerFactory logs,

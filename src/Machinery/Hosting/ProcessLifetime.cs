@@ -5,8 +5,8 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Machinery.Hosting;
 
-/// <summary>Stops the host at the first SIGTERM or SIGINT. Unlike .NET's console lifetime, it lets a second signal end the process, as
-/// Kubernetes' components do. Also logs the exceptions that no task observed.</summary>
+/// <summary>Stops the host at the first SIGTERM, SIGINT or SIGQUIT. Unlike .NET's console lifetime, it lets a second signal end the
+/// process, as Kubernetes' components do. Also logs the exceptions that no task observed.</summary>
 internal sealed class ProcessLifetime(string name, IHostApplicationLifetime application, ILogger log) : IHostLifetime, IDisposable
 {
     private PosixSignalRegistration[] _signals = [];
@@ -18,6 +18,7 @@ internal sealed class ProcessLifetime(string name, IHostApplicationLifetime appl
         [
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal),
             PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal),
+            PosixSignalRegistration.Create(PosixSignal.SIGQUIT, OnSignal),
         ];
         TaskScheduler.UnobservedTaskException += OnUnobserved;
         HostingLog.Started(log, name, FlagBinder.Version, Environment.ProcessId);
