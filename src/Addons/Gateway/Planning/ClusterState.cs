@@ -1,6 +1,7 @@
 using System.Net.Security;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers.Gateways;
@@ -15,6 +16,10 @@ internal sealed record Problem(string Reason, string Message)
         records.SelectMany(r => r?.UnknownFields?.Keys.ToList() ?? []).Distinct().ToList() is { Count: > 0 } names
             ? new Problem(reason, $"unsupported field: {string.Join(", ", names)}")
             : null;
+
+    /// <summary>Names the annotations that ask for access control; null if there are none.</summary>
+    public static Problem? OfUnenforced(string reason, IReadOnlyList<string> annotations) =>
+        annotations.Count == 0 ? null : new Problem(reason, $"{IngressAccessControl.Explain(annotations)}. {IngressAccessControl.Remedy}");
 }
 
 /// <summary>The certificate of a Secret, or why it has none.</summary>
@@ -31,7 +36,9 @@ internal sealed record ClusterState(GatewayDemand Demand, IReadOnlyCollection<Ht
     public (Backend? Backend, Problem? Problem) FindBackend(string ns, string name, int? number, string? portName = null)
     {
         var key = $"{ns}/{name}";
-        if (Services.Get(key)?.Spec is not { } service) return (null, new("BackendNotFound", $"Service {key} not found"));
+        if (Services.Get(key) is not { Spec: { } service } found) return (null, new("BackendNotFound", $"Service {key} not found"));
+        if (Problem.OfUnenforced(IngressAccessControl.Reason, IngressAccessControl.Unenforced(found)) is { } guarded)
+            return (null, guarded with { Message = $"Service {key}: {guarded.Message}" });
         if (service.Type == "ExternalName") return (null, new("InvalidKind", $"Service {key}: the type ExternalName is not supported"));
         var port = service.Ports?.FirstOrDefault(p => p.Protocol is null or "TCP" && (number > 0 ? p.Port == number : p.Name == portName));
         if (port is null) return (null, new("BackendNotFound", $"Service {key} has no TCP port {portName}{number}"));

@@ -42,6 +42,18 @@ internal sealed class GatewayListeners
         }
     }
 
+    /// <summary>Keeps broader listeners and Ingresses from getting the requests of listeners with unsupported TLS settings, which may ask
+    /// for client certificates. Call it after all valid listeners have been added.</summary>
+    public void AddRefusalsTo(Dictionary<int, PortRoutes> ports)
+    {
+        var isForAll = Gateway.Spec!.UnknownFields?.ContainsKey("tls") == true;
+        foreach (var listener in Listeners.Where(l => l.IsTls && (isForAll || l.Listener.Tls?.UnknownFields is { Count: > 0 })))
+        {
+            if (ports.GetValueOrDefault(listener.Listener.Port) is { IsTls: true } port)
+                port.Listeners.Add(listener.Hostname, listener.Routes.ConvertAll(route => Route.Forbidden(route.Match)));
+        }
+    }
+
     public GatewayStatus Status()
     {
         var invalid = Listeners.Where(l => l.Problem is not null).Select(l => $"listener {l.Listener.Name}: {l.Problem!.Message}").ToList();

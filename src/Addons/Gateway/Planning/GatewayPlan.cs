@@ -47,6 +47,7 @@ internal sealed class GatewayPlan
             plan.Update(gateway.Gateway with { Status = status }, gateway.Gateway.Status ?? new(), status);
         }
 
+        foreach (var gateway in gateways) gateway.AddRefusalsTo(plan.Ports);
         foreach (var gatewayClass in state.Demand.Classes)
         {
             var conditions = new ConditionList(gatewayClass, gatewayClass.Status?.Conditions, state.Now)

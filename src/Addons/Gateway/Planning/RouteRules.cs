@@ -1,6 +1,7 @@
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patterns;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Controllers.Gateways;
 
 namespace MiniKube.Addons.Gateway.Planning;
@@ -16,7 +17,8 @@ internal sealed class RouteRules
     {
         (_route, _state) = (route, state);
         var rules = route.Spec!.Rules.DefaultIfEmpty(new RouteRule()).ToList();
-        var ofRoute = Problem.OfUnknown("UnsupportedValue", [route.Spec, .. route.Spec.ParentRefs]);
+        var ofRoute = Problem.OfUnknown("UnsupportedValue", [route.Spec, .. route.Spec.ParentRefs])
+            ?? Problem.OfUnenforced("UnsupportedValue", IngressAccessControl.Unenforced(route.Annotations));
         List<Problem> problems = [];
         foreach (var (index, rule) in rules.Index())
         {
@@ -65,7 +67,7 @@ internal sealed class RouteRules
         var timeout = new[] { rule.Timeouts?.Request, rule.Timeouts?.BackendRequest }.Select(RuleSupport.DurationOf)
             .Where(duration => duration > TimeSpan.Zero).Min();
         foreach (var match in rule.Matches.DefaultIfEmpty(new RouteMatch()).Where(m => RuleSupport.ProblemOf(m) is null))
-            Routes.Add(new Route(MatchOf(match), isRefused ? [] : targets) { Timeout = timeout });
+            Routes.Add(new Route(MatchOf(match), isRefused ? [] : targets) { Timeout = timeout, IsRefusal = isRefused });
     }
 
     private Target TargetOf(RouteRule rule, BackendRef reference)

@@ -25,6 +25,13 @@ internal sealed class HostTable<T>(bool wildcardIsOneLabel = false)
         values.Add(value);
     }
 
+    public HostTable<T> ConvertAll(Converter<T, T> convert)
+    {
+        var converted = new HostTable<T>(wildcardIsOneLabel);
+        foreach (var (pattern, values) in _values) converted._values[pattern] = values.ConvertAll(convert);
+        return converted;
+    }
+
     /// <summary>Equal values keep their order.</summary>
     public void SortDescending<TKey>(Func<T, TKey> key)
     {

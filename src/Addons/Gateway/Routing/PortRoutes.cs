@@ -39,16 +39,23 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
     }
 
     /// <summary>Only the most specific listener for the host is asked. If both it and an Ingress have a route, the one with the more
-    /// specific host wins, and the listener if they are equal. Default backends come last.</summary>
+    /// specific host wins, and the listener if they are equal. Default backends come last. A refusal also wins over a shorter path
+    /// of the listener, and covers other spellings of its path.</summary>
     /// <param name="path">That of the request, normalized.</param>
     /// <param name="serverName">From the TLS handshake, in lower case; empty if there was none.</param>
-    public Route Find(HttpRequest request, string path, string serverName)
+    public Route Find(HttpRequest request, string path, string serverName) =>
+        UrlPath.MergeSlashes(path) is var merged && merged != path
+        && FindAsSpelled(request, merged, serverName) is { IsRefusal: true } refusal ? refusal : FindAsSpelled(request, path, serverName);
+
+    private Route FindAsSpelled(HttpRequest request, string path, string serverName)
     {
         var host = HostOf(request);
         var listener = ListenerFor(host);
         var ofListener = Find(listener, host, request, path);
         var ofIngress = Find(ingresses?.Rules, host, request, path);
         if (ofIngress.Specificity > ofListener.Specificity) return ofIngress.Route!;
+        if (ofIngress.Specificity == ofListener.Specificity && ofIngress.Route is { IsRefusal: true } refusal
+            && refusal.Match.Path.Value.Length > ofListener.Route!.Match.Path.Value.Length) return refusal;
         if (listener is not null && serverName.Length > 0 && ListenerFor(serverName) != listener) return Misdirected;
         return ofListener.Route ?? Find(ingresses?.Defaults, host, request, path).Route ?? NotFound;
     }

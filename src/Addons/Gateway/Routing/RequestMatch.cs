@@ -13,6 +13,7 @@ internal enum MatchKind
 }
 
 /// <summary>A condition on a path, a header or a query parameter.</summary>
+/// <param name="Pattern">With a prefix, it widens a refusal, so a search that is given up counts as a match.</param>
 internal sealed record TextMatch(MatchKind Kind, string Value, ValuePattern? Pattern = null)
 {
     /// <summary>About a millisecond. A search that takes more does not match.</summary>
@@ -27,7 +28,7 @@ internal sealed record TextMatch(MatchKind Kind, string Value, ValuePattern? Pat
         var steps = MaxSteps;
         return text is not null && Kind switch
         {
-            MatchKind.Prefix => UrlPath.HasPrefix(text, Value),
+            MatchKind.Prefix => UrlPath.HasPrefix(text, Value) || Pattern?.Matches(text, ref steps) == true || steps < 0,
             MatchKind.Exact => text == Value,
             _ => Pattern!.Matches(text, ref steps),
         };

@@ -8,6 +8,13 @@ internal sealed record Route(RequestMatch Match, IReadOnlyList<Target> Targets)
     /// <summary>The limit for the whole exchange; null if there is none.</summary>
     public TimeSpan? Timeout { get; init; }
 
+    /// <summary>Whether the route only keeps its requests from broader routes.</summary>
+    public bool IsRefusal { get; init; }
+
+    /// <summary>A route for requests that were meant to pass an access control.</summary>
+    public static Route Forbidden(RequestMatch match) =>
+        new(match, [new Target(null) { ErrorStatus = StatusCodes.Status403Forbidden }]) { IsRefusal = true };
+
     /// <summary>A route for all requests.</summary>
     public static Route To(Target target) => new(new RequestMatch(TextMatch.PathPrefix("/")), [target]);
 

@@ -16,6 +16,9 @@ internal static partial class UrlPath
         return path.Contains("/.", StringComparison.Ordinal) ? WithoutDotSegments(path) : path;
     }
 
+    /// <summary>A normalized path as many backends read it: an escaped slash is a slash, and several in a row are one.</summary>
+    public static string MergeSlashes(string path) => Slashes().IsMatch(path) ? WithoutDotSegments(Slashes().Replace(path, "/")) : path;
+
     /// <summary>Escapes only what cannot stand in a request line.</summary>
     public static string Escape(string text) => Unsafe().Replace(text, found =>
         string.Concat(Encoding.UTF8.GetBytes(found.Value).Select(b => "%" + Convert.ToHexString([b]))));
@@ -55,6 +58,9 @@ internal static partial class UrlPath
         if (segments[^1] is "." or "..") kept.Add("");
         return "/" + string.Join('/', kept);
     }
+
+    [GeneratedRegex("(?:/|%2F){2,}|%2F")]
+    private static partial Regex Slashes();
 
     [GeneratedRegex("%([0-9A-Fa-f]{2})?")]
     private static partial Regex Escaped();

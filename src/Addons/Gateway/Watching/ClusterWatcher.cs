@@ -76,7 +76,9 @@ internal sealed class ClusterWatcher : IAsyncDisposable
 
     private static Service Kept(Service service) => new()
     {
-        Metadata = service.Identity,
+        Metadata = IngressAccessControl.Unenforced(service) is { Count: > 0 } keys
+            ? service.Identity with { Annotations = keys.ToDictionary(key => key, key => service.Annotations[key]) }
+            : service.Identity,
         Spec = new ServiceSpec { Type = service.Spec?.Type, Ports = service.Spec?.Ports },
         Status = service.Key == OwnService ? service.Status : null,
     };

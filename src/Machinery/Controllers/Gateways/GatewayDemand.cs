@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Networking;
 
 namespace MiniKube.Machinery.Controllers.Gateways;
@@ -8,7 +9,7 @@ namespace MiniKube.Machinery.Controllers.Gateways;
 public sealed class GatewayDemand
 {
     /// <summary>In <c>spec.controller</c> of an IngressClass, and in <c>spec.controllerName</c> of a GatewayClass.</summary>
-    public const string ControllerName = "mk.dev/gateway";
+    public const string ControllerName = IngressAccessControl.ControllerName;
 
     /// <summary>The name of the add-on's PodTemplate, DaemonSet, Service, ServiceAccount and Lease.</summary>
     public const string AddonName = "mk-gateway";
@@ -23,9 +24,7 @@ public sealed class GatewayDemand
         IEnumerable<GatewayClass> classes, IEnumerable<GatewayObject> gateways, IReadOnlyCollection<ReferenceGrant> grants)
     {
         IngressClasses = [.. ingressClasses.Where(IsOurs)];
-        var defaults = ingressClasses.Where(IsDefault).ToList();
-        var isDefault = IngressClasses.Count > 0 && (defaults.Count == 0 || defaults.Exists(IsOurs));
-        Ingresses = ByPrecedence(ingresses.Where(i => ClassOf(i) is { } name ? IngressClasses.Any(c => c.Name == name) : isDefault));
+        Ingresses = ByPrecedence(IngressAccessControl.OfGateway(ingressClasses, ingresses));
         Classes = [.. classes.Where(c => c.Spec?.ControllerName == ControllerName)];
         Gateways = ByPrecedence(gateways.Where(g => Classes.Any(c => c.Name == g.Spec?.GatewayClassName)));
         Grants = grants;
@@ -62,8 +61,7 @@ public sealed class GatewayDemand
     public static bool IsReserved(int port) => port is 22 or (>= 2379 and <= 2381) or 6443 or 6444 or (>= 10248 and <= 10260);
 
     /// <summary>Null if the Ingress names no class.</summary>
-    public static string? ClassOf(Ingress ingress) =>
-        ingress.Spec?.IngressClassName ?? ingress.Annotations.GetValueOrDefault("kubernetes.io/ingress.class");
+    public static string? ClassOf(Ingress ingress) => IngressAccessControl.ClassOf(ingress);
 
     public static IReadOnlyList<T> ByPrecedence<T>(IEnumerable<T> objects)
         where T : IKubeObject => [.. objects.OrderBy(o => o.Metadata?.CreationTimestamp?.Value).ThenBy(o => o.Key, StringComparer.Ordinal)];
@@ -72,9 +70,6 @@ public sealed class GatewayDemand
         GatewayApi.MayRefer(Grants, ("Gateway", gateway.Namespace), ("Secret", secret.Namespace ?? gateway.Namespace, secret.Name));
 
     private static bool IsOurs(IngressClass ingressClass) => ingressClass.Spec?.Controller == ControllerName;
-
-    private static bool IsDefault(IngressClass ingressClass) =>
-        ingressClass.Annotations.GetValueOrDefault("ingressclass.kubernetes.io/is-default-class") == "true";
 
     private IEnumerable<(string Namespace, string Name)> SecretsOf(GatewayObject gateway) => gateway.Spec!.Listeners
         .SelectMany(l => l.Tls?.CertificateRefs ?? []).Where(r => GatewayApi.IsSecret(r) && MayUse(gateway, r))
