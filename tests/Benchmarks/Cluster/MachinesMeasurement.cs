@@ -16,6 +16,9 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
 
     private static readonly string Lab = $"{ClusterBenchmarkOptions.Root}/tests/EndToEnd/Machines/lab";
 
+    /// <summary>What a machine also runs without a cluster.</summary>
+    private static readonly string[] SystemPrograms = ["systemd-journald", "systemd-logind", "dbus-daemon"];
+
     private string Folder => options.State + "-lab";
 
     public static async Task RunAsync(ClusterBenchmarkOptions options, Action<Finding> note)
@@ -33,7 +36,7 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
 
     private async Task MeasureAsync(Action<Finding> note)
     {
-        await LabAsync("start", "--copies", "2");
+        await LabAsync("start", "2");
         await LabAsync("install", options.Package ?? await BuildPackageAsync());
         // Or the first writes of the store would wait for the files of the machines.
         (await Tool.RunAsync("sync", [])).Require();
@@ -79,7 +82,7 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
     {
         await Task.Delay(TimeSpan.FromSeconds(options.IdleSeconds));
         var init = int.Parse((await File.ReadAllTextAsync($"{Folder}/{machine}/pid")).Split(' ')[0], CultureInfo.InvariantCulture);
-        var programs = ProgramMemory.Below(init);
+        var programs = ProgramMemory.Below(init).ExceptBy(SystemPrograms, p => p.Name, StringComparer.Ordinal).ToList();
         Console.WriteLine($"{"memory of " + machine,-34}{"processes",10}{"PSS MB",10}{"own",8}");
         foreach (var p in programs)
             Console.WriteLine(FormattableString.Invariant($"{p.Name,-34}{p.Processes,10}{p.Megabytes,10:0.0}{p.OwnMegabytes,8:0.0}"));
