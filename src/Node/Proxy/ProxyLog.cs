@@ -31,6 +31,9 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Somebody else has changed the rules; restoring them")]
     public static partial void RulesLost(this ILogger log);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Restored the {What} of the pod at {Address}, which somebody else had removed")]
+    public static partial void PodRepaired(this ILogger log, string what, string address);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Route to pods {Destination} via {Gateway}")]
     public static partial void RouteSet(this ILogger log, string destination, string gateway);
 

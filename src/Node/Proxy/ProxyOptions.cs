@@ -35,6 +35,10 @@ public sealed record ProxyOptions
         + "They must not contain an address of the node.")]
     public IReadOnlyList<string> LoadBalancerCidrs { get; init; } = [];
 
+    [Flag("api-address-file",
+        "A file with an IPv4 address for the API. One of the nodes whose own API server is ready on port 6443 answers for it.")]
+    public string ApiAddressFile { get; init; } = "";
+
     [Flag("healthz-bind-address", "IP:port on which health is served; empty switches it off.")]
     public string HealthzBindAddress { get; init; } = "0.0.0.0:10256";
 

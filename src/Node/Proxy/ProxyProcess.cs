@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api.Rules;
@@ -16,6 +17,7 @@ using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
 using MiniKube.Node.Proxy.Protections;
+using MiniKube.Node.Proxy.Repairs;
 
 namespace MiniKube.Node.Proxy;
 
@@ -57,7 +59,17 @@ internal static class ProxyProcess
             }, checks, registry, logs, cancellationToken);
         var loops = new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("events", events.RunAsync);
         if (policies is not null) AddPolicies(loops, policies, options, commands, log);
+        loops.Add("repairs", new NodeRepairs(options, PodAddresses.DefaultFolder, commands, TimeProvider.System, log).RunAsync);
+        if (options.ApiAddressFile.Length > 0) loops.Add("API address", stop => HoldApiAddressAsync(options, commands, logs, stop));
         await loops.RunAsync(cancellationToken);
+    }
+
+    private static async Task HoldApiAddressAsync(ProxyOptions options, ICommandRunner commands, ILoggerFactory logs,
+        CancellationToken cancellationToken)
+    {
+        using var address = new ApiAddress(options.ApiAddressFile, ApiAddress.LocalReadiness, commands,
+            (family, type, protocol) => new Socket(family, type, protocol), TimeProvider.System, logs.CreateLogger("api-address"));
+        await address.RunAsync(cancellationToken);
     }
 
     private static void AddPolicies(LoopGroup loops, PolicyLoop policies, ProxyOptions options, ICommandRunner commands, ILogger log)
@@ -98,6 +110,7 @@ internal static class ProxyProcess
         await RemovePoliciesAsync(commands, features, cancellationToken);
         await Tunnel.RemoveAsync(commands, cancellationToken);
         await new LoopbackAddresses(commands).ApplyAsync([], cancellationToken);
+        await ApiAddress.On(commands).ApplyAsync([], cancellationToken);
         log.CleanedUp();
     }
 

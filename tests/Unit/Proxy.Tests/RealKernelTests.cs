@@ -60,20 +60,20 @@ public sealed class RealKernelTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("-t nat -F", 1)]
-    [InlineData("-t filter -F", 1)]
-    [InlineData("-t mangle -F", 1)]
-    [InlineData("-t raw -F", 1)]
-    [InlineData("-t nat -D PREROUTING 1", IptablesSync.ChecksPerFullCheck)]
-    [InlineData("-t nat -D KUBE-SERVICES 1", IptablesSync.ChecksPerFullCheck)]
-    public async Task RulesThatSomebodyRemovesAreRestored(string command, int checks)
+    [InlineData("-t nat -F")]
+    [InlineData("-t filter -F")]
+    [InlineData("-t mangle -F")]
+    [InlineData("-t raw -F")]
+    [InlineData("-t nat -F POSTROUTING")]
+    [InlineData("-t nat -D PREROUTING 1")]
+    [InlineData("-t nat -D KUBE-SERVICES 1")]
+    public async Task RulesThatSomebodyRemovesAreRestored(string command)
     {
         var (rules, sync) = (Everything("10.244.1.2"), new IptablesSync(new ProcessIptables(_node)));
         await sync.ApplyAsync(rules, default);
         var before = await ListAsync();
         await _node.RequireAsync("iptables", command.Split(' '), null, default);
 
-        for (var i = 1; i < checks; i++) await sync.LostRulesAsync(default);
         Assert.True(await sync.LostRulesAsync(default));
         await sync.ApplyAsync(rules, default);
 

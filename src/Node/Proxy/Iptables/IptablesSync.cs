@@ -8,8 +8,11 @@ namespace MiniKube.Node.Proxy.Iptables;
 /// <param name="tables">The tables to write; null for all.</param>
 public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tables = null)
 {
-    /// <summary>Reading a large table takes seconds, so most checks look only at the canary.</summary>
+    /// <summary>Reading a large table takes seconds, so most checks of one look only at the canary.</summary>
     public const int ChecksPerFullCheck = 10;
+
+    /// <summary>A table with up to this many of our rules is compared in full at every check.</summary>
+    private const int MaxRulesOfSmallTable = 5000;
 
     private readonly IReadOnlyList<string> _tables = tables ?? ["filter", "nat", "mangle", "raw"];
     private readonly Dictionary<string, SavedTable> _held = new(StringComparer.Ordinal);
@@ -49,7 +52,7 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
         foreach (var table in _tables)
         {
             if (!_held.TryGetValue(table, out var held) || !held.Owned.ContainsKey(RuleSet.Canary)) continue;
-            var isIntact = isFullCheck && _applied is { } applied
+            var isIntact = _applied is { } applied && (isFullCheck || applied.Table(table).Count <= MaxRulesOfSmallTable)
                 ? await MatchesAsync(table, applied, cancellationToken)
                 : await iptables.HasRulesAsync(table, RuleSet.Canary, cancellationToken);
             if (isIntact) continue;

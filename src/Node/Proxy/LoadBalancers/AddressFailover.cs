@@ -10,9 +10,8 @@ namespace MiniKube.Node.Proxy.LoadBalancers;
 /// each. It needs neither the API server nor an open port. When it ends, the node keeps its addresses.</summary>
 public sealed class AddressFailover(ICommandRunner commands, OpenSocket open, TimeProvider time, ILogger log) : IDisposable
 {
-    private const int TicksPerRefresh = 40;
+    private const int TicksPerRefresh = 40, TicksPerRenewal = 10;
 
-    private readonly LoopbackAddresses _addresses = new(commands);
     private readonly Dictionary<(int Index, string Mac), ArpSocket> _sockets = [];
     private Dictionary<string, Candidacy> _candidacies = [];
     private HashSet<string> _ownMacs = [];
@@ -23,6 +22,8 @@ public sealed class AddressFailover(ICommandRunner commands, OpenSocket open, Ti
 
     /// <summary>Why the node cannot take part, or null.</summary>
     public string? Problem => _problem;
+
+    internal LoopbackAddresses Addresses { get; init; } = new(commands);
 
     /// <summary>Sets the addresses whose traffic this node can take. Until the first call, nothing is changed. Thread-safe.</summary>
     public void Offer(IReadOnlyList<string> addresses) => _offered = addresses;
@@ -51,6 +52,7 @@ public sealed class AddressFailover(ICommandRunner commands, OpenSocket open, Ti
             var isDue = ++_ticks % TicksPerRefresh == 0 && (offered.Count > 0 || _problem is not null);
             if (isDue || _considered?.SequenceEqual(offered) != true) await RefreshAsync(offered, cancellationToken);
             if (_problem is null) await ElectAsync(cancellationToken);
+            if (_problem is null && _ticks % TicksPerRenewal == 0) await Addresses.RenewAsync(cancellationToken);
         }
         catch (Exception e) when (e is CommandException or SocketException)
         {
@@ -64,7 +66,7 @@ public sealed class AddressFailover(ICommandRunner commands, OpenSocket open, Ti
     {
         _considered = offered;
         var links = await NodeLink.ListAsync(commands, cancellationToken);
-        var held = await _addresses.ListAsync(cancellationToken);
+        var held = await Addresses.ListAsync(cancellationToken);
         Dictionary<string, Candidacy> candidacies = [];
         foreach (var address in offered)
         {
@@ -81,8 +83,8 @@ public sealed class AddressFailover(ICommandRunner commands, OpenSocket open, Ti
             socket.Dispose();
         }
         (_candidacies, _ownMacs, _problem) = (candidacies, [.. links.Select(l => l.Mac)], null);
-        await _addresses.ApplyAsync(Held(), cancellationToken);
-        if (!held.Order(StringComparer.Ordinal).SequenceEqual(Held())) await _addresses.RestoreAsync(cancellationToken);
+        await Addresses.ApplyAsync(Held(), cancellationToken);
+        if (!held.Order(StringComparer.Ordinal).SequenceEqual(Held())) await Addresses.RestoreAsync(cancellationToken);
     }
 
     private async Task ElectAsync(CancellationToken cancellationToken)
@@ -95,7 +97,7 @@ public sealed class AddressFailover(ICommandRunner commands, OpenSocket open, Ti
         }
         var steps = _candidacies.Select(c => (Address: c.Key, c.Value.Socket, Step: c.Value.Election.Advance())).ToList();
         var held = Held();
-        await _addresses.ApplyAsync(held, cancellationToken);
+        await Addresses.ApplyAsync(held, cancellationToken);
         if (!held.SequenceEqual(before)) log.AddressesHeld(held);
         foreach (var (address, socket, step) in steps)
         {

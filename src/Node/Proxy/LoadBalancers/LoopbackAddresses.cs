@@ -7,9 +7,13 @@ namespace MiniKube.Node.Proxy.LoadBalancers;
 /// them on every network of the node.</summary>
 public sealed class LoopbackAddresses(ICommandRunner commands)
 {
-    private const string Label = "lo:mk";
     private IReadOnlyList<string>? _held;
     private IReadOnlyList<string> _wanted = [];
+
+    internal string Label { get; init; } = "lo:mk";
+
+    /// <summary>If set, the kernel removes an address this long after it was added or renewed.</summary>
+    internal int? LifetimeSeconds { get; init; }
 
     /// <summary>Adds and removes addresses. Costs nothing if there is nothing to do.</summary>
     /// <exception cref="CommandException">An address was refused.</exception>
@@ -19,9 +23,8 @@ public sealed class LoopbackAddresses(ICommandRunner commands)
         var held = _held ?? await ListAsync(cancellationToken);
         _held = null;
         // Somebody may have added it by hand.
-        foreach (var address in wanted.Except(held))
-            await IpAsync(["replace", address + "/32", "dev", "lo", "label", Label], cancellationToken);
-        foreach (var address in held.Except(wanted)) await IpAsync(["del", address + "/32", "dev", "lo"], cancellationToken);
+        foreach (var address in wanted.Except(held)) await AddAsync(address, cancellationToken);
+        foreach (var address in held.Except(wanted)) await IpAsync(["flush", "dev", "lo", "to", address + "/32"], cancellationToken);
         _held = wanted;
     }
 
@@ -44,6 +47,19 @@ public sealed class LoopbackAddresses(ICommandRunner commands)
                    from address in device.GetProperty("addr_info").EnumerateArray()
                    where address.TryGetProperty("local", out _)
                    select address.GetProperty("local").GetString()];
+    }
+
+    /// <summary>Starts the lifetime of the addresses anew, if they have one.</summary>
+    internal async Task RenewAsync(CancellationToken cancellationToken)
+    {
+        if (LifetimeSeconds is null) return;
+        foreach (var address in _wanted) await AddAsync(address, cancellationToken);
+    }
+
+    private Task AddAsync(string address, CancellationToken cancellationToken)
+    {
+        string[] lifetime = LifetimeSeconds is { } seconds ? ["valid_lft", $"{seconds}", "preferred_lft", $"{seconds}"] : [];
+        return IpAsync(["replace", address + "/32", "dev", "lo", "label", Label, .. lifetime], cancellationToken);
     }
 
     private Task IpAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>

@@ -12,7 +12,7 @@ namespace MiniKube.Node.Proxy.Policies;
 public sealed class PodAddresses(string folder = PodAddresses.DefaultFolder) : IDisposable
 {
     /// <summary>The library that container runtimes use has no other default.</summary>
-    private const string DefaultFolder = "/var/lib/cni/results";
+    internal const string DefaultFolder = "/var/lib/cni/results";
     private FileSystemWatcher? _watcher;
 
     public bool IsWatching => _watcher is { EnableRaisingEvents: true };
