@@ -40,6 +40,9 @@ public sealed class LocalCluster
     /// <summary>Who may use the cluster besides root. <see cref="StartAsync"/> gives them its files.</summary>
     public SudoUser? User { get; init; }
 
+    /// <summary>Whether the user has typed <c>mk join</c>, so that advice names that command.</summary>
+    public bool IsJoin { get; init; }
+
     public static TimeSpan DefaultTimeout { get; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Every process, running or not, in the order in which they are started.</summary>

@@ -46,6 +46,10 @@ public sealed record MachineSpec
     /// <summary>The same on all machines: further names and addresses in the certificates of the API servers.</summary>
     public IReadOnlyList<string> TlsSans { get; init => field = value ?? field; } = [];
 
+    /// <summary>The same on all machines: an address for the API, which one machine of the control plane holds at a time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ApiAddress { get; init; }
+
     /// <summary>The same on all machines.</summary>
     public BackupSpec Backups { get; init => field = value ?? field; } = new();
 
@@ -77,6 +81,7 @@ public sealed record MachineSpec
         if (LoadBalancerPool.FirstOrDefault(pool => ClusterRanges.Of(cluster)
             .Any(r => ClusterRanges.Overlap(IPNetwork.Parse(r.Get(cluster)), IPNetwork.Parse(pool)))) is { } overlap)
             throw new ClusterException($"{AddressPools.Flag} {overlap} overlaps the network of pods or of Services");
+        MachineApiAddress.Validate(this, cluster);
     }
 
     private static bool IsCertificateName(string name) => IPAddress.TryParse(name, out var address)

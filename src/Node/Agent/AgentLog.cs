@@ -13,7 +13,7 @@ internal static partial class AgentLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Restored the firewall rules of the pod network: {Damage}")]
     public static partial void RulesRestored(this ILogger log, string damage);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not update the {What}, and will try again in a minute: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not update the {What}, and will try again: {Reason}")]
     public static partial void UpkeepFailed(this ILogger log, string what, string reason);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed node {Node}, which has asked to leave")]

@@ -5,13 +5,15 @@ using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Node.Agent;
 
 /// <summary>Follows the <see cref="ClusterRecord"/>: the balancer gets the machines of the control plane, and an API server's certificate
-/// the names of <c>--tls-san</c>. The other settings need a restart, so they wait for <c>mk upgrade</c>.</summary>
+/// the names of <c>--tls-san</c>. The machine also adopts <c>--api-address</c>. The other settings need a restart, so they wait for
+/// <c>mk upgrade</c>.</summary>
 internal sealed class ClusterFollower
 {
     private readonly ClusterPaths _paths;
@@ -50,6 +52,7 @@ internal sealed class ClusterFollower
         var (file, config) = (LoadBalancerProcess.ConfigFile(_paths), MachineBalancer.Config(list, _paths));
         if (RegularFiles.ReadEnd(file) != config) RegularFiles.Replace(file, config);
         await BalancerSocket.SendAsync(MachineBalancer.Socket(_paths), MachineBalancer.Commands(list), cancellationToken);
+        await MachineApiAddress.AdoptAsync(record.Settings.ApiAddress, _paths, _time, cancellationToken);
     }
 
     private async Task AddNamesAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)

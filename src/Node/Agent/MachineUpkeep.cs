@@ -1,23 +1,35 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Node.Agent;
 
-/// <summary>Once a minute, renews the certificates that are due, and restores the rules that a reload of the firewall has removed.
-/// </summary>
+/// <summary>Renews the certificates that are due, and restores the firewall rules, routes and kernel settings that others have undone.
+/// Neither waits for the other, because a renewal can hang while the API is away.</summary>
 internal sealed class MachineUpkeep(ClusterPaths paths, KubeClient node, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(1), RepairInterval = TimeSpan.FromSeconds(15);
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(KeepCertificatesAsync(cancellationToken), KeepRulesAsync(cancellationToken));
+
+    private async Task KeepCertificatesAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             await TryAsync("certificates", RenewAsync, cancellationToken);
-            await Task.Delay(Interval, time, cancellationToken);
+            await Task.Delay(RenewalInterval, time, cancellationToken);
+        }
+    }
+
+    private async Task KeepRulesAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(RepairInterval, time, cancellationToken);
             await TryAsync("firewall rules", RestoreRulesAsync, cancellationToken);
         }
     }
@@ -29,6 +41,7 @@ internal sealed class MachineUpkeep(ClusterPaths paths, KubeClient node, TimePro
 
     private async Task RestoreRulesAsync(ClusterSpec spec, CancellationToken cancellationToken)
     {
+        MachineKernel.RaiseLimits();
         if (await MachineFirewall.FindDamageAsync(spec, paths, cancellationToken) is not { Length: > 0 } damage) return;
         await MachineFirewall.OpenAsync(spec, paths, cancellationToken);
         log.RulesRestored(damage);

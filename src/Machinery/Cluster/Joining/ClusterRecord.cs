@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -14,9 +15,16 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
     string PodNetwork, IReadOnlyList<string> LoadBalancerPool, IReadOnlyList<string> TlsSans, IReadOnlyList<string>? RegistryMirrors,
     BackupSpec Backups)
 {
+    /// <inheritdoc cref="MachineSpec.ApiAddress"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ApiAddress { get; init; }
+
     public static ClusterSettings Of(ClusterSpec spec, ClusterPaths paths) => new(spec.Machine!.Version, paths.Root, spec.PodCidr,
         spec.ServiceCidr, spec.ProxyMode, spec.Machine.PodNetwork, spec.Machine.LoadBalancerPool, spec.Machine.TlsSans,
-        spec.RegistryMirrors, spec.Machine.Backups);
+        spec.RegistryMirrors, spec.Machine.Backups)
+    {
+        ApiAddress = spec.Machine.ApiAddress,
+    };
 
     /// <exception cref="JsonException">The text is not one of <see cref="ToJson"/>.</exception>
     public static ClusterSettings Parse(string json) =>
@@ -27,7 +35,14 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
     /// <summary>The spec of a machine, with these settings in place of its own.</summary>
     public ClusterSpec ApplyTo(ClusterSpec spec) =>
         (spec with { PodCidr = PodCidr, ServiceCidr = ServiceCidr, ProxyMode = ProxyMode, RegistryMirrors = RegistryMirrors })
-        .On(spec.Machine! with { PodNetwork = PodNetwork, LoadBalancerPool = LoadBalancerPool, TlsSans = TlsSans, Backups = Backups });
+        .On(spec.Machine! with
+        {
+            PodNetwork = PodNetwork,
+            LoadBalancerPool = LoadBalancerPool,
+            TlsSans = TlsSans,
+            Backups = Backups,
+            ApiAddress = ApiAddress,
+        });
 
     /// <summary>Below 0 if the version is older than the cluster's, above 0 if it is newer. Patch releases count as the same.</summary>
     public int CompareVersion(string version) => Release(version).CompareTo(Release(Version));
@@ -48,7 +63,7 @@ public sealed record ClusterRecord(ClusterSettings Settings, IReadOnlyList<Contr
 
     /// <summary>Whether the certificate of an API server is valid for a name in lower case, or for an address.</summary>
     public bool IsServerName(string name) => Pki.PkiPlan.ApiNames.Concat(Settings.TlsSans).Concat(ControlPlane.Select(m => m.Name))
-        .Any(taken => taken == name || (name.Split('.', 2) is [_, var domain] && taken == $"*.{domain}"));
+        .Any(taken => taken == name || (name.Split('.', 2) is [_, var domain] && taken == $"*.{domain}")) || name == Settings.ApiAddress;
 
     /// <exception cref="ClusterException">Somebody has damaged it.</exception>
     public static ClusterRecord Of(ConfigMap map)

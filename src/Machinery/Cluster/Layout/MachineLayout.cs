@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -73,6 +74,8 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
     private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, spec, paths), "proxy"),
         ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 ? string.Join(',', machine.LoadBalancerPool) : null),
         ("--api-servers", null),
+        ("--api-address-file", machine.IsControlPlane ? MachineApiAddress.FileOf(paths) : null),
+        ("--iptables-sync-period", "15s"),
         ("--metrics-clients", machine.Address),
         ("--pod-network", machine.PodNetwork));
 

@@ -23,10 +23,14 @@ public static class MachineKernel
         await PrepareAsync(cluster, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Raises the kernel's limits again if somebody has lowered them.</summary>
+    public static void RaiseLimits() => new KernelSettings().Raise();
+
     internal static async Task PrepareAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         (await Tool.RunAsync("sh", ["-c", Mounts, "mounts", cluster.Paths.Root, UnifiedControllers], cancellationToken: cancellationToken)
             .ConfigureAwait(false)).Require();
+        MachineApiAddress.Write(cluster.Spec.Machine!.ApiAddress, cluster.Paths);
         await MachineFirewall.OpenAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
     }
 

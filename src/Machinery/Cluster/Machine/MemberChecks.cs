@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Machinery.Cluster.Machine;
@@ -18,21 +19,30 @@ public static class MemberChecks
     {
         var machine = cluster.Spec.Machine!;
         var isNew = !File.Exists(cluster.Paths.SpecFile);
+        var isAlone = !isNew && machine.IsControlPlane && ControlPlaneList.Load(cluster.Paths).Machines.Count <= 1;
         List<MachineProblem> problems = [];
         if (!OwnAddresses().Contains(IPAddress.Parse(machine.Address)))
             problems.Add(new(true, $"this machine does not have the address {machine.Address}", "The other machines look for it there.",
-                isNew ? "name one of its addresses with --address" : "give it that address again, and make it a fixed one"));
+                isNew ? "name one of its addresses with --address" : AddressFix(machine, isAlone)));
+        else if (isAlone && machine.ApiAddress is { } api
+            && MachineNetwork.EthernetSubnet(machine.Address)?.Contains(IPAddress.Parse(api)) != true)
+            problems.Add(new(false, $"the API address {api} is not in the subnet of this machine", "No machine answers for it.",
+                "choose another, or none: mk init --api-address IP"));
         // The routes of a member include those of its own pod network.
         if (!isNew) return problems;
         MachineNetwork.CheckPool(machine.LoadBalancerPool);
         var overlaps = NetworkChecks.Overlaps(cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
             isNew);
-        problems.AddRange(overlaps.Select(p => p with { Fix = $"remove the other network, or create the cluster anew and {p.Fix}" }));
+        problems.AddRange(overlaps.Select(p => cluster.IsJoin ? p with { Fix = "remove the other network, and repeat `mk join`" } : p));
         if (machine.ResolvConf is null && !NameServers.Read().Addresses.Any(NameServers.IsReachableFromPods))
             problems.Add(new(false, "the name servers of this machine listen only on its loopback address",
                 "Pods cannot resolve names outside the cluster.", "give --resolv-conf a file that names other servers"));
         return problems;
     }
+
+    private static string AddressFix(MachineSpec machine, bool isAlone) => "give it that address again, and make it a fixed one; or "
+        + (isAlone ? "move the cluster to the new one: mk init --address NEW"
+            : $"run `mk leave {machine.Name}` on another machine of the control plane, then `mk reset` here, and join again");
 
     private static IEnumerable<IPAddress> OwnAddresses() =>
         NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().UnicastAddresses).Select(a => a.Address);

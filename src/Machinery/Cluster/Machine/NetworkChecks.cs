@@ -24,7 +24,7 @@ internal static class NetworkChecks
                 isHidden ? $"The machine cannot tell the addresses of {range.Of} from those of the other network."
                     : $"Hosts of the other network with addresses in {own} cannot be reached.",
                 isNew ? $"choose another network with {range.Flag}, or omit the flag to have a free one chosen"
-                    : "remove the other network, or start over without the data: mk down --wipe && mk up");
+                    : "remove the other network, or stop this cluster and create another beside it: mk down && mk up --state FOLDER");
         }
     }
 
@@ -33,15 +33,18 @@ internal static class NetworkChecks
     {
         var isRunning = cluster.Processes.Any(p => p.IsRunning);
         var absent = cluster.Processes.Where(p => p.Spec.NetworkNamespace is null && (!isRunning || p.ReadRecord() is null));
-        return Ports(cluster.Spec, absent.Select(p => p.Spec), IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners());
+        return Ports(cluster.Spec, absent.Select(p => p.Spec), IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(),
+            cluster.IsJoin);
     }
 
     /// <param name="processes">Those that have not been started, so that their ports must be free.</param>
-    internal static IEnumerable<MachineProblem> Ports(ClusterSpec spec, IEnumerable<ProcessSpec> processes, IPEndPoint[] listeners) =>
+    internal static IEnumerable<MachineProblem> Ports(ClusterSpec spec, IEnumerable<ProcessSpec> processes, IPEndPoint[] listeners,
+        bool isJoin = false) =>
         from process in processes
         from own in Endpoints(spec, process).Where(own => listeners.Any(l => Blocks(l, own))).DistinctBy(own => own.Port)
         select process.Kind == ProcessKind.Console
-            ? new MachineProblem(false, $"port {own.Port} is in use", "The console cannot start.", "mk up --console-port PORT")
+            ? new MachineProblem(false, $"port {own.Port} is in use", "The console cannot start.",
+                isJoin ? "repeat `mk join` with --console-port PORT" : $"mk {(spec.Machine is null ? "up" : "init")} --console-port PORT")
             : new MachineProblem(true, $"port {own.Port} is in use", $"{process.Name} needs it.",
                 $"stop the program that listens there; `ss -ltnp sport = :{own.Port}` names it");
 

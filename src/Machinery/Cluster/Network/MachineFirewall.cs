@@ -50,8 +50,9 @@ public static class MachineFirewall
             "iptables" => [$"iptables -I INPUT -s MACHINES -p tcp -m multiport --dports {all} -j ACCEPT"],
             _ => [$"nft insert rule inet filter input ip saddr MACHINES tcp dport '{{ {all} }}' accept"],
         };
-        return $"This machine has a firewall ({firewall}). The other machines must reach its TCP ports {all}.\n"
-            + "If they are not open yet, run this, with the network or each address of the cluster's machines for MACHINES:"
+        var (pods, run) = firewall == "firewalld" ? (", and its pods", "Run") : ("", "If they are not open yet, run");
+        return $"This machine has a firewall ({firewall}). The other machines must reach its TCP ports {all}{pods}.\n"
+            + $"{run} this, with the network or each address of the cluster's machines for MACHINES:"
             + string.Concat(commands.Select(command => "\n  sudo " + command));
     }
 
@@ -59,7 +60,7 @@ public static class MachineFirewall
     internal static (string Name, string Value)[] Variables(ClusterSpec spec, ClusterPaths paths) =>
     [
         ("notes", Path.Combine(paths.Root, "firewall")), ("address", MachineOf(spec).Address), ("pods", spec.PodCidr),
-        ("pod_ports", $"{MachinePorts.ApiServer},{MachinePorts.Kubelet}"),
+        ("service_network", spec.ServiceCidr), ("pod_ports", $"{MachinePorts.ApiServer},{MachinePorts.Kubelet}"),
         ("tunnel_port", MachineOf(spec).HasPodNetwork ? $"{MachinePorts.Vxlan}" : ""), ("settings", SettingFiles),
     ];
 

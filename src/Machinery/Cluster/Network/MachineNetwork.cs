@@ -35,7 +35,16 @@ public static partial class MachineNetwork
 
     /// <param name="pool">The networks from which load balancers get their addresses.</param>
     /// <exception cref="ClusterException">The pool has an address that this machine knows to be taken.</exception>
-    public static void CheckPool(IReadOnlyList<string> pool) => CheckPool(pool, Links(withLoopback: false).SelectMany(TakenAddresses));
+    public static void CheckPool(IReadOnlyList<string> pool) => CheckPool(pool, TakenAddresses());
+
+    /// <summary>The subnet of one of this machine's addresses. Null unless its link has MAC addresses, which a VPN does not.</summary>
+    internal static IPNetwork? EthernetSubnet(string address) => NetworkInterface.GetAllNetworkInterfaces()
+        .Where(link => link.NetworkInterfaceType is NetworkInterfaceType.Ethernet or NetworkInterfaceType.Wireless80211)
+        .SelectMany(link => link.GetIPProperties().UnicastAddresses).FirstOrDefault(own => own.Address.ToString() == address) is { } found
+        ? new IPNetwork(found.Address, found.PrefixLength)
+        : null;
+
+    internal static IEnumerable<(IPAddress Address, string Use)> TakenAddresses() => Links(withLoopback: false).SelectMany(TakenAddresses);
 
     internal static void CheckPool(IReadOnlyList<string> pool, IEnumerable<(IPAddress Address, string Use)> taken)
     {

@@ -57,8 +57,13 @@ public static class MachinePorts
     public static IEnumerable<MachinePort> Of(bool isControlPlane, bool hasTunnel) =>
         All.Where(port => (isControlPlane || !port.IsControlPlaneOnly) && (hasTunnel || port.First != Vxlan));
 
-    /// <summary>The end of an error about a port of another machine that cannot be reached.</summary>
-    public static string HowToOpen(int tcpPort) =>
-        $"If that machine has a firewall, open the port there: `sudo ufw allow {tcpPort}/tcp`, or "
-        + $"`sudo firewall-cmd --permanent --add-port={tcpPort}/tcp && sudo firewall-cmd --reload`.";
+    /// <summary>The end of an error about a port of another machine that cannot be reached. It covers all that the
+    /// machines need of each other, so that the next attempt does not fail at the next port.</summary>
+    public static string HowToOpen(int tcpPort)
+    {
+        var ports = string.Join(',', All.Where(p => p is { Protocol: "tcp", IsListener: true }).Select(p => p.First).Union([tcpPort]));
+        return "If that machine has a firewall, run this there, with the network or each address of the cluster's machines for MACHINES: "
+            + $"`sudo ufw allow proto tcp from MACHINES to any port {ports}`, or "
+            + "`sudo firewall-cmd --permanent --zone=trusted --add-source=MACHINES && sudo firewall-cmd --reload`.";
+    }
 }

@@ -1,9 +1,9 @@
 #!/bin/sh
 # machine-firewall.sh open|check|close|identify: lets the traffic of pods pass the firewall of a machine of `mk init`.
-# The machine forwards no other traffic than before. `close` undoes all of it.
+# The machine forwards no other traffic than before. It gets a route to cluster IPs if it has none. `close` undoes all of it.
 # MachineFirewall.cs puts firewalls.sh in front, and sets the variables below. The tunnel's port is empty if another CNI plugin is used.
 set -eu
-: "${notes:?}" "${address:?}" "${pods:?}" "${pod_ports:?}" "${tunnel_port?}" "${settings:?}"
+: "${notes:?}" "${address:?}" "${pods:?}" "${service_network:?}" "${pod_ports:?}" "${tunnel_port?}" "${settings:?}"
 comment=mk-machine
 chains="INPUT FORWARD OUTPUT"
 replies="-m conntrack --ctstate ESTABLISHED,RELATED"
@@ -11,6 +11,8 @@ replies="-m conntrack --ctstate ESTABLISHED,RELATED"
 services=0x4000
 # Connections to these ports can end on the machine itself: at the proxy's health checks, or at a pod with hostNetwork.
 node_ports=30000:32767
+# Identifies our route to cluster IPs.
+route_metric=4089
 # The settings below /proc/sys/net that the proxy changes, apart from forwarding. The kernel changes the last one along with that.
 proxy_settings="ipv4/conf/all/route_localnet ipv4/ipfrag_time ipv4/ipfrag_high_thresh netfilter/nf_conntrack_tcp_timeout_close_wait
   ipv4/conf/all/accept_redirects"
@@ -80,11 +82,45 @@ firewall_chains() {
 
 has_firewalld() { firewall-cmd --state >/dev/null 2>&1; }
 
-change_firewalld() { # add|remove
+# firewalld forwards from a neighbor to a pod only if both links are in one zone. A policy would need a reload, which discards the user's
+# runtime settings. What pods send is still in the zone trusted, because sources take precedence over interfaces.
+open_firewalld() {
   has_firewalld || return 0
-  firewall-cmd --quiet --zone=trusted "--$1-source=$pods" || true
-  [ -z "$tunnel_port" ] || firewall-cmd --quiet "--$1-port=$tunnel_port/udp" || true
+  firewall-cmd --quiet --zone=trusted "--add-source=$pods" || true
+  [ -n "$tunnel_port" ] || return 0
+  zone=$(firewall-cmd "--get-zone-of-interface=${link:-lo}" 2>/dev/null) || zone=$(firewall-cmd --get-default-zone)
+  for item in "port=$tunnel_port/udp" $(routes_for_others || echo forward) interface=veth+; do
+    if ! firewall-cmd --quiet "--zone=$zone" "--query-$item" && firewall-cmd --quiet "--zone=$zone" "--add-$item"; then
+      grep -qsxF "$zone $item" "$notes/firewalld" || echo "$zone $item" >>"$notes/firewalld"
+    fi
+  done
 }
+
+close_firewalld() {
+  has_firewalld || return 0
+  firewall-cmd --quiet --zone=trusted "--remove-source=$pods" || true
+  [ -z "$tunnel_port" ] || firewall-cmd --quiet "--remove-port=$tunnel_port/udp" || true
+  [ -e "$notes/firewalld" ] || return 0
+  while read -r zone item; do firewall-cmd --quiet "--zone=$zone" "--remove-$item" || true; done <"$notes/firewalld"
+}
+
+# Calls firewall-cmd only once, because it is slow to start.
+firewalld_admits_pods() {
+  zones=$(firewall-cmd --get-active-zones 2>/dev/null) || return 0
+  for member in "$pods" ${tunnel_port:+veth+}; do echo "$zones" | grep -qF " $member" || return 1; done
+}
+
+# A program needs some route to a cluster IP before the proxy's rules can redirect its connection.
+lacks_service_route() { [ -n "$link" ] && ! ip route get "${service_network%/*}" >/dev/null 2>&1; }
+
+# Prints the switches that are off for devices that carry the traffic of pods. A network manager may reset those of its own links.
+disabled_forwarding() {
+  for name in $link $({ ip -4 route show default; ip -4 route show root "$pods"; } | sed -n 's/.* dev \([^ ]*\).*/\1/p'); do
+    echo "/proc/sys/net/ipv4/conf/$name/forwarding"
+  done | xargs -r grep -lsx 0 || true
+}
+
+held_rules() { for at in $chains; do iptables -w -S "MK-MACHINE-$at"; done; }
 
 is_hooked() { iptables -w -C "$1" -j "MK-MACHINE-$1" 2>/dev/null; }
 
@@ -106,7 +142,9 @@ take_notes() {
     : >"$new/dropping"
   fi
   for name in $proxy_settings; do [ ! -e "/proc/sys/net/$name" ] || echo "$name $(cat "/proc/sys/net/$name")"; done >"$new/settings"
+  sync "$new"/* "$new"
   mv -T "$new" "$notes"
+  sync "${notes%/*}"
 }
 
 open() {
@@ -115,19 +153,25 @@ open() {
   if [ -e "$notes/dropping" ] && ! is_hooked FORWARD; then iptables -w -P FORWARD DROP; fi
   rules >"$notes/rules"
   iptables-restore -w --noflush <"$notes/rules"
+  held_rules >"$notes/held"
   for at in $chains; do is_hooked "$at" || hook "$at"; done
   firewall_chains | change_native_chains open $comment
-  change_firewalld add
+  open_firewalld
   is_router || echo 1 >/proc/sys/net/ipv4/ip_forward
+  # These fail if a link has just gone down. The next check notices what is still missing.
+  for switch in $(disabled_forwarding); do echo 1 >"$switch" || true; done
+  if lacks_service_route; then ip route replace "$service_network" dev "$link" src "$address" metric $route_metric || true; fi
 }
 
 # Prints what is missing, if anything.
 check() {
   for at in $chains; do is_hooked "$at" || { echo "its rules in iptables have been removed"; return; }; done
   iptables -w -C MK-MACHINE-FORWARD -j RETURN 2>/dev/null || { echo "its rules in iptables have been removed"; return; }
+  [ ! -e "$notes/held" ] || held_rules | cmp -s - "$notes/held" || { echo "its rules in iptables have been changed"; return; }
   rules | cmp -s - "$notes/rules" || { echo "the machine's bridges, address or forwarding settings have changed"; return; }
-  is_router || { echo "forwarding is switched off"; return; }
-  if has_firewalld && ! firewall-cmd --quiet --zone=trusted "--query-source=$pods"; then echo "firewalld does not trust pods"; return; fi
+  if ! is_router || [ -n "$(disabled_forwarding)" ]; then echo "forwarding is switched off"; return; fi
+  if lacks_service_route; then echo "there is no route to cluster IPs"; return; fi
+  firewalld_admits_pods || { echo "firewalld does not trust pods"; return; }
   firewall_chains | while read -r family table chain _; do
     nft list chain "$family" "$table" "$chain" | grep -q "comment \"$comment\"" || { echo "the nftables table $table lacks its rules"; break; }
   done
@@ -147,6 +191,7 @@ END
 }
 
 close() {
+  ip route del "$service_network" metric $route_metric 2>/dev/null || true
   [ -d "$notes" ] && [ ! -e "$notes/closed" ] || return 0
   if ! routes_for_others && ! has_engine; then
     echo 0 >/proc/sys/net/ipv4/ip_forward
@@ -155,7 +200,7 @@ close() {
   while read -r name value; do { echo "$value" >"/proc/sys/net/$name"; } 2>/dev/null || true; done <"$notes/settings"
   remove_unused_host_port_chains
   native_chains | change_native_chains close $comment
-  change_firewalld remove
+  close_firewalld
   for at in $chains; do
     while iptables -w -D "$at" -j "MK-MACHINE-$at" 2>/dev/null; do :; done
     for action in -F -X; do iptables -w $action "MK-MACHINE-$at" 2>/dev/null || true; done

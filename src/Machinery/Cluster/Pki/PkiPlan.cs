@@ -36,7 +36,8 @@ public sealed record PkiPlan
             {
                 ServerUrl = MachineSpec.ServerUrl,
                 KubernetesService = spec.KubernetesService,
-                ApiServerNames = [machine.Name, machine.Address, .. machine.TlsSans],
+                ApiServerNames =
+                    [machine.Name, machine.Address, .. machine.TlsSans, .. machine.ApiAddress is { } api ? [api] : (string[])[]],
                 StoreNames = [machine.Name, machine.Address],
                 Nodes = [new PkiNode(machine.Name, [machine.Address])],
             };

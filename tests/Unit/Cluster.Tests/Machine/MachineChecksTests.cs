@@ -35,6 +35,22 @@ public sealed class MachineChecksTests
         Text(NetworkChecks.Ports(Spec, ClusterLayout.Plan(Spec, Paths).Where(p => p.Node == 0), [IPEndPoint.Parse(listener)])));
 
     [Theory]
+    [InlineData("up", "mk up --console-port PORT")]
+    [InlineData("init", "mk init --console-port PORT")]
+    [InlineData("join", "repeat `mk join` with --console-port PORT")]
+    public void The_advice_for_the_port_of_the_console_names_the_typed_command(string command, string fix)
+    {
+        var spec = command == "up" ? Spec : Joining.MachineFolderFixture.Spec;
+        var problems = NetworkChecks.Ports(spec, ClusterLayout.Plan(spec, Paths), [new(IPAddress.Any, 8080)], command == "join");
+        Assert.Equal(fix, Assert.Single(problems).Fix);
+    }
+
+    [Fact]
+    public void The_advice_for_an_overlap_keeps_the_data() => Assert.DoesNotContain("--wipe",
+        Assert.Single(NetworkChecks.Overlaps(Spec, [new(IPNetwork.Parse(Spec.PodCidr), "it")], isNew: false)).Fix,
+        StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("btrfs rw,relatime", Plenty, "")]
     [InlineData("ext4 rw,errors=remount-ro", Plenty, "")]
     [InlineData("overlay rw", Plenty, "✗ /state is on a file system of type overlay")]

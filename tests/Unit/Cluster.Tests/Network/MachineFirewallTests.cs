@@ -82,6 +82,23 @@ public sealed class MachineFirewallTests
             cat conf/all/route_localnet conf/all/accept_redirects ipfrag_time; iptables -t nat -S | grep CNI | wc -l
             """));
 
+    [Theory]
+    [InlineData("", "reached 1 0")]
+    [InlineData("ip route add default via 192.0.2.1", "reached 0 0")]
+    public async Task The_machine_reaches_cluster_IPs_with_or_without_a_default_route(string route, string expected) =>
+        Assert.Equal(expected, await RunAsync($"""
+            {route}
+            iptables -t nat -A OUTPUT -d 10.96.0.10 -j DNAT --to-destination 10.244.1.1
+            wall open; reach "" 10.96.0.10 80; ip route show 10.96.0.0/16 | wc -l
+            wall close; ip route show 10.96.0.0/16 | wc -l
+            """));
+
+    [Theory]
+    [InlineData("port 6443,2379,2380,10250,10260`")]
+    [InlineData("--zone=trusted --add-source=MACHINES")]
+    public void The_hint_of_a_failed_join_opens_all_that_machines_need(string part) =>
+        Assert.Contains(part, MachinePorts.HowToOpen(2379), StringComparison.Ordinal);
+
     [Fact]
     public async Task Another_CNI_plugin_decides_about_its_pods() => Assert.Equal("reached - -", await RunAsync("""
         wall open
@@ -120,6 +137,10 @@ public sealed class MachineFirewallTests
     [Theory]
     [InlineData("nft flush ruleset", "its rules in iptables have been removed")]
     [InlineData("echo 0 >/proc/sys/net/ipv4/ip_forward", "forwarding is switched off")]
+    [InlineData("echo 0 >/proc/sys/net/ipv4/conf/lan/forwarding", "forwarding is switched off")]
+    [InlineData("echo 0 >/proc/sys/net/ipv4/conf/veth1/forwarding", "forwarding is switched off")]
+    [InlineData("iptables -F MK-MACHINE-INPUT", "its rules in iptables have been changed")]
+    [InlineData("ip route del 10.96.0.0/16", "there is no route to cluster IPs")]
     [InlineData("ip link add vms type bridge", "the machine's bridges, address or forwarding settings have changed")]
     [InlineData(Native, "the nftables table filter lacks its rules")]
     public async Task Damage_is_named_and_repaired(string damage, string text) =>

@@ -27,6 +27,11 @@ internal sealed class InitCommand(TimeProvider time)
         Description = "free addresses for Services of type LoadBalancer, such as 192.168.1.240-192.168.1.250; none removes them",
         HelpName = "CIDR|RANGE",
     };
+    private readonly Option<string?> _apiAddress = new(MachineApiAddress.Flag)
+    {
+        Description = "unused address in this machine's subnet for the API, which moves to a working machine; none removes it",
+        HelpName = "IP",
+    };
     private readonly Option<string?> _proxyMode =
         new("--proxy-mode") { Description = "packet filter for Services: iptables (default) or nftables", HelpName = "NAME" };
     private readonly MachineRestore _restore = new();
@@ -38,7 +43,7 @@ internal sealed class InitCommand(TimeProvider time)
         Option[] options =
         [
             .. init._machine.All, .. init._networks.OfMachines, init._podNetwork, init._pool, init._proxyMode, .. init._backups.All,
-            .. init._restore.All,
+            init._apiAddress, .. init._restore.All,
         ];
         foreach (var option in options) command.Options.Add(option);
         command.SetAction(init.RunAsync);
@@ -85,6 +90,7 @@ internal sealed class InitCommand(TimeProvider time)
             LoadBalancerPool = result.GetValue(_pool) is [_, ..] pools
                 ? [.. pools.SelectMany(list => list.Split(',')).Except(["none"]).SelectMany(AddressPools.Networks).Distinct()]
                 : machine.LoadBalancerPool,
+            ApiAddress = result.GetValue(_apiAddress) switch { null => machine.ApiAddress, "none" => null, var address => address },
             Backups = _backups.Apply(result, machine.Backups),
         });
     }
@@ -100,6 +106,7 @@ internal sealed class InitCommand(TimeProvider time)
     /// <returns>What to print.</returns>
     private async Task<string> CreateAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
+        await MachineApiAddress.RequireFreeAsync(member.Machine, null, cancellationToken);
         var isSource = $"{result.GetValue<string?>("--restore")}/".StartsWith($"{member.Machine.Backups.Url}/", StringComparison.Ordinal);
         var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isSource, cancellationToken);
         await new MachineStarter(member.Cluster, progress, time).PrepareAsync(cancellationToken);
@@ -114,6 +121,7 @@ internal sealed class InitCommand(TimeProvider time)
         }
 
         await member.Cluster.StartAsync(progress, cancellationToken);
+        await WaitForApiAddressAsync(result, member, progress, cancellationToken);
         return await JoinHints.OfInitAsync(member, progress, time, cancellationToken);
     }
 
@@ -127,6 +135,8 @@ internal sealed class InitCommand(TimeProvider time)
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
         var changed = member.With(Change(result, record.Settings.ApplyTo(member.Cluster.Spec)));
         await JoinChecks.RequireFreeNamesAsync(admin, record, changed.Machine.TlsSans, cancellationToken);
+        if (changed.Machine.ApiAddress != record.Settings.ApiAddress)
+            await MachineApiAddress.RequireFreeAsync(changed.Machine, admin, cancellationToken);
         var isOwnBucket = changed.Machine.Backups.Url is var url
             && (url == record.Settings.Backups.Url || url == member.Machine.Backups.Url);
         var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isOwnBucket, cancellationToken);
@@ -138,8 +148,14 @@ internal sealed class InitCommand(TimeProvider time)
         // This comes last: the agent reacts to it, and must find the new spec.
         var settings = ClusterSettings.Of(changed.Cluster.Spec, member.Paths) with { Version = record.Settings.Version };
         await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
+        await WaitForApiAddressAsync(result, changed, progress, cancellationToken);
         return restarted == 0 && settings.ToJson() == record.Settings.ToJson()
             ? await JoinHints.OfInitAsync(changed, progress, time, cancellationToken)
             : JoinHints.OfChange(changed, hasNewBucket: bucket is not null);
     }
+
+    private Task WaitForApiAddressAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken) =>
+        result.GetValue(_apiAddress) is null or "none" ? Task.CompletedTask
+            : progress.StepAsync("API address", () => MachineApiAddress.WaitAsync(member.Cluster, time, cancellationToken),
+                $"{member.Machine.ApiAddress} responds");
 }

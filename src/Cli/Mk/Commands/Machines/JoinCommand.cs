@@ -48,6 +48,7 @@ internal sealed class JoinCommand(TimeProvider time)
             ?? cluster.Record.Settings.ApplyTo(_machine.New(result, result.GetValue(_controlPlane), own.ToString()));
         var member = new Member(new LocalCluster(_machine.Apply(result, spec), paths, time)
         {
+            IsJoin = true,
             Timeout = timeout,
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);

@@ -35,7 +35,7 @@ internal static class JoinHints
     public static string OfChange(Member member, bool hasNewBucket) => $"\nThe settings are changed on {member.Machine.Name}. "
         + Installation.Hint(hasNewBucket
             ? "Give the other machines of the control plane the same options, because the bucket's credentials stay on this one."
-            : "If there are other machines, run `mk upgrade` on each in turn. Names of --tls-san reach them without that.")
+            : "If there are other machines, run `mk upgrade` on each in turn. --tls-san and --api-address reach them without that.")
         + (hasNewBucket ? Recovery(member) : "");
 
     public static async Task<string> OfJoinAsync(Member member, Progress progress, CancellationToken cancellationToken)

@@ -16,7 +16,8 @@ internal static class KubeconfigCommand
     {
         var server = new Option<string?>("--server")
         {
-            Description = "where the other computer reaches the API, such as a name of --tls-san (default: this machine's address)",
+            Description = "where the other computer reaches the API, such as a name of --tls-san "
+                + "(default: the --api-address of mk init, or else this machine's address)",
             HelpName = "HOST[:PORT]",
         };
         var state = StateOption.Create();
@@ -35,7 +36,7 @@ internal static class KubeconfigCommand
             }
 
             var member = Member.Open(result, state, time).RequireControlPlane();
-            var url = ClusterDiscovery.ParseServer(result.GetValue(server) ?? member.Machine.Address);
+            var url = ClusterDiscovery.ParseServer(result.GetValue(server) ?? member.Machine.ApiAddress ?? member.Machine.Address);
             var pem = await File.ReadAllTextAsync(member.Paths.PkiFile("apiserver.crt"), cancellationToken);
             using var certificate = X509Certificate2.CreateFromPem(pem);
             await Console.Out.WriteAsync(Text(await File.ReadAllTextAsync(member.Paths.AdminKubeconfig, cancellationToken), url,

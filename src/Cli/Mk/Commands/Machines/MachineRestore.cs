@@ -81,6 +81,7 @@ internal sealed class MachineRestore
         {
             TlsSans = [.. settings.TlsSans.Union(own.TlsSans)],
             LoadBalancerPool = own.LoadBalancerPool.Count > 0 ? own.LoadBalancerPool : settings.LoadBalancerPool,
+            ApiAddress = own.ApiAddress ?? (settings.ApiAddress == own.Address ? null : settings.ApiAddress),
             RegistryMirrors = member.Cluster.Spec.RegistryMirrors ?? settings.RegistryMirrors,
             Backups = new BackupSpec
             {
