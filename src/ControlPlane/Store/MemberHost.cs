@@ -35,6 +35,7 @@ internal static class MemberHost
         var log = logs.CreateLogger("Store");
         if (options.UnsafeNoFsync) StoreLog.NoFsync(log, options.DataFolder);
         await RecoverCommands.PrepareAsync(options, log, cancellationToken);
+        DataMarker.RequireData(options);
         var identity = await StoreIdentity.ResolveAsync(options, cancellationToken);
         if (identity.HasData && options.InitialCluster.Length > 0) StoreLog.InitialClusterIgnored(log, options.DataFolder);
         var metrics = new MetricRegistry();
@@ -44,6 +45,7 @@ internal static class MemberHost
         var settings = Settings(options, identity, logs, time, metrics);
         await using var consensus = await ConsensusHost.StartAsync(
             options.UnsafeNoFsync ? Unsynced(settings) : settings, state, Peers(options, logs, time, metrics), cancellationToken);
+        DataMarker.Write(options);
         if (options.ChecksAtStart)
             await new InitialCorruptCheck(consensus, consensus, state, time, log).RunAsync(cancellationToken);
         await using var server = new StoreServer(options, new StoreParts(consensus, state, watches, metrics), logs, time);

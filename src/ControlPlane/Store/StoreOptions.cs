@@ -17,6 +17,9 @@ public sealed record StoreOptions
     [Flag("data-dir", "Path to the data directory; NAME.etcd if empty.")]
     public string DataDir { get; init; } = "";
 
+    [Flag("data-marker-file", "A file outside the data directory that the member creates at its first start. While it exists, the member does not start without its data.")]
+    public string DataMarkerFile { get; init; } = "";
+
     [Flag("listen-client-urls", "List of URLs to listen on for client traffic.")]
     public string[] ListenClientUrls { get; init; } = ["http://localhost:2379"];
 

@@ -106,6 +106,7 @@ internal sealed partial class BackupCatalog
         }
 
         File.Move(part, PathOf(record.File + RecordSuffix), overwrite: true);
+        DurableFiles.SyncFolder(_folder);
     }
 
     /// <summary>Writes the attachment of a backup. If this fails, nothing is left.</summary>

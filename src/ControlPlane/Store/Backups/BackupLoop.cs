@@ -101,7 +101,14 @@ internal sealed class BackupLoop
             var backups = _catalog.List();
             // The drill may have been run by hand, by another leader, or before a restart.
             _lastProven.Set(backups.Where(b => b.Failure is null).Max(b => b.ProvenAt)?.ToUnixTimeSeconds() ?? 0);
-            if (Scheduled(backups) is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval) return;
+            if (Scheduled(backups) is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval)
+            {
+                // A power cut can fall between a backup and its attachment.
+                if (!File.Exists(Attachment) || File.Exists(_catalog.PathOf(newest.File + BackupCatalog.AttachmentSuffix))) return;
+                await AttachAsync(newest, cancellationToken);
+                return;
+            }
+
             DeleteOld(); // also before the backup, because it may need the space, and the last attempt may have failed
             var taken = await _taker.TakeAsync(cancellationToken);
             _lastTaken.Set(taken.TakenAt.ToUnixTimeSeconds());

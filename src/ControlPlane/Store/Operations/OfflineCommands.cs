@@ -11,6 +11,7 @@ internal static class OfflineCommands
     public static Task<int>? Find(string[] args) => args switch
     {
         ["snapshot", "restore", var file, .. var rest] => GuardAsync(() => SnapshotRestore.RunAsync(file, rest)),
+        ["snapshot", "save", var file, .. var rest] => GuardAsync(() => RecoverCommands.SaveAsync(file, rest)),
         ["snapshot", "status", var file, .. var rest] => GuardAsync(() => SnapshotStatus.RunAsync(file, rest)),
         ["backups", .. var rest] => GuardAsync(() => BackupCommands.ListAsync(rest, TimeProvider.System)),
         ["drill", .. var rest] => GuardAsync(() => BackupCommands.DrillAsync(rest, TimeProvider.System)),

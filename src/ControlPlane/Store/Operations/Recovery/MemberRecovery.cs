@@ -56,7 +56,8 @@ internal static class MemberRecovery
         Directory.Delete(Path.Combine(dataFolder, Building));
     }
 
-    private static async Task SaveAsync(OfflineMember member, string file, CancellationToken cancellationToken)
+    /// <summary>Writes the state of a member as a snapshot, and syncs it.</summary>
+    public static async Task SaveAsync(OfflineMember member, string file, CancellationToken cancellationToken)
     {
         await using var moment = member.State.CaptureForReading();
         await using var target = new FileStream(

@@ -22,6 +22,12 @@ public sealed record RecoverOptions
     public string WriteOut { get; init; } = "table";
 }
 
+internal sealed record SaveOptions
+{
+    [Flag("data-dir", "Path to the data directory of a stopped member.")]
+    public string DataDir { get; init; } = "";
+}
+
 /// <summary>
 /// <c>mk-store inspect</c> reports on the folders of members. <c>mk-store recover</c> creates a new cluster from the best of them, after
 /// reporting what may be lost. <c>mk-store --force-new-cluster</c> does this for its own folder when it starts.
@@ -37,10 +43,23 @@ internal static class RecoverCommands
         return reports.All(r => r.Unreadable is null) ? 0 : 1;
     }
 
+    /// <summary><c>mk-store snapshot save FILE --data-dir DIR</c>: a snapshot of a stopped member, with every entry of its log.</summary>
+    public static async Task<int> SaveAsync(string file, string[] args)
+    {
+        var bound = FlagBinder.Bind<SaveOptions>("mk-store snapshot save", args, "ETCD");
+        if (bound.Options is not { } options) return bound.Report();
+        if (options.DataDir.Length == 0) throw new InvalidOperationException("--data-dir is required: the data folder of a stopped member");
+        using var member = await OfflineMember.ReadAsync(options.DataDir, CancellationToken.None);
+        await MemberRecovery.SaveAsync(member, file, CancellationToken.None);
+        Console.WriteLine($"Snapshot saved at {file}");
+        return 0;
+    }
+
     public static async Task<int> RecoverAsync(string[] args)
     {
         var bound = FlagBinder.Bind<RecoverOptions>("mk-store recover", args, "ETCD");
         if (bound.Options is not { } options) return bound.Report();
+        if (options.Yes) Array.ForEach(options.DataDir, MemberRecovery.Finish);
         var reports = await ReadAsync(options);
         var advice = RecoveryAdvice.From(reports);
         Console.Write(Table(reports) + "\n" + string.Join('\n', advice.Words) + "\n\n");
@@ -98,7 +117,7 @@ internal static class RecoverCommands
 
         Next steps:
           1. Start {best.Name} with the same flags as before. Its clients have to list all keys again, because earlier revisions are compacted.
-          2. Add the other members, one at a time. Remove the member's old data folder, then run
+          2. Add the other members, one at a time. Move the member's old data folder away, then run
                etcdctl member add NAME --peer-urls=URL --learner
              and start it with --initial-cluster-state=existing and an --initial-cluster that contains {best.Name}={string.Join(',', best.PeerUrls)} and the new member.
              When it has caught up, run
