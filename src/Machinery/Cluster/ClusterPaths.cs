@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Cluster;
@@ -61,6 +60,11 @@ public sealed record ClusterPaths(string Root)
 
     public string ContainerdSocket(int n) => Path.Combine(Node(n), "containerd.sock");
 
+    /// <summary>Where containerd has a folder for each running container of a node.</summary>
+    internal string Containers(int n) => Path.Combine(Node(n), "containerd-state/io.containerd.runtime.v2.task/k8s.io");
+
+    internal string PodLogs(int n) => Path.Combine(Node(n), "kubelet", "logs");
+
     public string Kubeconfig(string component) => Path.Combine(Conf, component + ".conf");
 
     public string PkiFile(string name) => Path.Combine(Pki, name);
@@ -86,22 +90,12 @@ public sealed record ClusterPaths(string Root)
         foreach (var folder in new[] { Pki, Conf, Logs, Run }) FileModes.Set(folder, FileModes.PrivateFolder);
     }
 
-    /// <summary>Deletes the state folder: data, certificates and logs. A folder that is a mount point is only emptied.</summary>
+    /// <summary>Deletes the state folder: data, certificates and logs. A folder that is a mount point or a link is only emptied. Volumes
+    /// and backups stay if they are on a disk of their own. The spec goes last, so that an interrupted deletion can be repeated.</summary>
     public void Delete()
     {
-        foreach (var entry in new DirectoryInfo(Root).EnumerateFileSystemInfos())
-        {
-            if (entry is DirectoryInfo { LinkTarget: null }) FolderRemoval.Remove(entry.FullName);
-            else entry.Delete();
-        }
-
-        try
-        {
-            Directory.Delete(Root);
-        }
-        catch (IOException)
-        {
-            // A mount point cannot be deleted.
-        }
+        foreach (var name in StateFiles.Names(Root).OrderBy(name => Array.IndexOf(Lifecycle.MachineFolder.LastEntries, name)))
+            StateFiles.Remove(Path.Combine(Root, name), emptiesMounts: Lifecycle.MachineFolder.IsOfCluster(name));
+        StateFiles.RemoveIfEmpty(Root);
     }
 }

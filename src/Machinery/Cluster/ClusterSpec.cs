@@ -181,6 +181,10 @@ public sealed record ClusterSpec
         {
             throw new ClusterException($"the cluster in {paths.Root} belongs to another user; use sudo, or take it over with `mk up`");
         }
+        catch (JsonException e)
+        {
+            throw new ClusterException($"{paths.SpecFile} is damaged at line {e.LineNumber + 1}; correct it, or put back a copy");
+        }
     }
 
     /// <summary>Other programs may read it at any time.</summary>

@@ -121,7 +121,7 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
 
     /// <summary>The script <c>mk</c> of the source tree has the same list of the commands that always need root.</summary>
     [GeneratedRegex(@"(?<quoted> (?:'[^']*'|\\')+|""[^""]*"")|(?<=^|`|[:;] |&& )mk(?= (?:(?<root>up(?! --simulated(?!=))|down|start"
-        + @"|stop|kill|pause|resume|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew|init|join|leave|upgrade"
-        + @"|token create|mystery (?:start|hint|check|reveal|end|verify))\b|[a-z]))")]
+        + @"|stop|kill|pause|resume|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew|init|join|leave|reset|upgrade"
+        + @"|token create|store recover --yes|mystery (?:start|hint|check|reveal|end|verify))\b|[a-z]))")]
     private static partial Regex CommandInText();
 }

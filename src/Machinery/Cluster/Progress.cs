@@ -10,6 +10,16 @@ public sealed class Progress(TextWriter output, TimeProvider time)
 
     public TimeSpan Elapsed => time.GetElapsedTime(_started);
 
+    /// <summary>Whether <see cref="Lacks"/> has been called, so that the command must not say "ready".</summary>
+    public bool IsLacking { get; private set; }
+
+    /// <summary>Warns of a part of the cluster that does not work, although the command has done all that it can.</summary>
+    public void Lacks(string name, string text)
+    {
+        IsLacking = true;
+        Line("!", name, text);
+    }
+
     public Task StepAsync(string name, Func<Task> work, string outcome) => StepAsync(name, async () =>
     {
         await work().ConfigureAwait(false);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Faults;
 
@@ -187,8 +188,7 @@ public sealed class ClusterFaults
             var boot = _cluster.Spec.Machine is null ? null : BootId();
             Fault[] dated = [.. faults.Select(f => f with { Since = f.Since ?? _time.GetUtcNow(), Boot = boot })];
             // Other programs may read it at any time.
-            File.WriteAllText(RecordFile + ".tmp", JsonSerializer.Serialize(dated, ClusterJson.Default.FaultArray) + "\n");
-            File.Move(RecordFile + ".tmp", RecordFile, overwrite: true);
+            PemFiles.WritePublic(RecordFile, JsonSerializer.Serialize(dated, ClusterJson.Default.FaultArray) + "\n");
         }
     }
 

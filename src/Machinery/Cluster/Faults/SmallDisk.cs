@@ -86,6 +86,7 @@ internal sealed class SmallDisk(string folder, string image, int? container)
         await RunAsync("umount", [folder], cancellationToken).ConfigureAwait(false);
         Directory.Delete(folder, recursive: true);
         Directory.Move(Copy, folder);
+        DurableFiles.SyncFolder(Path.GetDirectoryName(folder)!);
         File.Delete(image);
     }
 
@@ -106,6 +107,7 @@ internal sealed class SmallDisk(string folder, string image, int? container)
             await RunAsync("mkfs.ext4", ["-q", "-m", "0", temporary], cancellationToken).ConfigureAwait(false);
             await CopyToAsync(temporary, cancellationToken).ConfigureAwait(false);
             File.Move(temporary, image);
+            DurableFiles.SyncFolder(Path.GetDirectoryName(image)!);
         }
         finally
         {
@@ -137,8 +139,9 @@ internal sealed class SmallDisk(string folder, string image, int? container)
     /// <summary>The path of a file on a disk that may be mounted in a container only.</summary>
     private string Mounted(string mountPoint, string name) => $"{_process}/root{mountPoint}/{name}";
 
+    /// <summary>The copy is synced, because the original is deleted next.</summary>
     private Task CopyAsync(string from, string to, CancellationToken cancellationToken) =>
-        RunAsync("cp", ["-a", "--sparse=never", "-T", from, to], cancellationToken);
+        RunAsync("sh", ["-c", """cp -a --sparse=never -T "$1" "$2" && sync -f "$2" """, "copy", from, to], cancellationToken);
 
     private async Task<string> RunAsync(string program, string[] arguments, CancellationToken cancellationToken) =>
         (await Tool.RunInAsync(container is null ? [] : [$"--target={container}", "--mount", "--pid"], [program, .. arguments], null,

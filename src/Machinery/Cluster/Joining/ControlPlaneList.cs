@@ -24,9 +24,19 @@ public sealed class ControlPlaneList
 
     public IReadOnlyList<ControlPlaneMachine> Machines => [.. _slots.OfType<ControlPlaneMachine>()];
 
-    /// <summary>Empty if none was saved.</summary>
-    public static ControlPlaneList Load(ClusterPaths paths) => !File.Exists(FileOf(paths)) ? Empty
-        : new(JsonSerializer.Deserialize(File.ReadAllText(FileOf(paths)), JoiningJson.Default.ControlPlaneMachineArray) ?? []);
+    /// <summary>Empty if none was saved, or if the file is damaged. The agent then saves it again.</summary>
+    public static ControlPlaneList Load(ClusterPaths paths)
+    {
+        try
+        {
+            return !File.Exists(FileOf(paths)) ? Empty
+                : new(JsonSerializer.Deserialize(File.ReadAllText(FileOf(paths)), JoiningJson.Default.ControlPlaneMachineArray) ?? []);
+        }
+        catch (JsonException)
+        {
+            return Empty;
+        }
+    }
 
     /// <summary>The list with exactly these machines.</summary>
     public ControlPlaneList With(IEnumerable<ControlPlaneMachine> machines)

@@ -66,6 +66,11 @@ public static class Departures
         await UnlessDoneAsync(maps.DeleteAsync(ClusterRecord.Namespace, found.Name, null, cancellationToken)).ConfigureAwait(false);
     }
 
+    /// <summary>Whether a machine of this name has been removed, and none has joined with it since.</summary>
+    public static async Task<bool> HasLeftAsync(KubeClient admin, string name, CancellationToken cancellationToken) =>
+        (await admin.Resource<ConfigMap>().FindAsync(ClusterRecord.Namespace, LockName(name), cancellationToken).ConfigureAwait(false))
+        ?.Labels.ContainsKey(Label) == true;
+
     private static string LockName(string node) => $"locked-out-{node}";
 
     private static async Task UnlessDoneAsync(Task write)

@@ -24,6 +24,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--name", machine.StoreName),
         ("--initial-cluster", machine.InitialCluster ?? $"{machine.StoreName}={spec.Addresses.StorePeer(1)}"),
         ("--initial-cluster-state", machine.InitialCluster is null ? "new" : "existing"),
+        ("--data-marker-file", Path.Combine(paths.Conf, "store.started")),
         ("--backup-interval", machine.Backups.Interval),
         ("--backup-attachment", paths.PkiFile(ClusterKeys.SealedFile)),
         ("--backup-s3-url", machine.Backups.Url),

@@ -13,6 +13,12 @@ internal static class OwnCni
         Directory.CreateDirectory(Programs);
         Directory.CreateDirectory(Configuration);
         foreach (var plugin in Directory.EnumerateFiles(standard))
-            if (Path.Combine(Programs, Path.GetFileName(plugin)) is var copy && !Path.Exists(copy)) File.Copy(plugin, copy);
+        {
+            var copy = Path.Combine(Programs, Path.GetFileName(plugin));
+            // An empty file is what a power cut has left of a copy.
+            if (Path.Exists(copy) && new FileInfo(copy) is not { Exists: true, Length: 0 }) continue;
+            File.Copy(plugin, copy + ".new", overwrite: true);
+            File.Move(copy + ".new", copy, overwrite: true);
+        }
     }
 }

@@ -58,7 +58,8 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
 
         """;
 
-    private static bool IsUsers(string file) => File.Exists(file) && !IsOurs(file);
+    /// <summary>An empty file is what a power cut has left of ours.</summary>
+    private static bool IsUsers(string file) => new FileInfo(file) is { Exists: true, Length: > 0 } && !IsOurs(file);
 
     private static bool IsOurs(string file) => RegularFiles.ReadEnd(file)?.StartsWith(Header, StringComparison.Ordinal) == true;
 

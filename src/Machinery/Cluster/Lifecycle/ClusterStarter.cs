@@ -34,6 +34,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
                 healed => healed.Count == 0 ? null : $"{healed.Count} healed").ConfigureAwait(false);
         if (_spec.HasContainers) _containers.LinkNodes();
         else await LocalMachine.PrepareAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
+        if (saved is null) new KeptData(_paths).SetAside(null, progress);
         _paths.CreateFolders();
         FileModes.CreatePrivateFolder(_paths.Traces);
         _spec.Save(_paths);
@@ -96,6 +97,9 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await StartComponentsAsync(rest, earlier.FindAll(k => missing.Contains(k.Spec.Node)), cancellationToken).ConfigureAwait(false);
         var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
         await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
+        await new MachineReadiness(cluster, progress, time).WaitForProcessesAsync(
+            p => p.Kind == ProcessKind.Store && !GrowingStore.HasNotJoined(cluster, cluster.Process(p.Name)), cancellationToken)
+            .ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
         if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready })
             await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
@@ -122,14 +126,15 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if ((saved.HasContainers || _spec.HasContainers)
             && saved with { ConsolePort = _spec.ConsolePort, RegistryMirrors = _spec.RegistryMirrors } != _spec)
             throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
-                + "to start over without the data, run `docker compose down -v` with the old profile first");
+                + "stop it with `docker compose down` and the old profile, which keeps its data, and start another with --project-name NAME");
         var fits = _spec.Stores == saved.Stores || (_spec.Stores > saved.Stores && _spec.StoresGrowingFrom is not null);
         var changed = !fits ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
             : saved.Layout != _spec.Layout ? $"the layout cannot be changed from {saved.Layout} to {_spec.Layout}"
             : saved.DualStack != _spec.DualStack ? $"dual stack cannot be switched {(_spec.DualStack ? "on" : "off")}"
             : ClusterRanges.All.Where(r => r.Get(saved) != r.Get(_spec))
                 .Select(r => $"the network of {r.Of} cannot be changed from {r.Get(saved)} to {r.Get(_spec)}").FirstOrDefault();
-        if (changed is not null) throw new ClusterException($"{changed}; to start over without the data, run `mk down --wipe` first");
+        if (changed is not null)
+            throw new ClusterException($"{changed}; stop this cluster with `mk down`, which keeps its data, and start another with --state DIR");
         if ((saved.Tracing ?? true) != (_spec.Tracing ?? true) && cluster.Processes.Any(p => p.IsRunning))
             throw new ClusterException("to change --tracing, run `mk down` first, which keeps the data");
         foreach (var mirror in (_spec.RegistryMirrors ?? []).Except(saved.RegistryMirrors ?? []).Select(RegistryMirror.Parse))
@@ -247,7 +252,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         }
     }
 
-    /// <summary>The cluster is usable without add-ons, so pods that take long to start are only reported.</summary>
+    /// <summary>Add-ons that have no node to run on are only reported.</summary>
     /// <param name="nodes">Completes when the nodes are Ready.</param>
     internal async Task InstallAddonsAsync(ProgramImage image, Task<ReadyNodes> nodes, bool isNew, CancellationToken cancellationToken)
     {
@@ -261,8 +266,12 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         IReadOnlyList<string> missing = [.. await applied.ConfigureAwait(false),
             .. lockedOut.Select(n => $"not waiting for their pods, because {n} is locked out but not deleted")];
         if (missing.Count == 0)
-            missing = await progress.StepAsync("add-ons", () => installer.WaitAsync(cancellationToken),
+            missing = await progress.StepAsync("add-ons", WaitAsync,
                 left => left.Count == 0 ? string.Join(", ", Addon.All.Select(a => a.Name)) + " ready" : null).ConfigureAwait(false);
-        foreach (var text in missing) progress.Line("!", "add-ons", text);
+        foreach (var text in missing) progress.Lacks("add-ons", text);
+
+        async Task<IReadOnlyList<string>> WaitAsync() =>
+            await new AddonReadiness(cluster, client, image.Name, time) { Patience = cluster.Timeout }.WaitAsync(cancellationToken)
+                .ConfigureAwait(false) is [_, ..] absent ? absent : await installer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -15,6 +15,8 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     {
         if (cluster.Spec.HasContainers)
             throw new ClusterException("this cluster runs in containers; stop it with `docker compose down`; -v also deletes its data");
+        // An interrupted wipe may have deleted it.
+        Directory.CreateDirectory(cluster.Paths.Run);
         await StepAsync("node agents", kind => kind is ProcessKind.Kubelet or ProcessKind.Proxy or ProcessKind.Agent, cancellationToken)
             .ConfigureAwait(false);
         await progress.StepAsync("pods", () => RemovePodsAsync(cancellationToken), n => $"{n} removed").ConfigureAwait(false);

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
@@ -20,10 +21,8 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
             : MachineBalancer.Config(ControlPlaneList.Load(_paths), _paths);
         await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), balancer,
             p => p.Spec.Kind == ProcessKind.LoadBalancer, cancellationToken).ConfigureAwait(false);
-        await File.WriteAllTextAsync(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths),
-            cancellationToken).ConfigureAwait(false);
-        await File.WriteAllTextAsync(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec),
-            cancellationToken).ConfigureAwait(false);
+        Update(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths));
+        Update(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec));
         if (_spec.HasResolver)
             RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(_spec.Network.ControlPlane));
         if (!_spec.HasContainers) RuntimeCopies.Ensure(_paths, Programs.Find);
@@ -50,13 +49,32 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
         GuardedRuntimes.Write(n, _paths);
         RegistryMirror.Write(ContainerdProcess.RegistryFolder(n, _paths), (_spec.RegistryMirrors ?? []).Select(RegistryMirror.Parse));
-        int? mtu = _spec.Machine is { } own ? MachineNetwork.PodMtu(own.Address) : null;
+        int? mtu = _spec.Machine is { } own ? PodMtu(own, Path.Combine(_paths.Node(n), "cni.template")) : null;
         RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"),
             mtu is null ? ContainerdProcess.CniTemplate(n, _paths) : ContainerdProcess.CniTemplate(n, _paths, mtu.Value));
         if (mtu is not null) MachineNetwork.UpdatePodMtu(ContainerdProcess.CniConfigFile(n, _paths), mtu.Value);
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, machine),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>At a boot, the address can come late. The pods then keep the MTU that they had.</summary>
+    private static int PodMtu(MachineSpec machine, string template)
+    {
+        try
+        {
+            return MachineNetwork.PodMtu(machine.Address);
+        }
+        catch (ClusterException)
+        {
+            return MachineNetwork.SavedPodMtu(template);
+        }
+    }
+
+    /// <summary>The file keeps its owner, and a full disk does not empty it.</summary>
+    private static void Update(string file, string text)
+    {
+        if (RegularFiles.ReadEnd(file) != text) PemFiles.WritePublic(file, text);
     }
 
     /// <summary>Stops the process before writing its file, so that an interrupted run cannot leave it with the old settings.</summary>

@@ -78,13 +78,19 @@ internal static partial class Leftovers
         .Select(s => s!.Pid)
         .ToList();
 
+    /// <summary>Those below <c>nodes/NODE/FOLDER</c> and inside a volume. Mounts further up are disks that the user has attached.</summary>
+    internal static IEnumerable<string> MountsOfPods(ClusterPaths paths, IEnumerable<string> mountPoints)
+    {
+        var folders = ((string[])[Path.Combine(paths.Root, "nodes"), paths.Volumes]).SelectMany(Inner).SelectMany(Inner)
+            .Where(folder => !StateFiles.IsLink(folder)).Select(folder => StateFiles.Resolve(folder) + "/").ToList();
+        return mountPoints.Where(point => folders.Exists(folder => point.StartsWith(folder, StringComparison.Ordinal)));
+
+        static IEnumerable<string> Inner(string folder) => StateFiles.Names(folder).Select(name => Path.Combine(folder, name));
+    }
+
     private static int Unmount(ClusterPaths paths)
     {
-        var mounts = MountTable.Read()
-            .Select(m => m.Point)
-            .Where(m => m.StartsWith(paths.Root + "/", StringComparison.Ordinal))
-            .Reverse()
-            .ToList();
+        var mounts = MountsOfPods(paths, MountTable.Read().Select(m => m.Point)).Reverse().ToList();
         foreach (var mount in mounts) _ = Umount(mount, DetachLazily);
         return mounts.Count;
     }

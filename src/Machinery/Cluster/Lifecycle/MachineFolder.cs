@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -8,9 +9,10 @@ public static class MachineFolder
 {
     private const string Marker = "joining";
 
-    /// <summary>The spec comes last, so that an interrupted removal can be repeated.</summary>
-    private static readonly string[] Entries =
-        ["store-1", "nodes", "images", "runtimes", "backups", "logs", "run", "conf", "pki", "dotnet", "firewall", "cluster.json", Marker];
+    /// <summary>These are deleted last, and in this order, so that an interrupted removal can be repeated.</summary>
+    internal static readonly string[] LastEntries = ["cluster.json", Marker, UnfinishedChange.FileName];
+
+    private static readonly string[] Entries = ["store-1", "nodes", "images", "runtimes", "logs", "run", "conf", "dotnet", "firewall"];
 
     /// <summary>Creates the folders, and saves the spec.</summary>
     public static void Create(LocalCluster cluster)
@@ -33,34 +35,44 @@ public static class MachineFolder
     /// <exception cref="ClusterException">The folder has keys or data that no spec explains.</exception>
     public static void RequireUnused(ClusterPaths paths)
     {
-        if (!IsJoining(paths) && Array.Find(Entries, name => Path.Exists(Path.Combine(paths.Root, name))) is { } found)
-            throw new ClusterException($"{Path.Combine(paths.Root, found)} exists, but belongs to no cluster; move it away");
+        if (!IsJoining(paths) && OfCluster(paths).Append(paths.SpecFile).FirstOrDefault(HasFiles) is { } found)
+            throw new ClusterException($"{found} exists, but belongs to no cluster; move it away");
     }
 
-    /// <summary>Deletes what belongs to the cluster. Persistent volumes stay, and so does whatever else the user keeps there.</summary>
+    /// <summary>From here on, the machine is not started again with what is left of its files. Its processes must have stopped.</summary>
+    public static void BeginClear(ClusterPaths paths)
+    {
+        // The note needs a block, and the disk may be full.
+        StateFiles.Remove(paths.Images);
+        UnfinishedChange.Begin(paths, MachineChange.Clear);
+    }
+
+    /// <summary>Deletes what belongs to the cluster. <see cref="KeptData"/> stays, and so does whatever else the user keeps there.
+    /// </summary>
     /// <returns>Whether volumes are left.</returns>
     public static bool Clear(ClusterPaths paths)
     {
-        foreach (var path in Entries.Select(name => Path.Combine(paths.Root, name)))
-        {
-            if (new DirectoryInfo(path) is { Exists: true, LinkTarget: null }) FolderRemoval.Remove(path);
-            else if (Directory.Exists(paths.Root)) File.Delete(path);
-        }
-
-        string[] folders = [.. Directory.Exists(paths.Volumes) ? Directory.GetDirectories(paths.Volumes) : [], paths.Volumes, paths.Root];
-        foreach (var folder in folders) DeleteIfEmpty(folder);
-        return Directory.Exists(paths.Volumes);
+        if (!Directory.Exists(paths.Root)) return false;
+        BeginClear(paths);
+        // The member is deleted by its name too, because a link to the store's disk is not followed.
+        StateFiles.Remove(Path.Combine(paths.Store(1), "member"));
+        foreach (var path in OfCluster(paths).Append(Path.Combine(paths.Root, "systemd")))
+            if (HasFiles(path) || !StateFiles.IsLink(path) || !Directory.Exists(path)) StateFiles.Remove(path);
+        foreach (var name in LastEntries) File.Delete(Path.Combine(paths.Root, name));
+        DurableFiles.SyncFolder(paths.Root);
+        var nodes = StateFiles.Names(paths.Volumes).Select(name => Path.Combine(paths.Volumes, name));
+        foreach (var folder in nodes.Concat([paths.Volumes, paths.Backups, paths.Pki, paths.Root])) StateFiles.RemoveIfEmpty(folder);
+        return StateFiles.Names(paths.Volumes).Length > 0;
     }
 
-    private static void DeleteIfEmpty(string folder)
-    {
-        try
-        {
-            Directory.Delete(folder);
-        }
-        catch (IOException)
-        {
-            // It has files, is a mount point, or does not exist.
-        }
-    }
+    /// <summary>Whether an entry of a state folder holds only what a new cluster must not find there.</summary>
+    internal static bool IsOfCluster(string name) =>
+        Entries.Contains(name) || name == "pki" || name.StartsWith("store-", StringComparison.Ordinal);
+
+    private static IEnumerable<string> OfCluster(ClusterPaths paths) => Entries.Select(name => Path.Combine(paths.Root, name))
+        .Concat(StateFiles.Names(paths.Pki).Where(name => name != ClusterKeys.RecoveryKeyFile).Select(paths.PkiFile));
+
+    /// <summary>An interrupted command leaves empty folders, and so does a user who prepares a disk.</summary>
+    private static bool HasFiles(string path) => File.Exists(path)
+        || StateFiles.Names(path).Select(name => Path.Combine(path, name)).Any(inner => StateFiles.IsLink(inner) || HasFiles(inner));
 }

@@ -54,6 +54,24 @@ internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, 
             : await HealthProbe.CheckAsync(process.Spec, http, limit).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Until the processes are healthy. One that the user has paused is only reported, and so is a store without space.</summary>
+    public async Task WaitForProcessesAsync(Func<ProcessSpec, bool> includes, CancellationToken cancellationToken)
+    {
+        using var http = HealthProbe.CreateClient(TimeSpan.FromSeconds(8));
+        foreach (var process in cluster.Processes.Where(p => includes(p.Spec)))
+        {
+            await UntilAsync(process.Name, async limit =>
+            {
+                if (process.Find() is not { } running) return "it is not running";
+                var problem = running.IsPaused ? $"it is paused; run `mk resume {process.Name}`"
+                    : await HealthProbe.CheckAsync(process.Spec, http, limit).ConfigureAwait(false);
+                if (!running.IsPaused && problem?.Contains("NOSPACE", StringComparison.Ordinal) != true) return problem;
+                progress.Lacks(process.Name, Installation.Hint(problem!));
+                return null;
+            }, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <param name="check">Returns what is wrong, or null.</param>
     /// <param name="unreachable">What to say in place of an error of the connection.</param>
     private async Task UntilAsync(string what, Func<CancellationToken, Task<string?>> check, CancellationToken cancellationToken,
@@ -92,5 +110,5 @@ internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, 
     }
 
     private ClusterException Removed() => new($"{cluster.Spec.Machine!.Name} has been removed from its cluster, or is locked out; "
-        + "to use it again, clear it with `mk leave`, and join anew");
+        + "to use it again, run `mk reset`, which keeps its volumes and backups, and join anew");
 }

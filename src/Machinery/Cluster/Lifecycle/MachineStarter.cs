@@ -4,7 +4,6 @@ using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Machine;
-using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
@@ -20,7 +19,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     private readonly MachineSpec _machine = cluster.Spec.Machine ?? throw new ArgumentException("not a machine", nameof(cluster));
     private readonly MachineReadiness _readiness = new(cluster, progress, time);
 
-    /// <summary>Starts whatever is not running, and returns when the node is Ready.</summary>
+    /// <summary>Starts whatever is not running, and returns when the node, its processes and its add-ons work.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var isFirstStart = !Directory.Exists(_paths.Node(1));
@@ -33,9 +32,30 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         await RestartUnregisteredKubeletAsync(isFirstStart, cancellationToken).ConfigureAwait(false);
         if (isFirstStart) await StartAsync("components", _ => true, cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(WaitForNodeAsync(cancellationToken), InstallAddonsAsync(isFirstStart, cancellationToken)).ConfigureAwait(false);
-        if (!_machine.IsControlPlane) return;
-        await EnterControlPlaneAsync(cancellationToken).ConfigureAwait(false);
-        if (isFirstStart && _machine.HasPodNetwork) await WaitForAddonsAsync(cancellationToken).ConfigureAwait(false);
+        if (_machine.IsControlPlane) await EnterControlPlaneAsync(cancellationToken).ConfigureAwait(false);
+        await WaitUntilUsableAsync(cancellationToken).ConfigureAwait(false);
+        UnfinishedChange.End(_paths, MachineChange.StartAfterRestore);
+    }
+
+    /// <summary>After a boot, before any process starts: makes the derived files again, and prepares the kernel.</summary>
+    public async Task PrepareBootAsync(CancellationToken cancellationToken)
+    {
+        await new MachineFiles(cluster, progress, time).RepairAsync(cancellationToken).ConfigureAwait(false);
+        await MachineKernel.PrepareBootAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Waits until the processes and the add-ons of this machine work. The API can respond without them, from another machine.
+    /// </summary>
+    /// <exception cref="ClusterException">One of them keeps crashing, or is not ready in time.</exception>
+    public async Task WaitUntilUsableAsync(CancellationToken cancellationToken)
+    {
+        await _readiness.WaitForProcessesAsync(p => p.Kind != ProcessKind.Console, cancellationToken).ConfigureAwait(false);
+        if (!_machine.HasPodNetwork) return;
+        await using var client = _machine.IsControlPlane ? cluster.Connect() : cluster.ConnectAsNode();
+        var addons = new AddonReadiness(cluster, client, MachineAddons.Image, time);
+        var missing = await progress.StepAsync("add-ons", () => addons.WaitAsync(cancellationToken), left => left.Count == 0 ? "ready" : null)
+            .ConfigureAwait(false);
+        foreach (var text in missing) progress.Lacks("add-ons", text);
     }
 
     /// <summary>Checks the machine, and installs the packages that it lacks. The state folder is not touched.</summary>
@@ -46,15 +66,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     public async Task ConfigureAsync(CancellationToken cancellationToken)
     {
         MachineFolder.Create(cluster);
-        if (_machine.IsControlPlane)
-        {
-            var issued = await new MachineCertificates(cluster.Spec, _paths, time).EnsureAsync(cancellationToken).ConfigureAwait(false);
-            if (issued > 0) progress.Line("✓", "certificates", $"{issued} created");
-            if (ControlPlaneList.Load(_paths).Machines.Count == 0)
-                ControlPlaneList.Empty.With([new(_machine.Name, _machine.Address)]).Save(_paths);
-        }
-
-        await new ConfigurationFiles(cluster, progress, TimeSpan.FromSeconds(5)).WriteAsync(cancellationToken).ConfigureAwait(false);
+        await new MachineFiles(cluster, progress, time).WriteAsync(cancellationToken).ConfigureAwait(false);
         await MachineKernel.PrepareAsync(cluster, cancellationToken).ConfigureAwait(false);
         if (cluster.Spec.ConsolePort != 0 && !File.Exists(_paths.ConsoleToken)) Hosting.Tls.PemFiles.WritePrivate(_paths.ConsoleToken, "");
         if (cluster.User is { } user) await user.ShareAsync(_paths, cancellationToken).ConfigureAwait(false);
@@ -119,7 +131,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         if (!isFirstStart && await ClusterRecord.FindAsync(admin, cancellationToken).ConfigureAwait(false) is { } record
             && record.Settings.CompareVersion(_machine.Version) < 0) return;
         foreach (var text in await MachineAddons.Installer(cluster, admin, time).ApplyAsync(cancellationToken).ConfigureAwait(false))
-            progress.Line("!", "add-ons", text);
+            progress.Lacks("add-ons", text);
     }
 
     private static bool IsServer(ProcessKind kind) =>
@@ -134,14 +146,5 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         if (await client.Resource<Node>().FindAsync(null, _machine.Name, cancellationToken).ConfigureAwait(false) is not null) return;
         await kubelet.StopAsync(cancellationToken).ConfigureAwait(false);
         await kubelet.StartAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private async Task WaitForAddonsAsync(CancellationToken cancellationToken)
-    {
-        await using var admin = cluster.Connect();
-        var installer = MachineAddons.Installer(cluster, admin, time);
-        var missing = await progress.StepAsync("add-ons", () => installer.WaitAsync(cancellationToken),
-            left => left.Count == 0 ? "ready" : null).ConfigureAwait(false);
-        foreach (var text in missing) progress.Line("!", "add-ons", text);
     }
 }

@@ -23,6 +23,8 @@ internal static class FolderChecks
     {
         var existing = paths.Root;
         while (!Path.Exists(existing)) existing = Path.GetDirectoryName(existing)!;
+        if (!Directory.Exists(existing) && StateFiles.IsLink(existing))
+            return [new(true, $"the link {existing} leads to no folder", "The cluster needs a state folder.", "mount the disk that it is on")];
         if (!Directory.Exists(existing)) return [new(true, $"{existing} is not a folder", "The cluster needs a state folder.", Elsewhere)];
         var mounts = await Tool.RunAsync("findmnt", ["--noheadings", "--raw", "--output", "FSTYPE,OPTIONS", "--target", existing],
             cancellationToken: cancellationToken).ConfigureAwait(false);

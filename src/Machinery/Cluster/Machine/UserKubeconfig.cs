@@ -11,8 +11,11 @@ public sealed class UserKubeconfig(SudoUser user, ClusterPaths paths, Progress p
 {
     private const string Read = """[ ! -e "$1" ] || cat "$1" """;
 
-    /// <summary>Follows a link, and replaces the file atomically.</summary>
-    private const string Write = """umask 077; mkdir -p "${1%/*}"; file=$(readlink -f "$1"); cat >"$file.mk"; mv "$file.mk" "$file" """;
+    /// <summary>Follows a link, and replaces the file atomically and durably.</summary>
+    private const string Write = """
+        umask 077; mkdir -p "${1%/*}"; file=$(readlink -f "$1")
+        cat >"$file.mk"; sync "$file.mk"; mv "$file.mk" "$file"; sync "${file%/*}" "${1%/*/*}" || true
+        """;
 
     private const string Delete = """if [ -L "$1" ]; then : >"$1"; else rm "$1"; rmdir "${1%/*}" 2>/dev/null || true; fi""";
 

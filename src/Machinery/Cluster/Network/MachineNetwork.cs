@@ -25,6 +25,11 @@ public static partial class MachineNetwork
         return link.GetIPv4Properties().Mtu - TunnelOverhead;
     }
 
+    /// <summary>The MTU in a CNI configuration; that for Ethernet if the file has none.</summary>
+    internal static int SavedPodMtu(string cniFile) =>
+        int.TryParse(MtuMember().Match(RegularFiles.ReadEnd(cniFile) ?? "").Value.Split(' ')[^1], null, out var mtu) ? mtu
+        : 1500 - TunnelOverhead;
+
     /// <summary>Changes the MTU in the CNI configuration, which containerd generates only once. Running pods keep theirs.</summary>
     internal static void UpdatePodMtu(string cniFile, int mtu)
     {

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Client.Rest;
 
@@ -17,11 +18,23 @@ public static class CertificateInventory
     public static IReadOnlyList<IssuedFile> Read(ClusterPaths paths)
     {
         var kubeconfigs = Directory.GetFiles(paths.Conf, "*.conf").Order(StringComparer.Ordinal)
-            .Select(f => Of(Path.GetFileName(f), KubeConfigFile.Load(f).ClientCertificate!.Read()));
+            .Select(f => Of(Path.GetFileName(f), f, () => KubeConfigFile.Load(f).ClientCertificate?.Read()));
         var files = Directory.GetFiles(paths.Pki, "*.crt", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
             .Select(f => Of(Path.GetRelativePath(paths.Pki, f).Replace(".crt", "", StringComparison.Ordinal).Replace('/', '-'),
-                File.ReadAllText(f)));
+                f, () => File.ReadAllText(f)));
         return [.. kubeconfigs, .. files];
+    }
+
+    private static IssuedFile Of(string name, string file, Func<string?> read)
+    {
+        try
+        {
+            return Of(name, read() ?? "");
+        }
+        catch (CryptographicException e)
+        {
+            throw new CryptographicException($"{file} is damaged: it holds no certificate; `mk up` writes it again", e);
+        }
     }
 
     private static IssuedFile Of(string name, string pem)

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Pki;
@@ -49,10 +50,20 @@ public static class ClusterKeys
     public static void Unseal(byte[] box, string key, ClusterPaths paths)
     {
         var files = Open(box, key) ?? throw new ClusterException("the cluster's keys cannot be decrypted with this key");
-        foreach (var name in Files.Where(files.ContainsKey))
+        foreach (var name in Files.Where(files.ContainsKey)) Write(paths.PkiFile(name), files[name]);
+    }
+
+    /// <summary>Takes the files that are missing or cut short from <see cref="SealedFile"/>. New keys would not be the cluster's.</summary>
+    internal static void RestoreDamaged(ClusterPaths paths)
+    {
+        var (key, file) = (RegularFiles.ReadEnd(paths.PkiFile(RecoveryKeyFile)), paths.PkiFile(SealedFile));
+        if (key is null || !File.Exists(file) || Open(File.ReadAllBytes(file), key.Trim()) is not { } copies) return;
+        var present = Read(paths);
+        foreach (var name in Files.Where(copies.ContainsKey))
         {
-            if (Path.GetExtension(name) is ".crt" or ".pub") PemFiles.WritePublic(paths.PkiFile(name), files[name]);
-            else PemFiles.WritePrivate(paths.PkiFile(name), files[name]);
+            var text = present.GetValueOrDefault(name)?.Trim('\0');
+            var isCut = copies[name].StartsWith("-----BEGIN", StringComparison.Ordinal) && !PemEncoding.TryFind(text, out _);
+            if (text is null ? name != BucketFile : text.Length == 0 || isCut) Write(paths.PkiFile(name), copies[name]);
         }
     }
 
@@ -60,20 +71,43 @@ public static class ClusterKeys
     /// <returns>The recovery key.</returns>
     public static string EnsureSealed(ClusterPaths paths)
     {
+        RestoreDamaged(paths);
         var (keyFile, file) = (paths.PkiFile(RecoveryKeyFile), paths.PkiFile(SealedFile));
         if (!File.Exists(keyFile)) PemFiles.WritePrivate(keyFile, NewKey() + "\n");
         var key = File.ReadAllText(keyFile).Trim();
+        if (key.Trim('\0').Length == 0)
+            throw new ClusterException($"{keyFile} is empty; write the recovery key into it, which every other machine of the control plane "
+                + "has too. Without the file, a new key is created, which opens only later backups");
         if (File.Exists(file) && Open(File.ReadAllBytes(file), key)?.SequenceEqual(Read(paths)) == true) return key;
-        var temporary = $"{file}.{Environment.ProcessId}.tmp";
-        File.WriteAllBytes(temporary, Seal(paths, key));
-        File.Move(temporary, file, overwrite: true);
+        WriteSealed(file, Seal(paths, key));
         return key;
+    }
+
+    /// <summary>Writes a copy of <see cref="SealedFile"/> atomically and durably.</summary>
+    public static void WriteSealed(string file, byte[] box)
+    {
+        var temporary = $"{file}.{Environment.ProcessId}.tmp";
+        using (var stream = File.Create(temporary))
+        {
+            stream.Write(box);
+            DurableFiles.Flush(stream);
+        }
+
+        File.Move(temporary, file, overwrite: true);
+        DurableFiles.SyncFolder(Path.GetDirectoryName(file)!);
+    }
+
+    private static void Write(string file, string text)
+    {
+        if (Path.GetExtension(file) is ".crt" or ".pub") PemFiles.WritePublic(file, text);
+        else PemFiles.WritePrivate(file, text);
     }
 
     private static Dictionary<string, string> Read(ClusterPaths paths) =>
         Files.Where(name => File.Exists(paths.PkiFile(name))).ToDictionary(name => name, name => File.ReadAllText(paths.PkiFile(name)));
 
-    private static Dictionary<string, string>? Open(byte[] box, string key)
+    /// <returns>The files by their names; null if the key is wrong, or the bytes are damaged.</returns>
+    internal static Dictionary<string, string>? Open(byte[] box, string key)
     {
         if (box.Length < HeaderSize || box[0] != Format) return null;
         var plain = new byte[box.Length - HeaderSize];

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Hosting.Tls;
 namespace MiniKube.Machinery.Cluster.Pki;
 
 /// <summary>Issues the certificates of a cluster into the files that kubeadm uses: there is a certificate authority for the API, one for
-/// front proxies and one for the store, and each component has the identity that Kubernetes gives it. Existing files are kept. Private
+/// front proxies and one for the store, and each component has the identity that Kubernetes gives it. Intact files are kept. Private
 /// files have mode 0600.</summary>
 /// <param name="progress">If given, a node whose volume cannot be written is reported there and skipped.</param>
 public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? progress = null)
@@ -24,13 +24,14 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
     public int Ensure(PkiPlan plan)
     {
         _issued = 0;
+        ClusterKeys.RestoreDamaged(paths);
         using var cluster = Authority("ca", "kubernetes");
         using var frontProxy = Authority("front-proxy-ca", "front-proxy-ca");
         using var store = Authority("etcd/ca", "etcd-ca");
         EnsureStore(store, plan);
         EnsureApiServer(cluster, frontProxy, store, plan);
         EnsureComponents(cluster, plan);
-        if (!File.Exists(paths.PkiFile("sa.key"))) PemFiles.WriteRsaKeyPair(paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
+        EnsureTokenKeys(paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
         if (!File.Exists(paths.EncryptionConfig)) PemFiles.WritePrivate(paths.EncryptionConfig, EncryptionConfiguration());
         foreach (var node in plan.Nodes)
         {
@@ -73,6 +74,16 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
           - identity: {} # reads Secrets that were stored without encryption
 
         """;
+
+    /// <summary>The public key is derived from the private one if a power cut has fallen between the two files.</summary>
+    private static void EnsureTokenKeys(string privateFile, string publicFile)
+    {
+        if (new FileInfo(privateFile) is not { Exists: true, Length: > 0 }) PemFiles.WriteRsaKeyPair(privateFile, publicFile);
+        if (new FileInfo(publicFile) is { Exists: true, Length: > 0 }) return;
+        using var key = RSA.Create();
+        key.ImportFromPem(File.ReadAllText(privateFile));
+        PemFiles.WritePublic(publicFile, key.ExportSubjectPublicKeyInfoPem() + "\n");
+    }
 
     /// <summary>A node with a state folder of its own gets its credentials there, and no others.</summary>
     private void HandOver(string node)
@@ -144,7 +155,8 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
     private void Ensure(CertificateAuthority authority, string name, CertificateSpec spec)
     {
         var (certificate, key) = (paths.PkiFile(name + ".crt"), paths.PkiFile(name + ".key"));
-        if (!_isRenewal && File.Exists(certificate) && File.Exists(key)) return;
+        if (!_isRenewal && CredentialChecks.IsPair(certificate, key)) return;
+        CredentialChecks.RequireClock(authority.Certificate, time);
         authority.Issue(spec with { Validity = Validity }).Save(certificate, key);
         _issued++;
     }
@@ -153,7 +165,8 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
     private void Client(CertificateAuthority cluster, string component, string server, string user, params string[] groups)
     {
         var file = paths.Kubeconfig(component);
-        if (!_isRenewal && File.Exists(file)) return;
+        if (!_isRenewal && CredentialChecks.IsKubeconfig(file)) return;
+        CredentialChecks.RequireClock(cluster.Certificate, time);
         var issued = cluster.Issue(new CertificateSpec { CommonName = user, Organizations = groups, Validity = Validity });
         PemFiles.WritePrivate(file, Kubeconfig.Text(server, File.ReadAllText(paths.PkiFile("ca.crt")), user, issued));
         _issued++;

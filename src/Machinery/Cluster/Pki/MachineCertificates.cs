@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Joining;
@@ -51,16 +52,55 @@ public sealed class MachineCertificates(ClusterSpec spec, ClusterPaths paths, Ti
     public async Task<bool> RenewDueAsync(KubeClient node, CancellationToken cancellationToken)
     {
         if (_machine.IsControlPlane) return await EnsureAsync(cancellationToken).ConfigureAwait(false) > 0;
-        if (!IsDue()) return false;
+        if (IsWorkerIntact() && !IsDue()) return false;
+        RequireClock();
         await new NodeCredentials(_machine, paths, time).RenewAsync(node, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
-    private bool HasAllNames(PkiPlan plan)
+    /// <summary>For a worker: replaces damaged files with the help of the node's identity. The balancer need not run.</summary>
+    /// <exception cref="ClusterException">The identity is damaged too, or no API server responds.</exception>
+    internal async Task RepairWorkerAsync(CancellationToken cancellationToken)
     {
-        using var server = X509Certificate2.CreateFromPem(File.ReadAllText(paths.PkiFile("apiserver.crt")));
+        var identity = paths.Kubeconfig($"kubelet-{_machine.Name}");
+        if (!CredentialChecks.IsKubeconfig(identity))
+            throw new ClusterException($"{identity} is damaged, so the cluster does not know this machine; run `mk reset`, which keeps "
+                + $"the volumes, then `mk leave {_machine.Name}` on the control plane, and join again");
+        var config = KubeConfigFile.Load(identity);
+        if (!PemEncoding.TryFind(RegularFiles.ReadEnd(paths.PkiFile("ca.crt")), out _))
+            PemFiles.WritePublic(paths.PkiFile("ca.crt"), config.CertificateAuthority!.Read());
+        RequireClock();
+        foreach (var server in ControlPlaneList.Load(paths).Machines.TakeWhile(_ => !IsWorkerIntact()))
+        {
+            await using var node =
+                KubeClient.FromConfig(config with { Server = new Uri($"https://{server.Address}:{ClusterNetwork.LoadBalancerPort}") });
+            await new NodeCredentials(_machine, paths, time).RenewAsync(node, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (!IsWorkerIntact())
+            throw new ClusterException($"the certificate of the kubelet or the proxy in {paths.Root} is damaged, and the cluster has not "
+                + "signed a new one; run `mk up` when its control plane responds");
+    }
+
+    private bool IsWorkerIntact() => CredentialChecks.IsKubeconfig(paths.Kubeconfig($"proxy-{_machine.Name}"))
+        && CredentialChecks.IsPair(paths.PkiFile($"kubelet-{_machine.Name}.crt"), paths.PkiFile($"kubelet-{_machine.Name}.key"));
+
+    private void RequireClock()
+    {
+        using var authority = X509Certificate2.CreateFromPem(File.ReadAllText(paths.PkiFile("ca.crt")));
+        CredentialChecks.RequireClock(authority, time);
+    }
+
+    /// <summary>The kubelet's certificate is issued last, so it also shows whether a renewal for a new address has ended.</summary>
+    private bool HasAllNames(PkiPlan plan) =>
+        HasNames("apiserver.crt", plan.ApiServerNames) && HasNames($"kubelet-{_machine.Name}.crt", [_machine.Address]);
+
+    private bool HasNames(string file, IEnumerable<string> wanted)
+    {
+        using var server = X509Certificate2.CreateFromPem(File.ReadAllText(paths.PkiFile(file)));
         var names = server.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(e => e.EnumerateDnsNames().Concat(e.EnumerateIPAddresses().Select(a => a.ToString())));
-        return !plan.ApiServerNames.Except(names).Any();
+        return !wanted.Except(names).Any();
     }
 }

@@ -26,7 +26,8 @@ public sealed partial class ClusterProcess
         RequireData();
         var (manifest, kubelet) = (pod.Manifest(paths), $"kubelet-{ClusterNetwork.NodeName(pod.Node)}");
         // It is moved into place, so that the kubelet never reads half of it.
-        if (!File.Exists(pod.EditedManifest(paths))) File.Copy(pod.PlannedManifest(paths), pod.EditedManifest(paths));
+        if (new FileInfo(pod.EditedManifest(paths)) is not { Exists: true, Length: > 0 })
+            File.Copy(pod.PlannedManifest(paths), pod.EditedManifest(paths), overwrite: true);
         File.Move(pod.EditedManifest(paths), manifest, overwrite: true);
         new ProcessRecord { StartedAt = time.GetUtcNow() }.Save(RecordFile);
         for (var begin = time.GetTimestamp(); !IsRunning; await Task.Delay(PodPollInterval, time, cancellationToken).ConfigureAwait(false))

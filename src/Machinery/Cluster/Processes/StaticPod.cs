@@ -39,7 +39,7 @@ internal sealed class StaticPodFinder(StaticPod pod, ClusterPaths paths, string 
         try
         {
             var restarts = LinkLog();
-            var containers = Path.Combine(paths.Node(pod.Node), "containerd-state/io.containerd.runtime.v2.task/k8s.io");
+            var containers = paths.Containers(pod.Node);
             return _last = Directory.EnumerateDirectories(containers).Select(c => Read(c, restarts)).FirstOrDefault(r => r is not null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -76,7 +76,7 @@ internal sealed class StaticPodFinder(StaticPod pod, ClusterPaths paths, string 
     /// <returns>How often the container was restarted, which is the name of its log.</returns>
     private int LinkLog()
     {
-        var latest = new DirectoryInfo(Path.Combine(paths.Node(pod.Node), "kubelet", "logs"))
+        var latest = new DirectoryInfo(paths.PodLogs(pod.Node))
             .EnumerateDirectories($"{StaticPod.Namespace}_{pod.PodName}_*")
             .SelectMany(logs => logs.EnumerateFiles("*.log", SearchOption.AllDirectories))
             .MaxBy(log => log.LastWriteTimeUtc);

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -7,8 +8,6 @@ namespace MiniKube.Machinery.Cluster.Processes;
 public sealed class SystemdUnits
 {
     private const string PodSlice = "kubepods.slice";
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode Public = Private | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private readonly SystemdHost _host;
     private readonly UnitFiles _files;
@@ -32,11 +31,10 @@ public sealed class SystemdUnits
         string[] shared = [UnitFiles.Prepare, UnitFiles.Logs, UnitFiles.Pods];
         string[] units = [.. shared, .. supervised.Select(p => p.Unit!)];
         await DeleteAsync([.. Installed().Except(units)], cancellationToken).ConfigureAwait(false);
-        await WriteAsync([.. _files.Shared(Environment.GetEnvironmentVariable), .. supervised.SelectMany(_files.Of)], cancellationToken)
-            .ConfigureAwait(false);
+        Write([.. _files.Shared(Environment.GetEnvironmentVariable), .. supervised.SelectMany(_files.Of)]);
         // This also reloads systemd.
         await _host.RunAsync(["enable", "--quiet", .. units], cancellationToken).ConfigureAwait(false);
-        await SyncAsync([Path.Combine(_host.Units, "multi-user.target.wants")], cancellationToken).ConfigureAwait(false);
+        SyncLinks();
         Directory.CreateDirectory(_host.Records);
         RegularFiles.Replace(_host.PreparedFile, "");
         // The network is up, and network-online.target can take minutes if a device has no cable.
@@ -48,6 +46,7 @@ public sealed class SystemdUnits
     {
         if (Installed() is not { Length: > 0 } units) return;
         await _host.RunAsync(["disable", "--quiet", "--now", .. units], cancellationToken).ConfigureAwait(false);
+        SyncLinks();
         // If this cluster has not run since the boot, the slice belongs to another kubelet.
         if (File.Exists(_host.PreparedFile))
         {
@@ -67,6 +66,7 @@ public sealed class SystemdUnits
         if (Installed() is not { Length: > 0 } units) return;
         await DisableAsync(cancellationToken).ConfigureAwait(false);
         foreach (var unit in units) File.Delete(Path.Combine(_host.Units, unit));
+        DurableFiles.SyncFolder(_host.Units);
         await _host.RunAsync(["daemon-reload"], cancellationToken).ConfigureAwait(false);
         if (Directory.Exists(_files.Folder)) Directory.Delete(_files.Folder, recursive: true);
     }
@@ -76,16 +76,18 @@ public sealed class SystemdUnits
     {
         if (!Installed().Contains(UnitFiles.Prepare))
             throw new ClusterException($"{process.Name} cannot start, because the systemd units are not installed; run `mk up`");
-        if (await WriteAsync(_files.Of(process), cancellationToken).ConfigureAwait(false))
-            await _host.RunAsync(["daemon-reload"], cancellationToken).ConfigureAwait(false);
+        if (Write(_files.Of(process))) await _host.RunAsync(["daemon-reload"], cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>After a power failure, a new file could be empty, and systemd takes an empty unit for a masked one.</summary>
-    private static Task<ToolResult> SyncAsync(IEnumerable<string> files, CancellationToken cancellationToken) =>
-        Tool.RunAsync("sync", files, cancellationToken: cancellationToken);
+    /// <summary>Makes it durable which units are enabled.</summary>
+    private void SyncLinks()
+    {
+        if (Path.Combine(_host.Units, "multi-user.target.wants") is var links && Directory.Exists(links)) DurableFiles.SyncFolder(links);
+    }
 
+    /// <summary>Writes durably: after a power failure, a file could be empty, and systemd takes an empty unit for a masked one.</summary>
     /// <returns>Whether one has changed.</returns>
-    private static async Task<bool> WriteAsync(UnitFile[] files, CancellationToken cancellationToken)
+    private static bool Write(UnitFile[] files)
     {
         var changed = Array.FindAll(files, file => !File.Exists(file.Path) || File.ReadAllText(file.Path) != file.Text);
         if (changed.Length == 0) return false;
@@ -93,12 +95,10 @@ public sealed class SystemdUnits
             throw new ClusterException($"{masked.Path} is masked; undo that with `systemctl unmask {Path.GetFileName(masked.Path)}`");
         foreach (var file in changed)
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(file.Path)!);
-            RegularFiles.Replace(file.Path, file.Text, file.IsPrivate ? Private : Public);
+            if (file.IsPrivate) PemFiles.WritePrivate(file.Path, file.Text);
+            else PemFiles.WritePublic(file.Path, file.Text);
         }
 
-        await SyncAsync(changed.Select(f => f.Path).Union(changed.Select(f => Path.GetDirectoryName(f.Path)!)), cancellationToken)
-            .ConfigureAwait(false);
         return true;
     }
 

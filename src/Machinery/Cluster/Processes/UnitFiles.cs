@@ -38,6 +38,12 @@ internal sealed class UnitFiles(ClusterPaths paths, SystemdHost host)
 
     private string MachineEnvironment => Path.Combine(Folder, "machine.env");
 
+    /// <summary>The folders that can be on a disk of their own. systemd does not follow links to find their mounts.</summary>
+    private IEnumerable<string> Disks =>
+        ((string[])[paths.Root, paths.Binaries, StateFiles.Resolve(paths.Root)])
+        .Union(((string[])[paths.Store(1), paths.Volumes, Path.Combine(paths.Root, "nodes")])
+            .Select(f => StateFiles.Resolve(Path.Combine(StateFiles.Resolve(paths.Root), Path.GetFileName(f)))));
+
     /// <summary>One word of a command line, in which systemd expands nothing.</summary>
     public static string Word(string text) => text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "-_=/.,:".Contains(c))
         ? text
@@ -77,7 +83,7 @@ internal sealed class UnitFiles(ClusterPaths paths, SystemdHost host)
     [
         new(Script, ReadScript()),
         new(MachineEnvironment, InheritedVariables(variable), IsPrivate: true),
-        Unit(Prepare, "kernel settings and firewall rules", "Wants=network-online.target\nAfter=network-online.target", $"""
+        Unit(Prepare, "files, kernel settings and firewall rules", "Wants=network-online.target\nAfter=network-online.target", $"""
             EnvironmentFile=-/etc/default/mk
             Type=oneshot
             RemainAfterExit=yes
@@ -155,7 +161,7 @@ internal sealed class UnitFiles(ClusterPaths paths, SystemdHost host)
         [Unit]
         Description=MiniKube: {description}
         {dependencies}
-        RequiresMountsFor={Quote(paths.Root)} {Quote(paths.Binaries)}
+        RequiresMountsFor={string.Join(' ', Disks.Select(Quote))}
         StartLimitIntervalSec=0
 
         [Service]

@@ -44,6 +44,60 @@ public sealed class MachineKeysTests : IDisposable
         Assert.False(certificates.IsDue());
     }
 
+    [Theory]
+    [InlineData(-730)]
+    [InlineData(4000)]
+    public async Task A_clock_outside_the_life_of_the_authority_replaces_no_certificate(int days)
+    {
+        var certificates = new MachineCertificates(MachineFolderFixture.Spec, _machine.Paths, new LaterTime(TimeSpan.FromDays(days)));
+        var before = _machine.Read("etcd/server.crt");
+
+        var refusal = await Assert.ThrowsAsync<ClusterException>(() => certificates.EnsureAsync(CancellationToken.None));
+        Assert.Contains("set the clock", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before, _machine.Read("etcd/server.crt"));
+    }
+
+    [Fact]
+    public async Task Each_emptied_file_is_written_again_and_the_cluster_keeps_its_keys()
+    {
+        var certificates = new MachineCertificates(MachineFolderFixture.Spec, _machine.Paths, TimeProvider.System);
+        await certificates.EnsureAsync(CancellationToken.None);
+        string[] shared = ["ca.crt", "ca.key", "etcd/ca.key", "sa.key", "sa.pub", "encryption.yaml"];
+        var before = Array.ConvertAll(shared, _machine.Read);
+        var files = Directory.GetFiles(_machine.Paths.Pki, "*", SearchOption.AllDirectories).Concat(Directory.GetFiles(_machine.Paths.Conf));
+
+        foreach (var file in files.Except([_machine.Paths.PkiFile(ClusterKeys.RecoveryKeyFile)]))
+        {
+            await File.WriteAllTextAsync(file, "");
+            await certificates.EnsureAsync(CancellationToken.None);
+            Assert.True(new FileInfo(file).Length > 0, file);
+        }
+
+        Assert.Equal(before, shared.Select(_machine.Read));
+    }
+
+    [Fact]
+    public void An_emptied_recovery_key_seals_nothing()
+    {
+        File.WriteAllText(_machine.Paths.PkiFile(ClusterKeys.RecoveryKeyFile), "");
+        Assert.Throws<ClusterException>(() => ClusterKeys.EnsureSealed(_machine.Paths));
+    }
+
+    [Theory]
+    [InlineData("sa.pub", null)]
+    [InlineData("apiserver.key", "monitoring.key")]
+    public void A_pair_that_a_power_cut_has_left_half_written_is_completed(string file, string? newer)
+    {
+        var tokens = _machine.Read("sa.pub");
+        File.Delete(_machine.Paths.PkiFile(file));
+        if (newer is not null) File.Copy(_machine.Paths.PkiFile(newer), _machine.Paths.PkiFile(file));
+
+        new ClusterPki(_machine.Paths, TimeProvider.System).Ensure(PkiPlan.Local(MachineFolderFixture.Spec));
+
+        using var server = X509Certificate2.CreateFromPem(_machine.Read("apiserver.crt"), _machine.Read("apiserver.key"));
+        Assert.Equal((true, tokens), (server.HasPrivateKey, _machine.Read("sa.pub")));
+    }
+
     [Fact]
     public async Task Further_names_get_into_the_certificate_and_the_spec()
     {
