@@ -18,6 +18,7 @@ public static class CommandTree
             InitCommand.Build(time),
             JoinCommand.Build(time),
             LeaveCommand.Build(time),
+            ResetCommand.Build(time),
             TokenCommand.Build(time),
             KubeconfigCommand.Build(time),
             UpgradeCommand.Build(time),

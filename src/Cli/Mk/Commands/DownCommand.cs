@@ -1,10 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Nodes;
-using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Machine;
-using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -14,7 +10,11 @@ public static class DownCommand
 {
     public static Command Build(TimeProvider time)
     {
-        var wipe = new Option<bool>("--wipe") { Description = "also delete the state folder: data, certificates and logs" };
+        var wipe = new Option<bool>("--wipe")
+        {
+            Description = "also delete the state folder: data, volumes, backups, certificates and logs; on a machine of mk init, "
+                + "it asks first if there is a terminal",
+        };
         var timeout = new TimeoutOption("each call to a node's container runtime", NodeSandboxes.DefaultTimeout);
         var state = StateOption.Create();
         var command = new Command("down", "Stop the cluster and keep its data for the next `mk up`") { wipe, timeout, state };
@@ -22,17 +22,9 @@ public static class DownCommand
         {
             var paths = ClusterPaths.From(result.GetValue(state));
             using var turn = SimulatedFolder.HasCluster(paths) ? await SimulatedFolder.LockAsync(paths, time, cancellationToken) : null;
-            var cluster = LocalCluster.Open(paths, time);
-            var progress = new Progress(Console.Error, time);
-            await StopAsync(cluster, timeout.Read(result), progress, cancellationToken);
-            if (!result.GetValue(wipe)) return 0;
-            if (cluster.Spec.Machine is { } machine) await ForgetMachineAsync(machine, cluster.Paths, progress, cancellationToken);
-            if (cluster.Spec.Simulation is not null) await SimulatedContext.RemoveAsync(paths, progress, cancellationToken);
-            else if (await SudoUser.FindAsync(cancellationToken) is { } user)
-                await new UserKubeconfig(user, cluster.Paths, progress).RemoveAsync(cancellationToken);
-            cluster.Paths.Delete();
-            progress.Line("✓", "state", $"{cluster.Paths.Root} deleted");
-            return 0;
+            var (progress, limit) = (new Progress(Console.Error, time), timeout.Read(result));
+            if (result.GetValue(wipe)) await new StateWipe(paths, progress, time).RunAsync(limit, cancellationToken);
+            else await StopAsync(LocalCluster.Open(paths, time), limit, progress, cancellationToken);
         });
         return command;
     }
@@ -40,15 +32,6 @@ public static class DownCommand
     /// <param name="timeout">For each call to a container runtime.</param>
     internal static Task StopAsync(LocalCluster cluster, TimeSpan timeout, Progress progress, CancellationToken cancellationToken) =>
         cluster.StopAsync((socket, token) => RemovePodsAsync(socket, timeout, progress, token), progress, cancellationToken);
-
-    private static async Task ForgetMachineAsync(MachineSpec machine, ClusterPaths paths, Progress progress,
-        CancellationToken cancellationToken)
-    {
-        if (machine.HasSystemd) await new SystemdUnits(paths).RemoveAsync(cancellationToken);
-        if (ControlPlaneList.Load(paths).Machines.Any(m => m.Name != machine.Name))
-            progress.Line("!", "cluster",
-                $"if it goes on, remove this machine from it: run `sudo mk leave {machine.Name}` on its control plane");
-    }
 
     private static async Task<int> RemovePodsAsync(string socket, TimeSpan timeout, Progress progress, CancellationToken cancellationToken)
     {

@@ -85,7 +85,7 @@ public sealed class UpCommand
         await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
         await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
-        await Console.Out.WriteLineAsync($"\nThe cluster is ready after {progress.Elapsed.TotalSeconds:0.0}s. "
+        await Console.Out.WriteLineAsync($"\nThe cluster {UpHints.Verdict(progress)} "
             + UpHints.Text(cluster, context, program => Programs.Find(program) is not null));
         if (ConsoleProcess.Url(cluster.Spec, paths) is { } url)
             await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");

@@ -41,6 +41,11 @@ internal static class UpHints
         return Format(lines);
     }
 
+    /// <summary>The sentence that ends a start, without its subject.</summary>
+    public static string Verdict(Progress progress) => progress.IsLacking
+        ? Installation.Hint("has started, but a part of the cluster does not work; `mk doctor` says why.")
+        : $"is ready after {progress.Elapsed.TotalSeconds:0.0}s.";
+
     public static string Format(IEnumerable<(string Command, string Comment)> lines) => "To use it:" + string.Concat(
         lines.Select(l => l.Comment.Length == 0 ? $"\n  {l.Command}" : $"\n  {l.Command,-42} # {l.Comment}"));
 }

@@ -54,15 +54,15 @@ internal sealed class InitCommand(TimeProvider time)
     {
         using var _ = Member.Lock();
         var (progress, paths) = (new Progress(Console.Error, time), _machine.Paths(result));
+        await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
+        if (MachineFolder.IsJoining(paths)) UnfinishedChange.RequireNone(paths);
         var saved = Member.Find(paths, time)?.RequireControlPlane();
-        if (MachineFolder.IsJoining(paths))
-            throw new CommandException("a join or a restore was interrupted on this machine; undo a join with `mk leave`, "
-                + "and a restore with `mk down --wipe`");
         var isRestore = _restore.IsGiven(result, saved);
         Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode];
         if (isRestore && Array.Find(fixedByBackup, option => result.GetResult(option) is not null) is { } given)
             throw new CommandException($"{given.Name} cannot be combined with --restore: the cluster keeps what it had");
-        var spec = saved is null ? await NewAsync(result, paths, cancellationToken) : Change(result, saved.Cluster.Spec);
+        var spec = saved is null ? await NewAsync(result, paths, cancellationToken)
+            : Change(result, saved.Cluster.Spec.On(saved.Machine with { Address = _machine.Address(result) ?? saved.Machine.Address }));
         MachineNetwork.CheckPool(spec.Machine!.LoadBalancerPool);
         var member = new Member(new LocalCluster(spec, paths, time)
         {
@@ -70,6 +70,7 @@ internal sealed class InitCommand(TimeProvider time)
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);
         await Console.Out.WriteLineAsync(saved is null ? await CreateAsync(result, member, progress, cancellationToken)
+            : isRestore ? await StartAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken)
             : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken));
     }
 
@@ -116,10 +117,16 @@ internal sealed class InitCommand(TimeProvider time)
         }
         else
         {
+            new KeptData(member.Paths).SetAside(null, progress);
             MachineFolder.Create(member.Cluster);
             bucket?.Save(member.Paths);
         }
 
+        return await StartAsync(result, member, progress, cancellationToken);
+    }
+
+    private async Task<string> StartAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
+    {
         await member.Cluster.StartAsync(progress, cancellationToken);
         await WaitForApiAddressAsync(result, member, progress, cancellationToken);
         return await JoinHints.OfInitAsync(member, progress, time, cancellationToken);
@@ -130,6 +137,8 @@ internal sealed class InitCommand(TimeProvider time)
     /// <returns>What to print. If nothing has changed, that is what a new cluster gets, because the first run may not have ended.</returns>
     private async Task<string> ChangeAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
+        var address = member.Machine.Address;
+        member = await new MachineMove(member, progress, time).RunAsync(_machine.Address(result), cancellationToken);
         await member.Cluster.StartAsync(progress, cancellationToken);
         await using var admin = member.Cluster.Connect();
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
@@ -149,7 +158,7 @@ internal sealed class InitCommand(TimeProvider time)
         var settings = ClusterSettings.Of(changed.Cluster.Spec, member.Paths) with { Version = record.Settings.Version };
         await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
         await WaitForApiAddressAsync(result, changed, progress, cancellationToken);
-        return restarted == 0 && settings.ToJson() == record.Settings.ToJson()
+        return address != member.Machine.Address || (restarted == 0 && settings.ToJson() == record.Settings.ToJson())
             ? await JoinHints.OfInitAsync(changed, progress, time, cancellationToken)
             : JoinHints.OfChange(changed, hasNewBucket: bucket is not null);
     }

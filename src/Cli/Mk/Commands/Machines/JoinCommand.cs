@@ -38,6 +38,7 @@ internal sealed class JoinCommand(TimeProvider time)
         var timeout = _machine.Timeout(result);
         using var _ = Member.Lock();
         var (progress, paths) = (new Progress(Console.Error, time), _machine.Paths(result));
+        await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
         if (MachineFolder.IsJoining(paths)) await MachineJoin.UndoAsync(paths, progress, time, cancellationToken);
         var saved = Member.Find(paths, time);
         if (saved is null) MachineFolder.RequireUnused(paths);
@@ -72,12 +73,13 @@ internal sealed class JoinCommand(TimeProvider time)
     {
         var (machine, paths) = (saved.Machine, saved.Paths);
         if (JoinToken.PinOf(await File.ReadAllTextAsync(paths.PkiFile("ca.crt"), cancellationToken)) != JoinToken.PinOf(cluster.Authority))
-            throw new CommandException("this machine is in another cluster; take it out of that one first: mk leave");
+            throw new CommandException("this machine is in another cluster; take it out of that one first with `mk leave`, "
+                + "or with `mk reset` if that cluster is gone or has no other machine");
         if (machine.IsControlPlane != result.GetValue(_controlPlane))
             throw new CommandException($"this machine is already {(machine.IsControlPlane ? "in the control plane" : "a worker")} of the "
                 + "cluster; run this command on the machine that is to join. To change the role of this one, first run: mk leave");
         if (machine.IsControlPlane && cluster.Record.ControlPlane.All(m => m.Name != machine.Name))
-            throw new CommandException("this machine has been removed from the control plane; clear it first: mk leave");
+            throw new CommandException("this machine has been removed from the control plane; clear it first: mk reset");
         ControlPlaneList.Load(paths).With(cluster.Record.ControlPlane).Save(paths);
         await member.With(saved.Cluster.Spec).Cluster.StartAsync(progress, cancellationToken);
         await MachineJoin.PublishNamesAsync(member, cancellationToken);

@@ -12,7 +12,7 @@ internal static class JoinHints
     /// <summary>The command for another machine, which has the package.</summary>
     public static string Command(Member member, JoinToken token) =>
         $"sudo mk join {member.Machine.Address} --token {token.Text}" + (token.Key is null ? "" : " --control-plane")
-        + (member.Paths.Root == ClusterPaths.DefaultRoot ? "" : $" --state {Installation.Quote(member.Paths.Root)}");
+        + member.StateFlag;
 
     public static async Task<string> OfInitAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -22,7 +22,7 @@ internal static class JoinHints
         var server = await tokens.CreateAsync(true, JoinTokens.DefaultLifetime, "printed by mk init", cancellationToken);
         return $"""
 
-            The cluster is ready after {progress.Elapsed.TotalSeconds:0.0}s. To add a worker, run this on it:
+            The cluster {await member.VerdictAsync(progress, cancellationToken)} To add a worker, run this on it:
               {Command(member, worker)}
 
             To add a machine to the control plane, run this on it. With three, any one can fail:
@@ -30,6 +30,25 @@ internal static class JoinHints
 
             The tokens are valid for 24 hours; `{Installation.RootCommand} token create` makes new ones.{Recovery(member)}
             """ + await UsageAsync(member, progress, cancellationToken);
+    }
+
+    /// <param name="removed">The names of the machines that the recovery has removed.</param>
+    public static async Task<string> OfRecoveryAsync(Member member, IReadOnlyList<string> removed, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        await using var admin = member.Cluster.Connect();
+        var token = await new JoinTokens(admin, member.Paths, time)
+            .CreateAsync(true, JoinTokens.DefaultLifetime, "printed by mk store recover", cancellationToken);
+        return $"""
+
+            The cluster accepts writes again, and {member.Machine.Name} is its whole control plane.
+
+            When {(removed.Count > 0 ? string.Join(" or ", removed) : "a lost machine")} returns, run both commands on it. It keeps its volumes and backups. A new machine needs only the second.
+              sudo mk reset{member.StateFlag}
+              {Command(member, token)}
+
+            Join one machine at a time. The token is valid for 24 hours.
+            """;
     }
 
     public static string OfChange(Member member, bool hasNewBucket) => $"\nThe settings are changed on {member.Machine.Name}. "
@@ -60,7 +79,7 @@ internal static class JoinHints
     private static async Task<string> UsageAsync(Member member, Progress progress, CancellationToken cancellationToken)
     {
         var (spec, mk) = (member.Cluster.Spec, Installation.Command);
-        var state = member.Paths.Root == ClusterPaths.DefaultRoot ? "" : $" --state {Installation.Quote(member.Paths.Root)}";
+        var state = member.StateFlag;
         string?[] commands =
         [
             await member.ShareAsync(progress, cancellationToken),

@@ -36,14 +36,17 @@ internal sealed class LeaveCommand(TimeProvider time)
     {
         if (result.GetValue(_name) is "") throw new CommandException("NAME must not be empty");
         using var _ = Member.Lock();
-        var (member, progress) = (Member.Open(result, _state, time), new Progress(Console.Error, time));
+        var progress = new Progress(Console.Error, time);
+        if (result.GetValue(_name) is null
+            && await Member.FinishClearingAsync(ClusterPaths.From(result.GetValue(_state)), progress, time, cancellationToken)) return;
+        var member = Member.Open(result, _state, time);
         var removal = new MachineRemoval(member, progress, time) { Timeout = _timeout.Read(result), IsForced = result.GetValue(_force) };
         if (result.GetValue(_name) is { } name && name != member.Machine.Name)
         {
             member.RequireControlPlane();
             var isAlive = await removal.RemoveAsync(name, cancellationToken);
             await Console.Out.WriteLineAsync($"{name} is removed from the cluster. "
-                + $"{(isAlive ? "It still runs:" : "If it returns,")} run `sudo mk leave` on it to clear it.");
+                + $"{(isAlive ? "It still runs:" : "If it returns,")} run `sudo mk reset` on it, which keeps its volumes.");
             return;
         }
 
@@ -58,7 +61,7 @@ internal sealed class LeaveCommand(TimeProvider time)
             // The others may need this machine's store member when they return.
             if (member.Machine.IsControlPlane || !removal.IsForced)
                 throw new CommandException($"{reason}. To clear this machine without the cluster, run "
-                    + (member.Machine.IsControlPlane ? "`mk down --wipe`" : "`mk leave --force`"));
+                    + (member.Machine.IsControlPlane ? "`mk reset`" : "`mk leave --force`"));
             progress.Line("!", "cluster", $"{reason}. If it goes on, run `sudo mk leave {member.Machine.Name}` on its control plane.");
         }
 

@@ -35,6 +35,9 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
             await TryUndoAsync();
             throw;
         }
+
+        // The machine stays a member if this fails, so that the cause can be examined.
+        await new MachineStarter(member.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
     }
 
     private async Task JoinAsWorkerAsync(CancellationToken cancellationToken)
@@ -47,7 +50,7 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
 
     private async Task JoinControlPlaneAsync(byte[] keys, CancellationToken cancellationToken)
     {
-        ClusterKeys.Unseal(keys, token.Key!, _paths);
+        new KeptData(_paths).TakeKeys(keys, token.Key!, progress);
         if (member.LacksBucketCredentials)
             throw new CommandException("the token was created without the credentials for the cluster's backups; "
                 + "on the machine where --backup-url was given, run: mk token create --control-plane");
@@ -129,7 +132,7 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
             && e is CommandException or ClusterException or HttpRequestException or StatusException or OperationCanceledException)
         {
             throw new CommandException($"the unfinished join could not be undone ({e.Message}); when the cluster responds, "
-                + "repeat the join or run `mk leave`. If the cluster is gone, run `mk down --wipe`");
+                + "repeat the join or run `mk leave`. If the cluster is gone, run `mk reset`");
         }
 
         await member.ClearAsync(new Progress(TextWriter.Null, time), cancellationToken);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
@@ -11,11 +12,15 @@ namespace MiniKube.Cli.Mk.Commands.Machines;
 /// <summary>The options of <c>mk init</c> and <c>mk join</c> that describe this machine.</summary>
 internal sealed class MachineOptions
 {
-    private readonly Option<string?> _name =
-        new("--name", "--node-name") { Description = "name of this machine's node (default: its host name)", HelpName = "NAME" };
+    private readonly Option<string?> _name = new("--name", "--node-name")
+    {
+        Description = "name of this machine's node (default: its host name, or the name that its kept volumes belong to)",
+        HelpName = "NAME",
+    };
     private readonly Option<string?> _address = new("--address", "--node-ip")
     {
-        Description = "IPv4 address at which the other machines reach this one (default: that of the route to them)",
+        Description = "IPv4 address at which the other machines reach this one (default: that of the route to them); "
+            + "another one moves the only machine of a control plane",
         HelpName = "IP",
     };
     private readonly Option<string[]> _names = new("--tls-san")
@@ -39,13 +44,15 @@ internal sealed class MachineOptions
 
     public IEnumerable<Option> All => [_name, _address, _names, _resolvConf, _console, _timeout, State];
 
+    public string? Address(ParseResult result) => result.GetValue(_address);
+
     public TimeSpan Timeout(ParseResult result) => _timeout.Read(result);
 
     /// <summary>The spec of a machine that is in no cluster yet.</summary>
     /// <param name="address">Its address, unless the user names one; null if there is no route to take it from.</param>
     public ClusterSpec New(ParseResult result, bool isControlPlane, string? address) => new ClusterSpec().On(new MachineSpec
     {
-        Name = result.GetValue(_name) ?? Dns.GetHostName().ToLowerInvariant(),
+        Name = result.GetValue(_name) ?? new KeptData(Paths(result)).FormerName ?? Dns.GetHostName().ToLowerInvariant(),
         Address = result.GetValue(_address) ?? (address is null || IPAddress.IsLoopback(IPAddress.Parse(address))
             ? throw new CommandException("cannot tell at which address the other machines reach this one; name it with --address")
             : address),
@@ -60,7 +67,9 @@ internal sealed class MachineOptions
     {
         var machine = spec.Machine!;
         RequireSame(result, _name, machine.Name);
-        RequireSame(result, _address, machine.Address);
+        if (Address(result) is { } address && address != machine.Address)
+            throw new CommandException($"--address cannot be changed from {machine.Address} to {address} while this machine is in the "
+                + "cluster; run `mk reset`, which keeps the volumes, and join again");
         if (!machine.IsControlPlane && Array.Find<Option>([_names, _console], o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} is for the machines of the control plane");
         var resolvConf = result.GetValue(_resolvConf) is { } file ? RequireNameServers(file) : machine.ResolvConf;

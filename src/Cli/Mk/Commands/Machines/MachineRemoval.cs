@@ -35,7 +35,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     {
         if (_own.IsControlPlane && ControlPlaneList.Load(member.Paths).Machines.All(m => m.Name == _own.Name))
             throw new CommandException($"{_own.Name} is the only machine of the control plane, so the cluster would end with it; "
-                + "to delete the cluster and its data, run: mk down --wipe");
+                + "to end it, and to keep its volumes and a last backup, run: mk reset");
         await using var client = await ConnectAsync(_own.Name, cancellationToken);
         if (_own.IsControlPlane) await RequireQuorumAsync(_own.Name, _own.Address, cancellationToken);
         if (await FindOwnNodeAsync(client, cancellationToken) is { IsReady: true } node) await DrainAsync(client, node, cancellationToken);
@@ -66,7 +66,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
         var members = await member.Store().ListAsync(cancellationToken);
         address ??= members.Select(m => (m.Name, new Uri(m.PeerUrl).Host))
             .FirstOrDefault(m => m.Name == $"store-{name}" || (m.Name.Length == 0 && m.Host == name)).Host;
-        if (node is null && address is null)
+        if (node is null && address is null && !await Departures.HasLeftAsync(admin, name, cancellationToken))
             throw new CommandException($"the cluster has no machine with the name \"{name}\"; see `mk status`");
         if (address is not null) await RequireQuorumAsync(name, address, cancellationToken);
         var isAlive = node is not null && await IsAliveAsync(node, cancellationToken);
@@ -96,10 +96,14 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     /// <summary>After a reboot during a join, the cluster may need this machine's vote in order to take it away again.</summary>
     private async Task ResumeStoreAsync(CancellationToken cancellationToken)
     {
-        if (!Directory.Exists(member.Paths.Store(1)) || member.Cluster.Process("store") is not { IsRunning: false } store) return;
-        if (!MachineFolder.IsJoining(member.Paths)) return;
-        await MachineKernel.PrepareBootAsync(member.Cluster, progress, cancellationToken);
-        await store.StartAsync(cancellationToken);
+        if (!Directory.Exists(Path.Combine(member.Paths.Store(1), "member")) || !MachineFolder.IsJoining(member.Paths)) return;
+        if (member.Cluster.Process("store") is { IsRunning: false } store
+            && await FindServerAsync(_own.Name, cancellationToken) is null)
+        {
+            await MachineKernel.PrepareBootAsync(member.Cluster, progress, cancellationToken);
+            await store.StartAsync(cancellationToken);
+        }
+
         var begin = time.GetTimestamp();
         while (await FindServerAsync(_own.Name, cancellationToken) is null && time.GetElapsedTime(begin) < QuorumTimeout)
             await Task.Delay(TimeSpan.FromMilliseconds(500), time, cancellationToken);
@@ -162,7 +166,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     private async Task<KubeClient> ConnectAsync(string leaving, CancellationToken cancellationToken) =>
         MachineJoin.ConnectDirectly(Kubeconfig, await FindServerAsync(leaving, cancellationToken) ?? throw new ClusterException(
             $"the control plane ({Member.Names(Others(leaving))}) does not respond, or its store has no quorum; start the "
-            + "machines that are off, and repeat a join that was interrupted, or see `mk store recover --help`"));
+            + "machines that are off, and repeat a join that was interrupted, or see `mk store recover`"));
 
     private IEnumerable<ControlPlaneMachine> Others(string name) => ControlPlaneList.Load(member.Paths).Machines.Where(m => m.Name != name);
 

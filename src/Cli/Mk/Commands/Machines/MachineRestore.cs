@@ -1,12 +1,9 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Store;
-using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Pki;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 
@@ -35,8 +32,9 @@ internal sealed class MachineRestore
         (null, _) => throw new CommandException("--recovery-key is for --restore"),
         (_, null) => throw new CommandException("--restore needs --recovery-key, which decrypts the cluster's keys; "
             + $"every machine of its control plane has it in pki/{ClusterKeys.RecoveryKeyFile}"),
-        _ when saved is not null => throw new CommandException(
-            $"--restore needs a machine that is in no cluster; to delete the data in {saved.Paths.Root}, run: mk down --wipe"),
+        _ when saved is not null && UnfinishedChange.Read(saved.Paths) != MachineChange.StartAfterRestore => throw new CommandException(
+            "--restore needs a machine that is in no cluster. If an earlier restore has brought it into this one, run `mk up`. Otherwise "
+            + "first run `mk reset`, which keeps the volumes, and adds the store's present data to the backups"),
         _ => true,
     };
 
@@ -51,9 +49,9 @@ internal sealed class MachineRestore
         var key = result.GetValue(_key) is var given && File.Exists(given) ? await File.ReadAllTextAsync(given, cancellationToken) : given!;
         try
         {
-            MachineFolder.BeginJoin(member.Paths);
+            UnfinishedChange.Begin(member.Paths, MachineChange.Restore);
             MachineFolder.Create(member.Cluster);
-            ClusterKeys.Unseal(keys, key.Trim(), member.Paths);
+            new KeptData(member.Paths).TakeKeys(keys, key.Trim(), progress);
             var settings = await File.ReadAllTextAsync(member.Paths.PkiFile(ClusterKeys.SettingsFile), cancellationToken);
             member = WithSettings(member, settings, backup.BucketUrl);
             (bucket ?? backup.AccessTo(member.Machine.Backups.Url))?.Save(member.Paths);
@@ -67,7 +65,7 @@ internal sealed class MachineRestore
             throw;
         }
 
-        MachineFolder.EndJoin(member.Paths);
+        UnfinishedChange.Begin(member.Paths, MachineChange.StartAfterRestore);
         return member;
     }
 
@@ -91,29 +89,12 @@ internal sealed class MachineRestore
         }).ApplyTo(member.Cluster.Spec));
     }
 
-    /// <summary>Starts the servers without the agent, which would point the balancer at the former control plane, and removes that.
-    /// </summary>
     private static async Task TakeOverAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
     {
-        var starter = new MachineStarter(member.Cluster, progress, time);
-        await starter.ConfigureAsync(cancellationToken);
-        await starter.StartAsync("servers", p => p.Kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.LoadBalancer,
-            cancellationToken);
-        await starter.WaitForApiAsync(cancellationToken);
+        var takeover = new ControlPlaneTakeover(member, progress, time);
+        await takeover.RunAsync(cancellationToken);
         await using var admin = member.Cluster.Connect();
-        await ClusterRecord.EnterAsync(admin, member.Cluster.Spec, member.Paths, cancellationToken);
         await ClusterRecord.PublishAsync(admin, ClusterSettings.Of(member.Cluster.Spec, member.Paths), cancellationToken);
-        await Departures.ReadmitAsync(admin, member.Machine.Name, null, cancellationToken);
-        var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
-        foreach (var former in record.ControlPlane.Where(m => m.Name != member.Machine.Name))
-        {
-            await ClusterRecord.RemoveAsync(admin, former.Name, cancellationToken);
-            await Departures.RemoveAsync(admin, former.Name, cancellationToken);
-            progress.Line("✓", "machines", $"{former.Name} is removed from the cluster");
-        }
-
-        var nodes = await admin.Resource<Node>().ListAsync(null, null, cancellationToken);
-        if (nodes.Items.Select(node => node.Name).Where(name => name != member.Machine.Name).ToList() is { Count: > 0 } workers)
-            progress.Line("!", "workers", $"run the join command below on {string.Join(", ", workers)}, to give them the new address");
+        await takeover.RemindOfWorkersAsync(cancellationToken);
     }
 }

@@ -23,6 +23,9 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     public bool LacksBucketCredentials =>
         Machine is { IsControlPlane: true, Backups.Url: not null } && !File.Exists(Paths.PkiFile(ClusterKeys.BucketFile));
 
+    /// <summary>What a command needs in order to mean this cluster, with a space before it.</summary>
+    public string StateFlag => Paths.Root == ClusterPaths.DefaultRoot ? "" : $" --state {Installation.Quote(Paths.Root)}";
+
     /// <summary>The version of this program.</summary>
     public static string Version => VersionCommand.OwnVersion().TrimStart('v');
 
@@ -40,7 +43,7 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     {
         null => null,
         { Machine: null } => throw new CommandException($"{paths.Root} has a local cluster, which cannot span machines; "
-            + "this command is for the clusters of mk init. To delete the local one with its data, run: mk down --wipe"),
+            + "this command is for the clusters of mk init. To make room for one, stop it with `mk down`, and move that folder away"),
         var spec => new Member(new LocalCluster(spec, paths, time), time),
     };
 
@@ -59,7 +62,7 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     /// <summary>Only one command at a time may add or remove this machine, or restart its processes.</summary>
     /// <exception cref="CommandException">Another one runs.</exception>
     public static IDisposable Lock() => Machinery.Hosting.Files.FileLock.TryTake("/run/mk-machine.lock")
-        ?? throw new CommandException("another mk init, join, leave or upgrade is running on this machine");
+        ?? throw new CommandException("another mk init, join, leave, reset or upgrade is running on this machine");
 
     public static string Names(IEnumerable<ControlPlaneMachine> machines) => string.Join(", ", machines.Select(m => m.Name));
 
@@ -72,16 +75,54 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     public Member With(ClusterSpec spec) =>
         new(new LocalCluster(spec, Paths, time) { Timeout = cluster.Timeout, User = cluster.User }, time);
 
-    /// <summary>Stops everything, and deletes this machine's keys and data, except persistent volumes. The cluster is not told.</summary>
+    /// <summary>Finishes an interrupted <see cref="ClearAsync"/>, and undoes what has been interrupted before any cluster depended on it.
+    /// </summary>
+    /// <returns>Whether there was anything to do.</returns>
+    public static async Task<bool> FinishClearingAsync(ClusterPaths paths, Progress progress, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        var (change, member) = (UnfinishedChange.Read(paths), Find(paths, time));
+        if (change == MachineChange.Restore && member is not null)
+            await member.ClearAsync(new Progress(TextWriter.Null, time), cancellationToken);
+        else if (change is MachineChange.Clear or MachineChange.Restore || (member is null && MachineFolder.IsJoining(paths)))
+            MachineFolder.Clear(paths);
+        else return false;
+        progress.Line("✓", "state", "what an interrupted command had left is cleared");
+        return true;
+    }
+
+    /// <summary>Stops the processes, with their pods, rules and routes.</summary>
+    public Task StopAsync(Progress progress, CancellationToken cancellationToken) => progress.StepAsync("processes",
+        () => DownCommand.StopAsync(cluster, Nodes.NodeSandboxes.DefaultTimeout, new Progress(TextWriter.Null, time), cancellationToken),
+        "stopped, with their pods, rules and routes");
+
+    /// <summary>Stops everything, and deletes this machine's keys and data, except <see cref="KeptData"/>. The cluster is not told.
+    /// </summary>
     public async Task ClearAsync(Progress progress, CancellationToken cancellationToken)
     {
-        await progress.StepAsync("processes", () => DownCommand.StopAsync(cluster, Nodes.NodeSandboxes.DefaultTimeout,
-            new Progress(TextWriter.Null, time), cancellationToken), "stopped, with their pods, rules and routes");
+        await StopAsync(progress, cancellationToken);
+        await ClearStoppedAsync(progress, cancellationToken);
+    }
+
+    /// <summary>The rest of <see cref="ClearAsync"/>, after <see cref="StopAsync"/>.</summary>
+    public async Task ClearStoppedAsync(Progress progress, CancellationToken cancellationToken)
+    {
         if (Machine.HasSystemd) await new SystemdUnits(Paths).RemoveAsync(cancellationToken);
         if (await SudoUser.FindAsync(cancellationToken) is { } user)
             await new UserKubeconfig(user, Paths, progress).RemoveAsync(cancellationToken);
-        var hasVolumes = MachineFolder.Clear(Paths);
-        progress.Line("✓", "state", hasVolumes ? $"deleted, except the persistent volumes in {Paths.Volumes}" : "deleted");
+        MachineFolder.Clear(Paths);
+        progress.Line("✓", "state", "deleted");
+        foreach (var kept in new KeptData(Paths).Describe()) progress.Line("✓", "kept", kept);
+    }
+
+    /// <summary>The verdict on a start, to follow a subject. Only this machine's processes were waited for, so it asks the other members
+    /// of the store.</summary>
+    public async Task<string> VerdictAsync(Progress progress, CancellationToken cancellationToken)
+    {
+        if (Machine.IsControlPlane && ControlPlaneList.Load(Paths).Machines.Count > 1)
+            foreach (var silent in (await Store().ListAsync(cancellationToken)).Where(m => m is { Responds: false, IsLearner: false }))
+                progress.Lacks("store", $"{silent} does not respond");
+        return UpHints.Verdict(progress);
     }
 
     /// <summary>Gives the user of sudo a context for the cluster, if this machine has the administrator's credentials.</summary>

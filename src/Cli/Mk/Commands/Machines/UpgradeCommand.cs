@@ -35,28 +35,35 @@ internal static class UpgradeCommand
     public static Command Prepare(TimeProvider time)
     {
         var state = StateOption.Create();
-        var command = new Command("prepare", "Prepare the kernel for the processes of this machine") { state };
+        var command = new Command("prepare", "Prepare the files and the kernel for the processes of this machine") { state };
         command.Hidden = true;
         command.SetAction((result, cancellationToken) =>
-            MachineKernel.PrepareBootAsync(Member.Open(result, state, time).Cluster, new Progress(Console.Error, time), cancellationToken));
+            new MachineStarter(Member.Open(result, state, time).Cluster, new Progress(Console.Error, time), time)
+                .PrepareBootAsync(cancellationToken));
         return command;
     }
 
     /// <summary><c>mk up</c> on a machine: starts what is not running.</summary>
     public static async Task StartAsync(Member member, Progress progress, CancellationToken cancellationToken)
     {
-        RequireJoined(member);
+        UnfinishedChange.RequireNone(member.Paths);
         await member.Cluster.StartAsync(progress, cancellationToken);
         await member.ShareAsync(progress, cancellationToken);
+        var verdict = await member.VerdictAsync(progress, cancellationToken);
         await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
-        await Console.Out.WriteLineAsync($"\n{member.Machine.Name} is ready after {progress.Elapsed.TotalSeconds:0.0}s.");
+        await Console.Out.WriteLineAsync($"\n{member.Machine.Name} {verdict}");
     }
 
     private static async Task RunAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
     {
-        RequireJoined(member);
-        if (!member.Cluster.Process("haproxy").IsRunning)
+        UnfinishedChange.RequireNone(member.Paths);
+        if (member.Cluster.Processes.All(p => p.IsStopped || (!p.IsRunning && !member.Machine.HasSystemd)))
             throw new CommandException("this machine is stopped; `mk up` starts it from the package that is installed");
+        // An interrupted upgrade may have left a server stopped, and after a boot they are still starting.
+        var starter = new MachineStarter(member.Cluster, progress, time);
+        foreach (var server in member.Cluster.Processes.Where(p => ControlPlaneTakeover.IsServer(p.Spec)))
+            await server.StartAsync(cancellationToken);
+        await starter.WaitForApiAsync(cancellationToken);
         await using var node = member.Cluster.ConnectAsNode();
         var settings = (await ClusterRecord.FindAsync(node, cancellationToken))?.Settings
             ?? ClusterSettings.Of(member.Cluster.Spec, member.Paths);
@@ -75,11 +82,5 @@ internal static class UpgradeCommand
         await upgraded.ShareAsync(progress, cancellationToken);
         await Console.Out.WriteLineAsync($"\n{member.Machine.Name} runs version {Member.Version}. The pods of the add-ons get it when they "
             + $"next start. After the last machine, you can restart them:\n  kubectl rollout restart daemonset,deployment -n kube-system");
-    }
-
-    private static void RequireJoined(Member member)
-    {
-        if (MachineFolder.IsJoining(member.Paths))
-            throw new CommandException("a join of this machine was interrupted; repeat it, or undo it with `mk leave`");
     }
 }

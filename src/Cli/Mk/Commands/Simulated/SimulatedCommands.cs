@@ -58,6 +58,7 @@ internal static class SimulatedCommands
         ["init"] = OneMachine,
         ["join"] = OneMachine,
         ["leave"] = OneMachine,
+        ["reset"] = OneMachine,
         ["token"] = OneMachine,
         ["prepare"] = OneMachine,
         ["upgrade"] = "it has no processes to replace one by one; run `mk down`, and then `mk up` of the new version",

@@ -5,7 +5,7 @@ namespace MiniKube.Cli.Mk.Commands.Store;
 /// <summary>An intact backup on this machine. Disposing of it deletes what was downloaded.</summary>
 public sealed class FetchedBackup : IDisposable
 {
-    internal const string AttachmentSuffix = ".attachment";
+    internal const string AttachmentSuffix = Machinery.Cluster.Lifecycle.KeptData.AttachmentSuffix;
 
     private readonly DirectoryInfo _downloads;
     private readonly BucketAccess? _access;

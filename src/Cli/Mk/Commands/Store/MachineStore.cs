@@ -10,13 +10,13 @@ namespace MiniKube.Cli.Mk.Commands.Store;
 internal static class MachineStore
 {
     /// <summary>What follows when the machine's member has become the only one of a new store.</summary>
-    public static string NextSteps => Installation.Hint("""
-        Next steps:
-          1. Start this machine again: `mk up`
-          2. For each other machine of the control plane, run here: `mk leave NAME`
-          3. If one of them returns, run `mk down --wipe` on it. With their old data, they could start the old store again.
-          4. Join them, or new machines, with a token from `mk token create --control-plane`.
-        """);
+    public static string NextSteps(ClusterPaths paths) => Installation.Hint(ControlPlaneList.Load(paths).Machines.Count <= 1
+        ? "Start this machine again: mk up"
+        : "To start it as the whole control plane, and to get the commands for the other machines, run: mk store recover --yes");
+
+    /// <summary>Whether the machine's member is the only one of its store; null if its data cannot be read.</summary>
+    public static async Task<bool?> IsAloneAsync(ClusterPaths paths, CancellationToken cancellationToken) =>
+        await InspectAsync(paths, cancellationToken) is { } report ? report.OtherPeerUrls.Length == 0 : null;
 
     /// <exception cref="CommandException">The machine is a worker.</exception>
     public static void RequireMember(ClusterSpec? spec)

@@ -43,8 +43,11 @@ internal static class OnDemandBackup
         {
             if (hasKeys) ClusterKeys.EnsureSealed(target.Paths);
             using var store = await target.OpenAnyAsync(cancellationToken);
+            // The keys come first, so that a power cut cannot leave a backup without them.
+            if (hasKeys)
+                ClusterKeys.WriteSealed(file + FetchedBackup.AttachmentSuffix,
+                    await File.ReadAllBytesAsync(target.Paths.PkiFile(ClusterKeys.SealedFile), cancellationToken));
             await StoreSnapshot.SaveAsync(store.Calls, file, cancellationToken);
-            if (hasKeys) File.Copy(target.Paths.PkiFile(ClusterKeys.SealedFile), file + FetchedBackup.AttachmentSuffix, overwrite: true);
         }
         catch (RpcException e)
         {
@@ -54,6 +57,7 @@ internal static class OnDemandBackup
         finally
         {
             File.Delete(file + ".part");
+            if (!File.Exists(file)) File.Delete(file + FetchedBackup.AttachmentSuffix);
         }
     }
 }

@@ -31,7 +31,11 @@ internal static class RecoverCommand
             var given = arguments.GetValue(folders) ?? [];
             var confirmed = arguments.GetValue(yes);
             if (given.Length > 0) return await StoreProgram.RunAsync(Arguments(given.Select(Path.GetFullPath), confirmed), cancellation);
-            return await RecoverLocalAsync(LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time), confirmed, cancellation);
+            var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            MachineStore.RequireMember(cluster.Spec);
+            return confirmed && cluster.Spec.Machine is not null
+                ? await Machines.MachineRecovery.RunAsync(new Machines.Member(cluster, time), time, cancellation)
+                : await RecoverLocalAsync(cluster, confirmed, cancellation);
         });
         return command;
     }
@@ -41,17 +45,19 @@ internal static class RecoverCommand
 
     private static async Task<int> RecoverLocalAsync(LocalCluster cluster, bool confirmed, CancellationToken cancellationToken)
     {
-        MachineStore.RequireMember(cluster.Spec);
         var running = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store && p.IsRunning).Select(p => p.Name).ToList();
         if (confirmed && running.Count > 0)
             throw new CommandException($"{string.Join(", ", running)} must be stopped first: mk stop {string.Join(' ', running)}");
-        var isMachine = cluster.Spec.Machine is not null;
-        if (confirmed && isMachine) await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
         var folders = Enumerable.Range(1, cluster.Spec.Stores).Select(cluster.Paths.Store);
         var result = await StoreProgram.CallAsync(Arguments(folders, confirmed), cancellationToken);
+        if (cluster.Spec.Machine is not null)
+        {
+            var next = $"If the other machines are lost for good, run:\n  {Installation.RootCommand} store recover --yes";
+            result = result with { Output = result.Output.Replace("Stop all members first.", next, StringComparison.Ordinal) };
+        }
+
         if (result.ExitCode != 0 || !confirmed) return await StoreProgram.PrintAsync(result);
-        // The steps that mk-store prints are for members that are started by hand.
-        var advice = isMachine ? result.Output.Split("Next steps:")[0] + MachineStore.NextSteps : result.Output + Installation.Hint(
+        var advice = result.Output + Installation.Hint(
             "To restore all members of the local cluster, run `mk store snapshot restore` with the saved file, and then `mk up`.");
         return await StoreProgram.PrintAsync(result with { Output = advice + "\n" });
     }

@@ -79,6 +79,17 @@ public sealed class StoreMembership(IEnumerable<string> endpoints, ClusterPaths 
             return null;
         }, cancellationToken);
 
+    /// <summary>Gives a member another peer URL.</summary>
+    internal Task MoveAsync(string name, string peerUrl, CancellationToken cancellationToken) =>
+        RetryAsync($"cannot change the address of {name}", Timeout, async (members, leader) =>
+        {
+            if (members.FirstOrDefault(m => m.Name == name) is not { } member) return "the store has no such member";
+            var request = new MemberUpdateRequest { ID = member.Id, PeerURLs = { peerUrl } };
+            await CallAsync(leader, (store, options) => new ClusterClient(store.Calls).MemberUpdateAsync(request, options),
+                cancellationToken);
+            return null;
+        }, cancellationToken);
+
     /// <summary>Has another member take over if this one leads. Does nothing if no other voting member responds.</summary>
     public Task HandOverLeadershipAsync(string name, CancellationToken cancellationToken) =>
         RetryAsync($"cannot move the leadership of the store away from {name}", Timeout, async (members, leader) =>
@@ -156,6 +167,6 @@ public sealed class StoreMembership(IEnumerable<string> endpoints, ClusterPaths 
 
     private static string NoLeader(IReadOnlyList<StoreMemberState> members) =>
         members.Where(m => m is { IsLearner: false, Responds: false }).ToList() is { Count: > 0 } silent
-            ? $"the store has no quorum without {string.Join(", ", silent)}; if they are lost for good, see `mk store recover --help`"
+            ? $"the store has no quorum without {string.Join(", ", silent)}; if they are lost for good, run `mk store recover --yes` on a survivor"
             : "the store has no leader";
 }

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -65,7 +66,7 @@ public static class StoreSnapshot
                 : OnlyMember(store.Name, cluster.Spec.Addresses.StorePeer(1), cluster.Paths.Store(1));
             string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={last}", .. identity];
             var report = (await Tool.RunAsync(store.FileName, arguments, cancellationToken: cancellationToken)).Require();
-            await File.WriteAllTextAsync(record, report.Split(' ')[^1].Trim(), cancellationToken); // it ends with the new revision
+            PemFiles.WritePublic(record, report.Split(' ')[^1].Trim()); // it ends with the new revision
         }
     }
 

@@ -1,0 +1,36 @@
+using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary><c>mk store recover --yes</c> on a machine: the cluster goes on with this machine as its control plane. If the member is alone
+/// already, as after an interruption or the restore of a snapshot, its data stays as it is.</summary>
+internal static class MachineRecovery
+{
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(Member member, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (!Environment.IsPrivilegedProcess) throw new CommandException("this command needs root; run: mk store recover --yes");
+        using var _ = Member.Lock();
+        var progress = new Progress(Console.Error, time);
+        await MachineStore.RequireOthersStoppedAsync(member.Cluster, cancellationToken);
+        if (await MachineStore.IsAloneAsync(member.Paths, cancellationToken) != true)
+        {
+            await member.Cluster.Process("store").StopAsync(cancellationToken);
+            var result = await StoreProgram.CallAsync(["recover", $"--data-dir={member.Paths.Store(1)}", "--yes"], cancellationToken);
+            // The steps that mk-store prints are for members that are started by hand.
+            var report = result.Output.Split("Next steps:")[0]
+                .Replace("mk-store snapshot", $"{Installation.RootCommand} store snapshot", StringComparison.Ordinal);
+            if (await StoreProgram.PrintAsync(result with { Output = report }) is not 0 and var code) return code;
+        }
+
+        // The survivor may be a machine whose join was interrupted after it had got its vote.
+        MachineFolder.EndJoin(member.Paths);
+        await new MachineStarter(member.Cluster, progress, time).PrepareAsync(cancellationToken);
+        var removed = await new ControlPlaneTakeover(member, progress, time).RunAsync(cancellationToken);
+        await member.Cluster.StartAsync(progress, cancellationToken);
+        await Console.Out.WriteLineAsync(await JoinHints.OfRecoveryAsync(member, removed, time, cancellationToken));
+        return 0;
+    }
+}

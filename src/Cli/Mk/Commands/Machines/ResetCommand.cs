@@ -1,0 +1,72 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Pki;
+
+namespace MiniKube.Cli.Mk.Commands.Machines;
+
+/// <summary><c>mk reset</c>. Unlike <c>mk leave</c>, it needs no cluster, so it cannot rely on others having the store's data.</summary>
+internal static class ResetCommand
+{
+    private static readonly TimeSpan WithdrawalTimeout = TimeSpan.FromSeconds(45);
+
+    public static Command Build(TimeProvider time)
+    {
+        var state = StateOption.Create();
+        var command = new RepairingCommand("reset",
+            "Clear this machine, even if its cluster does not respond; volumes, backups and the recovery key stay") { state };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            using var _ = Member.Lock();
+            var (paths, progress) = (ClusterPaths.From(result.GetValue(state)), new Progress(Console.Error, time));
+            await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
+            await Console.Out.WriteLineAsync(Member.Find(paths, time) is { } member
+                ? await RunAsync(member, progress, time, cancellationToken)
+                : $"This machine is in no cluster: {paths.Root} has none.");
+        });
+        return command;
+    }
+
+    /// <returns>What to print.</returns>
+    private static async Task<string> RunAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var (name, paths) = (member.Machine.Name, member.Paths);
+        var hasOthers = ControlPlaneList.Load(paths).Machines.Any(m => m.Name != name);
+        var isWithdrawn = hasOthers && await TryWithdrawAsync(member, progress, time, cancellationToken);
+        await member.StopAsync(progress, cancellationToken);
+        await progress.StepAsync("store", () => FinalBackup.SaveAsync(paths, cancellationToken), place => place);
+        await member.ClearStoppedAsync(progress, cancellationToken);
+        List<string> lines = [$"\n{name} is reset. If it joins its cluster again under that name, pods find their volumes."];
+        if (hasOthers && !isWithdrawn)
+            lines.Add($"If the cluster still lists it, first run `sudo mk leave {name}` on a machine of the control plane.");
+        if (!hasOthers && Directory.Exists(paths.Backups))
+            lines.Add($"To bring the cluster back as it was:\n  {Installation.RootCommand} init --name {name} "
+                + $"--restore {Installation.Quote(paths.Backups)} "
+                + $"--recovery-key {Installation.Quote(paths.PkiFile(ClusterKeys.RecoveryKeyFile))}{member.StateFlag}");
+        return string.Join('\n', lines);
+    }
+
+    /// <summary>A cluster that responds is told, because it may need this machine's vote in order to go on without it.</summary>
+    private static async Task<bool> TryWithdrawAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(WithdrawalTimeout);
+        try
+        {
+            await new MachineRemoval(member, new Progress(TextWriter.Null, time), time).WithdrawAsync(limit.Token);
+            progress.Line("✓", "cluster", $"{member.Machine.Name} is not a member any more");
+            return true;
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested && e is CommandException or ClusterException or IOException
+            or HttpRequestException or StatusException or OperationCanceledException or KubeConfigException
+            or CryptographicException)
+        {
+            progress.Line("!", "cluster", $"it could not be told: {(e is OperationCanceledException ? "no answer" : e.Message.Split(';')[0])}");
+            return false;
+        }
+    }
+}
