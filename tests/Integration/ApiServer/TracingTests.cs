@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Net;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.Integration.Tests.Parts;
@@ -10,6 +12,27 @@ public sealed class TracingTests
 {
     private const string Head = "apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\n";
     private const string TraceId = "0af7651916cd43dd8448eb211c80319c", CallerId = "b7ad6b7169203331";
+
+    /// <summary>.NET makes its default proxy from <c>HTTP_PROXY</c>. This one applies only to the collector, not to other tests.</summary>
+    [Fact]
+    public async Task A_local_collector_is_not_reached_through_the_proxy()
+    {
+        await using var collector = await OtlpCollector.StartAsync();
+        await using var proxy = await OtlpCollector.StartAsync();
+        var before = HttpClient.DefaultProxy;
+        HttpClient.DefaultProxy = new WebProxy(proxy.Endpoint, false, [$"^(?!http://{collector.Endpoint}$)"]);
+        try
+        {
+            using var span = new Activity("step").Start();
+            using var output = new OtlpOutput("test", new Uri($"http://{collector.Endpoint}"));
+            Assert.True(output.Send([span]));
+            Assert.Equal("step", Assert.Single(collector.Spans).Name);
+        }
+        finally
+        {
+            HttpClient.DefaultProxy = before;
+        }
+    }
 
     [Fact]
     public async Task Sampled_requests_of_administrators_are_exported_and_no_step_quotes_a_Secret()

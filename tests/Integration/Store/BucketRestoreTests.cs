@@ -50,6 +50,24 @@ public sealed class BucketRestoreTests : IDisposable
         Assert.StartsWith($"the backup {backup.Name} is damaged", refusal.Message, StringComparison.Ordinal);
     }
 
+    /// <summary>The proxy is a second server, which answers in place of the first and has one backup.</summary>
+    [Theory]
+    [InlineData(null, "backups: 0")]
+    [InlineData("http://s3.invalid", "backups: 1")]
+    public async Task The_proxy_is_chosen_by_the_rules_of_Go(string? endpoint, string expected)
+    {
+        await using var local = await FakeS3.StartAsync();
+        await using var proxy = await FakeS3.StartAsync();
+        proxy.Objects["lab/one.db"] = [];
+        await File.WriteAllTextAsync(_folder["s3"],
+            $$"""{"endpoint": "{{endpoint ?? local.Endpoint}}", "accessKeyId": "{{FakeS3.KeyId}}", "secretAccessKey": "s"}""");
+
+        var run = await Tool.RunAsync(OurMember.Binary, ["check-bucket", $"--backup-s3-url={Url}", $"--backup-s3-config={_folder["s3"]}"],
+            environment: [("HTTP_PROXY", proxy.Endpoint), ("NO_PROXY", ".example.com,127.0.0.0/8")]);
+
+        Assert.Contains(expected, run.Require(), StringComparison.Ordinal);
+    }
+
     private async Task BackUpAsync(ClusterPaths paths)
     {
         await using var member = new OurMember(paths.Store(1));

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -11,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace MiniKube.Store.Tests.Backups;
 
 /// <summary>An S3 server with the bucket <c>bucket</c>. It checks the key's id and the hash of uploads, but not the signature, and lists
-/// in small pages.</summary>
+/// in small pages. Like a bucket with Object Lock, it requires <c>Content-MD5</c>.</summary>
 internal sealed class FakeS3 : IAsyncDisposable
 {
     public const string KeyId = "test-key-id";
@@ -53,6 +54,7 @@ internal sealed class FakeS3 : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
+    [SuppressMessage("Security", "CA5351", Justification = "The protocol uses MD5.")]
     private async Task HandleAsync(HttpContext http)
     {
         var (request, path) = (http.Request, http.Request.Path.Value!);
@@ -65,6 +67,7 @@ internal sealed class FakeS3 : IAsyncDisposable
             : request.Method != "PUT" ? null
             : Refuses(key) ? "AccessDenied"
             : request.Headers["x-amz-content-sha256"] != Convert.ToHexStringLower(SHA256.HashData(body.ToArray())) ? "BadDigest"
+            : request.Headers.ContentMD5 != Convert.ToBase64String(MD5.HashData(body.ToArray())) ? "InvalidRequest"
             : null;
         if (error is not null)
         {

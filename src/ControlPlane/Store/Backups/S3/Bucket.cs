@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -72,19 +73,25 @@ internal sealed class Bucket : IDisposable
     }
 
     /// <summary>The object appears only when it is complete.</summary>
-    public Task PutAsync(string name, Stream content, CancellationToken cancellationToken) => RequestAsync("write", name, limit =>
+    [SuppressMessage("Security", "CA5351", Justification = "A bucket with Object Lock refuses an upload without Content-MD5.")]
+    public Task PutAsync(string name, Stream content, CancellationToken cancellationToken) => RequestAsync("write", name, async limit =>
     {
+        var start = content.Position;
+        var digest = await MD5.HashDataAsync(content, limit.Token);
+        content.Position = start;
+        Extend(limit);
         var request = new PutObjectRequest
         {
             BucketName = Address.Bucket,
             Key = Address.Prefix + name,
             InputStream = content,
             ContentType = "application/octet-stream",
+            MD5Digest = Convert.ToBase64String(digest),
             AutoCloseStream = false,
             UseChunkEncoding = false,
         };
         request.StreamTransferProgress += (_, _) => Extend(limit);
-        return _client.PutObjectAsync(request, limit.Token);
+        await _client.PutObjectAsync(request, limit.Token);
     }, cancellationToken);
 
     public Task GetAsync(string name, Stream target, CancellationToken cancellationToken) => RequestAsync("read", name, async limit =>
@@ -164,6 +171,7 @@ internal sealed class Bucket : IDisposable
         public override HttpClient CreateHttpClient(IClientConfig clientConfig) => new(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
+            Proxy = EnvironmentProxy.OfProcess,
             ConnectTimeout = ConnectTimeout,
             ConnectCallback = HttpConnections.ConnectAsync,
             SslOptions = ClientTls.Options(authorities is null ? null : () => authorities, null),
