@@ -8,9 +8,11 @@ COPY deploy/images/system deploy/images/packages /mk/
 RUN /mk/system /out
 
 # Separates the commit from the sources, so that a commit that changes none of them compiles nothing.
-FROM ${SDK} AS context
+# This stage has the libraries of the final image, so it can tell whether this machine's executables will start there.
+FROM ${DEBIAN} AS context
 COPY . /src
-RUN cd /src && mkdir -p artifacts/bundle && deploy/bundle/record-commit artifacts/bundle \
+RUN cd /src && deploy/images/drop-foreign-bundle artifacts/bundle \
+  && mkdir -p artifacts/bundle && deploy/bundle/record-commit artifacts/bundle \
   && touch artifacts/bundle/mk.commit && mv artifacts/bundle/mk.commit / && rm -rf .git
 
 # The executables. They are compiled here, unless this machine has done that since the last change.
