@@ -65,7 +65,7 @@ run() { # command: the last one of this script, which may build as root
 is_stale() {
   [ -f "$stamp" ] || return 0
   [ -n "$(find "$here/src" "$here/protos" "$here/deploy/bundle" "$here/deploy/manifests" "$here"/Directory.* "$here/global.json" \
-      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.targets' -o -name '*.yaml' -o -name '*.awk' -o -name '*sh' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
+      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.targets' -o -name '*.yaml' -o -name '*.txt' -o -name '*.awk' -o -name '*sh' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
 }
 
 compile() {
@@ -100,7 +100,7 @@ run_tool() { # project folder, program, arguments
 case "${1:-} ${2:-}" in "drill run" | "certs renew" | "token create") require_root "$@" ;; esac
 case "${1:-} ${2:-}" in "mystery start" | "mystery hint" | "mystery check" | "mystery reveal" | "mystery end" | "mystery verify") require_root "$@" ;; esac
 case "${1:-}" in
-  up | down | init | join | leave | upgrade | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
+  up | down | init | join | leave | reset | upgrade | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
   test)
     require_dotnet
     run "$here/tests/run" "${@:2}"

@@ -36,7 +36,7 @@ public sealed class StockMachineTests(PackageFixture packages) : IAsyncLifetime
 
         var up = (await RunAsync($"umask 077; {Up} --timeout 10m --registry-mirror https://registry.example.test")).MustSucceed();
         up.MustSay("installing containerd").MustSay("https://10.189.0.1:6443").MustSay("kubectl apply -f /usr/");
-        Assert.DoesNotContain("\n! ", "\n" + up.Error, StringComparison.Ordinal);
+        Assert.Contains("version skew", Assert.Single(up.Error.Split('\n'), line => line.StartsWith('!')), StringComparison.Ordinal);
         await NoSudoIsNeededAsync();
         await ImagesComeFromOutsideAsync();
         await PodsGetOutAndNothingGetsInAsync();

@@ -29,6 +29,7 @@ public sealed class WrapperTests : IAsyncLifetime
 
     [Theory]
     [InlineData("up --nodes 1")]
+    [InlineData("reset")]
     [InlineData("drill run all")]
     [InlineData("mystery start")]
     public async Task A_command_that_needs_root_says_so_before_the_build(string command)

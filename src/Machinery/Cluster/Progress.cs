@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace MiniKube.Machinery.Cluster;
@@ -7,6 +8,7 @@ namespace MiniKube.Machinery.Cluster;
 public sealed class Progress(TextWriter output, TimeProvider time)
 {
     private readonly long _started = time.GetTimestamp();
+    private readonly ConcurrentDictionary<string, bool> _warnings = new();
 
     public TimeSpan Elapsed => time.GetElapsedTime(_started);
 
@@ -43,6 +45,12 @@ public sealed class Progress(TextWriter output, TimeProvider time)
     }
 
     public void Line(string mark, string name, string text) => output.WriteLine($"{mark} {name,-16} {text}");
+
+    /// <summary>Prints a warning once, although a command may repeat its checks.</summary>
+    internal void WarnOnce(string name, string text)
+    {
+        if (_warnings.TryAdd(text, true)) Line("!", name, text);
+    }
 
     private static string Seconds(TimeSpan span) => span.TotalSeconds < 10 ? $"{span.TotalSeconds:0.0}s" : $"{span.TotalSeconds:0}s";
 

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Registration;
@@ -24,7 +25,11 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     [Fact]
     public async Task A_pod_sees_the_files_of_all_layers_without_those_that_were_deleted()
     {
-        var lower = LayerOf(("busybox", await File.ReadAllBytesAsync("/bin/busybox")), ("data/kept", []), ("data/deleted", []));
+        // A static busybox has no libraries.
+        var busybox = Programs.Find("busybox")!;
+        var libraries = (await Tool.RunAsync("ldd", [busybox])).Output.Split().Where(word => word.StartsWith('/'));
+        var lower = LayerOf([("busybox", await File.ReadAllBytesAsync(busybox)), ("data/kept", []), ("data/deleted", []),
+            .. libraries.Select(file => (file[1..], File.ReadAllBytes(file)))]);
         var upper = LayerOf(("data/.wh.deleted", []), ("data/added", []));
         var name = _registry.Publish("app", [lower, upper], compress: layer => [.. Gzip(layer[..1000]), .. Gzip(layer[1000..])]);
         await using var other = await RunningNode.StartAsync(

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Packages;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Machine;
 
@@ -54,7 +55,8 @@ public static class LocalMachine
         ClusterOwner.RequireFree(cluster.Paths);
         var missing = DebianPackages.Missing(cluster.Spec);
         MachineProblem.Report(await BasicProblemsAsync(cluster, missing, cancellationToken).ConfigureAwait(false), progress);
-        if (missing.Count > 0 && Apt.IsPresent) await Apt.InstallAsync(missing, progress, cancellationToken).ConfigureAwait(false);
+        if (Apt.IsPresent) await Apt.InstallAsync(missing, progress, cancellationToken).ConfigureAwait(false);
+        MachineProblem.Report(await KubectlSkew.FindAsync(Programs.Find("kubectl"), cancellationToken).ConfigureAwait(false), progress);
         await PrepareKernelAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
     }
 

@@ -12,7 +12,7 @@ public sealed record MachineProblem(bool IsFatal, string Title, string Why, stri
     internal static void Report(IReadOnlyList<MachineProblem> problems, Progress progress)
     {
         foreach (var warning in problems.Where(p => !p.IsFatal))
-            progress.Line("!", "machine", Installation.Hint($"{warning.Title}. {warning.Why} Fix: {warning.Fix}"));
+            progress.WarnOnce("machine", Installation.Hint($"{warning.Title}. {warning.Why} Fix: {warning.Fix}"));
         var fatal = string.Concat(problems.Where(p => p.IsFatal).Select(p => $"\n✗ {p.Title}\n    {p.Why}\n    fix: {p.Fix}"));
         if (fatal.Length > 0) throw new ClusterException("this machine cannot run the cluster:" + fatal);
     }

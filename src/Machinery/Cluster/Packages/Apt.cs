@@ -7,26 +7,14 @@ namespace MiniKube.Machinery.Cluster.Packages;
 /// <summary>Installs packages for their programs only: it removes no other package, and neither starts nor enables a service.</summary>
 internal static class Apt
 {
-    /// <summary>
-    /// Debian's packages start their services unless systemd is offline and the run level has none. They enable them with links, which are
-    /// removed again even if apt fails. Other links stay: another program may install something while apt waits for its lock.
-    /// </summary>
-    private const string Install = """
-        export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1 RUNLEVEL=1 NEEDRESTART_SUSPEND=1
-        enabled() { find /etc/systemd/system /etc/rc[2-5].d -type l \( -path '*.wants/*' -o -name 'S[0-9][0-9]*' \) 2>/dev/null; }
-        disable() {
-          units=$(dpkg-query --listfiles $packages 2>/dev/null | sed -nE 's,^(.*/systemd/system|/etc/init.d)/,,p')
-          enabled | grep -vxF "$before" | while read -r link; do
-            echo "$units" | grep -qxF "$(basename "$(readlink "$link")")" || continue
-            case $link in /etc/rc*) mv "$link" "${link%/*}/K${link##*/S}" ;; *) rm "$link" ;; esac
-          done
-        }
-        packages=$(apt-get install --simulate --no-install-recommends "$@" 2>/dev/null | sed -n 's/^Inst \([^ ]*\) (.*/\1/p')
-        before=$(enabled)
-        trap disable EXIT
-        trap 'exit 1' INT TERM HUP
-        apt-get install -y -qq --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120 "$@"
-        """;
+    /// <summary>Exists while packages are being installed. It is outside the state folder, which is created later.</summary>
+    private const string Record = "/var/lib/apt/mk-unfinished";
+
+    /// <summary>A power cut can leave lists empty, and apt would take them for up to date.</summary>
+    private const string Update = "find /var/lib/apt/lists -type f -empty ! -name lock -delete; apt-get update -qq";
+
+    /// <summary>Whether an installation has yet to be finished. Its programs may exist without working.</summary>
+    public static bool WasInterrupted => File.Exists(Record);
 
     public static bool IsPresent => Programs.Find("apt-get") is not null;
 
@@ -36,7 +24,7 @@ internal static class Apt
     {
         string[] required = [.. missing.Where(p => p.IsRequired).Select(p => p.Package).Distinct()];
         // One broken source makes this fail, but the others may have the packages.
-        var update = required.Length == 0 ? null : await RunAsync("apt-get", ["update", "-qq"], cancellationToken).ConfigureAwait(false);
+        var update = required.Length == 0 ? null : await RunAsync("sh", ["-c", Update], cancellationToken).ConfigureAwait(false);
         List<string> packages = [.. required];
         foreach (var tool in missing.Where(p => !p.IsRequired))
         {
@@ -44,15 +32,22 @@ internal static class Apt
             if (known.Output.Length > 0) packages.Add(tool.Package);
         }
 
-        if (packages.Count == 0) return;
-        progress.Line("…", "packages", "installing " + string.Join(' ', packages));
-        var result = await progress.StepAsync("packages", () => RunAsync("sh", ["-c", Install, "apt", .. packages], cancellationToken),
-            r => r.ExitCode == 0 ? $"{packages.Count} installed" : null).ConfigureAwait(false);
+        if (packages.Count == 0 && !WasInterrupted) return;
+        if (WasInterrupted) progress.Line("…", "packages", "finishing an interrupted installation");
+        if (packages.Count > 0) progress.Line("…", "packages", "installing " + string.Join(' ', packages));
+        var result = await progress.StepAsync("packages",
+            () => RunAsync("sh", ["-c", ReadScript(), "apt", Record, .. packages], cancellationToken),
+            r => r.ExitCode != 0 ? null : packages.Count > 0 ? $"{packages.Count} installed" : "finished").ConfigureAwait(false);
         if (result.ExitCode == 0) return;
         var said = $"{update?.Error}{result.Error}".Trim().ReplaceLineEndings("\n    ");
-        MachineProblem.Report(
-            [new(required.Length > 0, "packages could not be installed", said, $"apt-get install {string.Join(' ', packages)}")],
-            progress);
+        var fix = WasInterrupted ? "dpkg --configure -a; apt-get install --fix-broken" : $"apt-get install {string.Join(' ', packages)}";
+        MachineProblem.Report([new(required.Length > 0, "packages could not be installed", said, fix)], progress);
+    }
+
+    internal static string ReadScript()
+    {
+        using var reader = new StreamReader(typeof(Apt).Assembly.GetManifestResourceStream("apt-install.sh")!);
+        return reader.ReadToEnd();
     }
 
     private static Task<ToolResult> RunAsync(string program, string[] arguments, CancellationToken cancellationToken) =>

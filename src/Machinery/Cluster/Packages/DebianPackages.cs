@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Cluster.Packages;
 /// <param name="IsRequired">False for a tool that only the user needs.</param>
 internal sealed record NeededProgram(string File, string Package, bool IsRequired = true);
 
-/// <summary>The programs that a cluster needs, and their Debian packages.</summary>
+/// <summary>The programs that a cluster needs, and their Debian packages, from <c>packages.txt</c>.</summary>
 internal static class DebianPackages
 {
     /// <summary>Debian, Fedora, and the plugins' own release, which Arch follows.</summary>
@@ -21,35 +21,32 @@ internal static class DebianPackages
     public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec) =>
         Missing(spec, Environment.GetEnvironmentVariable("PATH") ?? "", File.Exists);
 
-    /// <remarks>Installing busybox-static would remove the machine's own busybox, and rebuild its initramfs.</remarks>
     public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec, string path, Func<string, bool> exists)
     {
-        NeededProgram[] needed =
+        using var list = new StreamReader(typeof(DebianPackages).Assembly.GetManifestResourceStream("packages.txt")!);
+        return
         [
-            new("/usr/bin/containerd", "containerd"),
-            new("/usr/bin/ctr", "containerd"),
-            new("/usr/bin/crun", "crun"),
-            new("/usr/sbin/runc", "runc"),
-            new($"{CniFolder(exists) ?? CniFolders[0]}/ptp", "containernetworking-plugins"),
-            new("/usr/sbin/iptables", "iptables"),
-            new("/usr/sbin/nft", "nftables"),
-            new("/usr/sbin/conntrack", "conntrack"),
-            new("/usr/sbin/haproxy", "haproxy"),
-            new("/usr/bin/nsenter", "util-linux"),
-            new("/usr/bin/setpriv", "util-linux"),
-            new("/usr/bin/awk", "mawk"),
-            new("/usr/bin/find", "findutils"),
-            new("/bin/ip", "iproute2"),
-            new("/bin/busybox", "busybox"),
-            .. spec.HasResolver ? [new("/usr/sbin/dnsmasq", "dnsmasq-base")] : Array.Empty<NeededProgram>(),
-            // crun and the kubelet reach systemd through D-Bus, which a minimal Debian lacks.
-            .. spec.Machine is { HasSystemd: true } ? [new("/lib/systemd/system/dbus.socket", "dbus")] : Array.Empty<NeededProgram>(),
-            new("/sbin/mkfs.ext4", "e2fsprogs", IsRequired: false),
-            new("/usr/bin/etcdctl", "etcd-client", IsRequired: spec.HasStaticPods),
-            new("/usr/bin/kubectl", "kubernetes-client", IsRequired: false),
+            .. from line in list.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries)
+               where line.StartsWith('/')
+               let words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+               let file = words[0].Replace(CniFolders[0], CniFolder(exists) ?? CniFolders[0], StringComparison.Ordinal)
+               let program = Needed(new NeededProgram(file, words[1]), words[2], spec)
+               where program is not null && !IsInstalled(file, path, exists)
+               select program,
         ];
-        return [.. needed.Where(n => !IsInstalled(n.File, path, exists))];
     }
+
+    /// <summary>Null if the cluster has no use for the program.</summary>
+    private static NeededProgram? Needed(NeededProgram program, string condition, ClusterSpec spec) => condition switch
+    {
+        "always" => program,
+        "resolver" => spec.HasResolver ? program : null,
+        "systemd" => spec.Machine is { HasSystemd: true } ? program : null,
+        "kubeadm" => program with { IsRequired = spec.HasStaticPods },
+        "optional" => program with { IsRequired = false },
+        "tests" => null,
+        _ => throw new InvalidDataException($"packages.txt: unknown condition \"{condition}\""),
+    };
 
     /// <summary>What to say on a machine without apt.</summary>
     public static IEnumerable<MachineProblem> Problems(IEnumerable<NeededProgram> missing) =>

@@ -1,0 +1,58 @@
+using MiniKube.Machinery.Cluster.Packages;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cluster.Tests;
+
+/// <summary>The real apt and dpkg, with a database and a repository of their own. The package <c>app</c> depends on <c>lib</c>. They have
+/// no files, and each of their scripts writes a file named after itself.</summary>
+public sealed class AptTests : IDisposable
+{
+    private const string Setup = """
+        mkdir -p bin etc/apt/apt.conf.d var/lib/apt/lists/partial var/cache/apt/archives/partial var/log/apt var/lib/dpkg/updates
+        touch var/lib/dpkg/status
+        ln -s /bin/true bin/sync
+        echo "deb [trusted=yes] file:$PWD ./" >etc/apt/sources.list
+        echo "Dir \"$PWD\"; Dpkg::Use-Pty false; APT::Sandbox::User root;" >apt.conf
+        printf 'log /dev/null\nforce-unsafe-io\n' >.dpkg.cfg
+        for name in app lib; do
+          install -dm 755 $name/DEBIAN
+          printf 'Package: %s\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\n' $name >$name/DEBIAN/control
+          [ $name = lib ] || echo 'Depends: lib' >>$name/DEBIAN/control
+          for script in preinst postinst; do
+            printf '#!/bin/sh\ncd; ! rm kill-%s || kill -KILL 0; echo done >%s\n' $name.$script $name.$script >$name/DEBIAN/$script
+            chmod 755 $name/DEBIAN/$script
+          done
+          dpkg-deb -Znone --build $name
+          cat $name/DEBIAN/control >>Packages
+          printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' $name.deb $(stat -c %s $name.deb) "$(sha256sum $name.deb)" >>Packages
+        done
+        apt-get update -qq
+        """;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("mk-apt-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("app.preinst", "app")]
+    [InlineData("lib.postinst", "")]
+    [InlineData("app.postinst", "")]
+    public async Task An_installation_that_was_killed_is_finished(string moment, string stillMissing)
+    {
+        await File.WriteAllTextAsync($"{_folder}/install", Apt.ReadScript());
+        await RunAsync($"{Setup}\ntouch kill-{moment}; ! setsid --wait sh install $PWD/record app");
+        Assert.True(File.Exists($"{_folder}/record"));
+        File.Delete($"{_folder}/lib.postinst");
+
+        await RunAsync($"sh install $PWD/record {stillMissing}");
+
+        Assert.Equal("ii ii done\ndone\n", await RunAsync("dpkg-query -Wf '${db:Status-Abbrev}'; cat app.postinst lib.postinst"));
+        Assert.False(File.Exists($"{_folder}/record"));
+    }
+
+    private async Task<string> RunAsync(string script) => (await Tool.RunAsync("sh", ["-ec", "cd\n" + script], environment:
+    [
+        ("HOME", _folder), ("APT_CONFIG", $"{_folder}/apt.conf"), ("DPKG_ADMINDIR", $"{_folder}/var/lib/dpkg"),
+        ("PATH", $"{_folder}/bin:/usr/sbin:/usr/bin"),
+    ])).Require();
+}
