@@ -22,35 +22,37 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
 
     /// <param name="binaries">The folder with the executables of the cluster.</param>
     public static Task<ProgramImage> OfAddonsAsync(string binaries, CancellationToken cancellationToken) =>
-        ReadAsync("mk-addons", Addon.All.Select(a => Path.Combine(binaries, a.Program)), [], cancellationToken);
+        ReadAsync("mk-addons", Addon.All.Select(a => Path.Combine(binaries, a.Program)), [], [], cancellationToken);
 
     /// <summary>The image of the static pods. It also has a shell and etcdctl, which operators use in the pod of the store.</summary>
     /// <param name="programs">The paths of the executables.</param>
     public static async Task<ProgramImage> OfControlPlaneAsync(IEnumerable<string> programs, CancellationToken cancellationToken)
     {
-        List<LayerEntry> tools = [.. await LocalImages.BusyboxAsync(cancellationToken).ConfigureAwait(false)];
+        var shell = await LocalImages.BusyboxAsync(cancellationToken).ConfigureAwait(false);
+        List<string> tools = [];
         // The df of busybox names another mount of the same disk.
         foreach (var tool in (string[])["etcdctl", "df"])
         {
             var found = await Tool.RunAsync("sh", ["-c", "command -v " + tool], cancellationToken: cancellationToken).ConfigureAwait(false);
-            tools.Add(Entry("app/" + tool, found.Require().Trim()));
+            tools.Add(found.Require().Trim());
         }
 
-        return await ReadAsync("mk-control-plane", programs, tools, cancellationToken).ConfigureAwait(false);
+        return await ReadAsync("mk-control-plane", programs, shell, tools, cancellationToken).ConfigureAwait(false);
     }
 
-    private static async Task<ProgramImage> ReadAsync(string name, IEnumerable<string> programs, IEnumerable<LayerEntry> tools,
-        CancellationToken cancellationToken)
+    private static async Task<ProgramImage> ReadAsync(string name, IEnumerable<string> programs, IEnumerable<LayerEntry> shell,
+        List<string> tools, CancellationToken cancellationToken)
     {
         var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
         RequireReadable(root, RuntimeEnvironment.GetRuntimeDirectory());
-        var libraries = await SystemLibraries.FindAsync(RuntimeEnvironment.GetRuntimeDirectory(), cancellationToken).ConfigureAwait(false);
+        var libraries = await SystemLibraries.FindAsync(RuntimeEnvironment.GetRuntimeDirectory(), tools, [], cancellationToken)
+            .ConfigureAwait(false);
         var own = programs.Select(p => (Folder: Path.GetDirectoryName(p)!, Name: Path.GetFileName(p)))
             .SelectMany(p => ProgramFiles.Of(p.Name, p.Folder).Select(file => Path.Combine(p.Folder, file)));
         List<LayerEntry> files =
         [
-            .. tools,
-            .. libraries.Select(l => Entry(l.TrimStart('/'), l)),
+            .. shell.UnionBy(libraries.Select(l => Entry(l.InImage.TrimStart('/'), l.File)), entry => entry.Path),
+            .. tools.Select(tool => Entry("app/" + Path.GetFileName(tool), tool)),
             .. own.Distinct().Order(StringComparer.Ordinal).Select(p => Entry("app/" + Path.GetFileName(p), p)),
         ];
         return new ProgramImage($"{Library}{name}:{Digest(files)}", root, files);

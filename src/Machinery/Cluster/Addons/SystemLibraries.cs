@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -6,21 +7,27 @@ namespace MiniKube.Machinery.Cluster.Addons;
 /// <summary>The libraries of this machine that the .NET runtime loads.</summary>
 internal static partial class SystemLibraries
 {
-    /// <summary>The runtime loads OpenSSL by name, so no file of it says that it is needed.</summary>
-    private const string OpenSsl = "libssl.so.*";
+    /// <summary>The soname of the OpenSSL that the runtime has chosen. It loads that by name, so none of its files refers to it.</summary>
+    private static string OpenSsl => SafeEvpPKeyHandle.OpenSslVersion >> 28 is >= 3 and var major ? $"libssl.so.{major}" : "libssl.so.1.1";
 
-    /// <returns>Paths, ordered by name.</returns>
-    public static async Task<IReadOnlyList<string>> FindAsync(string runtime, CancellationToken cancellationToken)
+    /// <summary>Asks the loader, so that each library has the name by which it is loaded, whatever its file is called.</summary>
+    /// <param name="programs">Other programs of the image, whose libraries are needed too.</param>
+    /// <param name="environment">Further variables for the loader.</param>
+    /// <returns>The path of each library in an image, and on this machine.</returns>
+    public static async Task<IReadOnlyList<(string InImage, string File)>> FindAsync(string runtime, IEnumerable<string> programs,
+        IEnumerable<(string, string)> environment, CancellationToken cancellationToken)
     {
-        var first = await NeededByAsync(Directory.GetFiles(runtime, "lib*.so"), cancellationToken).ConfigureAwait(false);
-        var folder = Path.GetDirectoryName(first.First(l => Path.GetFileName(l).StartsWith("libc.so", StringComparison.Ordinal)))!;
-        var openSsl = Directory.GetFiles(folder, OpenSsl).Order(StringComparer.Ordinal).LastOrDefault()
-            ?? throw new ClusterException($"OpenSSL not found in {folder}; install it: apt-get install libssl3");
-        return
-        [
-            .. first.Append(openSsl).Concat(await NeededByAsync([openSsl], cancellationToken).ConfigureAwait(false))
-                .Where(l => !l.StartsWith(runtime, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal),
-        ];
+        var listed = await Tool.RunAsync("ldd", [.. Directory.GetFiles(runtime, "lib*.so"), .. programs],
+            environment: [("LD_PRELOAD", OpenSsl), .. environment], cancellationToken: cancellationToken).ConfigureAwait(false);
+        List<string> files =
+            [.. Parse(listed.Output).Where(l => !l.StartsWith(runtime, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal)];
+        if (!files.Exists(file => IsCalled(file, OpenSsl)))
+            throw new ClusterException($"{OpenSsl} not found; install OpenSSL: apt-get install libssl3");
+        // An image has no ld.so.cache, so its loader would not search a folder such as /usr/local/lib.
+        var folder = Path.GetDirectoryName(files.First(file => IsCalled(file, "libc.so")))!;
+        return [.. files.Select(file => (IsCalled(file, "ld-") ? file : Path.Combine(folder, Path.GetFileName(file)), file))];
+
+        static bool IsCalled(string file, string prefix) => Path.GetFileName(file).StartsWith(prefix, StringComparison.Ordinal);
     }
 
     /// <summary>The libraries and the loader of programs; none for a static one.</summary>
