@@ -180,7 +180,7 @@ groups:
         labels: { severity: info }
         annotations:
           summary: The replicas of {{ $labels.namespace }}/{{ $labels.deployment }} do not follow its load.
-          fix: kubectl autoscale deployment {{ $labels.deployment }} -n {{ $labels.namespace }} --cpu-percent=70 --max=10
+          fix: mk autoscale deployment {{ $labels.deployment }} -n {{ $labels.namespace }} --cpu=70% --max=10
 
   # No component has a metric for these. They need `mk doctor -o prometheus`.
   - name: doctor

@@ -89,7 +89,7 @@ public sealed class BackupOptions
         if (id is null || secret is null)
             throw new CommandException(file is not null ? $"{file} must set aws_access_key_id and aws_secret_access_key"
                 : "no credentials for S3: pass --backup-credentials FILE, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "
-                    + "which sudo only keeps with --preserve-env");
+                    + "which sudo only keeps with --preserve-env=AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY");
         return new BucketAccess
         {
             Endpoint = result.GetValue(_endpoint) ?? Given("AWS_ENDPOINT_URL") ?? saved?.Endpoint,
