@@ -55,14 +55,30 @@ restore() { # name
     printf '%032d\n' ${machine#m} >/etc/machine-id"
 }
 
-# Shuts the file system down without writing its journal or its page cache, and kills process 1. Refuses any file system but the machine's own.
-cut_power() {
-  perl - "$(pid_of "")" "$(losetup --noheadings --output NAME --associated "$folder/disk")" <<'END'
+# Shuts the file system down without writing its journal or its page cache. Refuses any file system but the machine's own.
+shut_disk_down() { # process 1
+  perl - "$1" "$(losetup --noheadings --output NAME --associated "$folder/disk")" <<'END'
 my ($init, $device) = @ARGV;
 my ($EXT4_IOC_SHUTDOWN, $NOLOGFLUSH) = (0x8004587D, pack("I", 2));
 open(my $top, "<", "/proc/$init/root") or die "error: cannot open the files of the machine: $!\n";
 -b $device && (stat $top)[0] == (stat $device)[6] or die "error: the machine does not run from its own disk\n";
 ioctl($top, $EXT4_IOC_SHUTDOWN, $NOLOGFLUSH) or die "error: cannot shut the file system down: $!\n";
-kill "KILL", $init;
 END
 }
+
+# Uses the hierarchy of cgroup v2, which systemd also mounts beside those of v1. A process that is frozen there can still be killed.
+freeze() { # 1 or 0
+  local type point parent
+  while read -r type point _ parent; do [ "$type" != cgroup2 ] || echo "$1" >"$point$parent/$name/cgroup.freeze"; done <"$folder/cgroups"
+}
+
+# The processes are frozen, so that none sees its disk fail. Their parents outside of the machine must thaw to collect them.
+cut_power() (
+  init=$(pid_of "")
+  trap 'freeze 0' EXIT
+  freeze 1
+  shut_disk_down "$init"
+  kill -KILL "$init"
+  while [ -e "/proc/$init/root" ]; do sleep 0.05; done
+  sleep 0.1
+)
