@@ -4,11 +4,12 @@ namespace MiniKube.EndToEnd.Tests;
 
 public sealed partial class MachinesTests
 {
-    /// <summary>All that a join changes on a machine, except for persistent volumes and the empty tables of iptables.</summary>
+    /// <summary>All that a join changes on a machine, except for the data that it keeps and the empty tables of iptables.</summary>
     private const string MachineState = """
         sudo nft -s list ruleset 2>/dev/null | grep -vE '^\s*(table ip6? (filter|nat|raw|mangle) .|chain [A-Z]+ .|type .* accept;|.?)$'
-        ip -brief -4 address; ip route; ip netns; sudo ls -A --ignore=volumes /var/lib/mk 2>/dev/null
-        ps -eo args= | grep -E 'mk|haproxy|containerd' | grep -vE 'grep|-init$'; true
+        ip -brief -4 address; ip route; ip netns; ls /etc/systemd/system | grep ^mk-
+        sudo find /var/lib/mk -mindepth 1 2>/dev/null | grep -vE '^/var/lib/mk/(volumes|backups|pki$|pki/recovery.key$)'
+        ps -eo args= | grep -E 'mk|haproxy|containerd' | grep -v grep; true
         """;
 
     /// <summary>All that it changes in the cluster, except for the store's members. The worker may still be asking for a certificate.

@@ -2,13 +2,15 @@ using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
 
-/// <summary>One cluster on the four machines of <c>Machines/lab</c>, which install the package. m1, m2 and m3 form the control plane, and
-/// m4 is a worker. A router separates m1 and m2 from the others.</summary>
+/// <summary>Clusters on the machines of <c>Machines/lab</c>, which have the package. In that of four, m1, m2 and m3 form the control plane,
+/// and m4 is a worker. A router separates m1 and m2 from the others.</summary>
 [Collection(WithPackages.Name)]
 public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifetime
 {
     private const string Patiently = "--timeout 10m";
     private const string Pool = "192.168.1.240-192.168.1.241";
+    private const string ApiAddress = "192.168.1.250";
+    private const string Examples = "/usr/share/doc/minikube-mk/examples";
     private const string Nodes = "kubectl get nodes --no-headers | awk '{ print $1, $2 }' | paste -sd,";
 
     private readonly Lab _lab = new();
@@ -16,17 +18,14 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     /// <summary>The URL of the Ingress.</summary>
     private string _shop = "";
 
-    public Task InitializeAsync() => _lab.StartAsync(packages.Deb);
+    public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
-    {
-        await Lab.SaveLogsAsync();
-        await _lab.DoAsync("stop");
-    }
+    public Task DisposeAsync() => _lab.StopAsync();
 
     [Fact]
-    public async Task Four_machines_form_a_cluster_that_survives_the_loss_of_its_first()
+    public async Task Four_machines_form_a_cluster_that_survives_the_loss_of_its_first_and_recovers_from_that_of_two()
     {
+        await _lab.StartAsync(packages.Deb, machines: 4);
         var untouched = await MachineStateAsync("m3");
         var (worker, controlPlane) = await InitAsync();
         // The worker is first, so it has to learn of the API servers that it will depend on.
@@ -40,7 +39,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         var load = new LabLoad(_lab, ["m1", "m2", "m3"]);
         await load.StartAsync(_shop);
         await LabLoad.MustGoOnAsync("m1", "m2", "m3");
-        await _lab.DoAsync("unplug m1");
+        await TheHolderOfTheApiAddressLosesPowerAsync();
         await LabLoad.MustGoOnAsync("m2", "m3");
         var acknowledged = await load.StopAsync();
         await NothingIsLostAsync("m2", acknowledged);
@@ -48,17 +47,21 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
 
         await TheFirstReturnsAsync();
         await NothingIsLostAsync("m1", acknowledged);
+        await TwoOfThreeAreLostAndReturnAsync();
+        await NothingIsLostAsync("m1", acknowledged);
+        await AMemberLosesItsDataAsync();
         await OneMachineLeavesAsync();
         Assert.Equal(untouched, await MachineStateAsync("m3"));
+        await _lab.MustRunAsync("m2", $"sudo mk leave {Patiently}");
+        await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m4 Ready\n");
         await OnlyUnusedProgramsAreRemovedAsync();
     }
 
     /// <returns>The two commands that it prints.</returns>
     private async Task<(string Worker, string ControlPlane)> InitAsync()
     {
-        var init = (await _lab.RunAsync("m1", $"sudo mk init --load-balancer-pool {Pool} {Patiently}")).MustSucceed();
-        var joins = init.Output.Split('\n').Select(line => line.Split('#')[0].Trim())
-            .Where(line => line.StartsWith("sudo mk join ", StringComparison.Ordinal))
+        var init = await _lab.MustRunAsync("m1", $"sudo mk init --load-balancer-pool {Pool} --api-address {ApiAddress} {Patiently}");
+        var joins = CommandsIn(init).Where(line => line.StartsWith("sudo mk join ", StringComparison.Ordinal))
             .ToLookup(line => line.Contains("--control-plane", StringComparison.Ordinal));
         await FetchKubeconfigAsync("m1");
         return (Assert.Single(joins[false]), Assert.Single(joins[true]));
@@ -81,7 +84,6 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     /// <summary>The example in deploy/examples/shop, as its README describes it.</summary>
     private async Task TheShopRunsAcrossThemAsync()
     {
-        const string Examples = "/usr/share/doc/minikube-mk/examples";
         // The three members of the database avoid each other, so one of them is on the machine that will fail.
         await _lab.UntilOutsideAsync("kubectl cordon m2");
         await _lab.UntilAsync("m1", $"kubectl apply -f {Examples}/shop -f {Examples}/shop/ingress");
@@ -96,6 +98,19 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         await _lab.UntilOutsideAsync($"curl -sS -m 20 '{_shop}?orders'", "order-tea");
         await _lab.UntilOutsideAsync(
             "kubectl -n shop exec deploy/frontend -- sh -c '. /shop/library; ask database-0.database || echo closed'", "closed");
+    }
+
+    private async Task TheHolderOfTheApiAddressLosesPowerAsync()
+    {
+        const string Holds = $"ip -brief address | grep -F {ApiAddress}/";
+        await _lab.UntilOutsideAsync("kubectl config view --minify", $"server: https://{ApiAddress}:6443");
+        await _lab.MustRunAsync("m1", SyncVolumes);
+        // On a busy machine, the address may have moved already.
+        await _lab.MustRunAsync("m2", $"! {Holds} || sudo systemctl stop mk-proxy");
+        await _lab.UntilAsync("m1", Holds);
+        await _lab.MustRunAsync("m2", "sudo systemctl start mk-proxy");
+        await _lab.DoAsync("unplug m1");
+        await _lab.UntilOutsideAsync("kubectl --request-timeout 10s annotate --overwrite namespace default holder=m2");
     }
 
     private async Task NothingIsLostAsync(string machine, IReadOnlyList<string> acknowledged)
@@ -125,7 +140,6 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     private async Task TheFirstReturnsAsync()
     {
         await _lab.DoAsync("plug m1");
-        (await _lab.RunAsync("m1", $"sudo mk up {Patiently}")).MustSucceed();
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m2 Ready,m3 Ready,m4 Ready\n");
         var port = await _lab.UntilOutsideAsync("kubectl -n shop get service frontend -o jsonpath='{..nodePort}'");
         await _lab.UntilOutsideAsync($"curl -sS -m 20 '{First}:{port.Output}/?orders'", "order-cake", "order-tea");

@@ -4,38 +4,40 @@ namespace MiniKube.EndToEnd.Tests.Machine;
 public sealed class Lab
 {
     /// <summary>Must not start with the folder of <see cref="LocalClusterFixture"/>, which looks for leftovers by that.</summary>
-    private const string Root = "/var/lib/mk-test-lab";
+    private static readonly string Root = Environment.GetEnvironmentVariable("MK_LAB") ?? "/var/lib/mk-test-lab";
 
     /// <summary>The working folder of the user outside. It is deleted with the lab.</summary>
-    public const string Home = $"{Root}/home";
+    public static string Home => $"{Root}/home";
 
     public const string OutsideAddress = "203.0.113.2";
 
-    /// <summary>Gives the machines the settings with which <c>tests/run</c> saves CPU time.</summary>
-    private const string Economize = """
-        sudo tee /etc/environment >/dev/null && echo 'Defaults env_file=/etc/environment' | sudo tee /etc/sudoers.d/environment >/dev/null
-        """;
-
     private readonly Dictionary<string, string> _environment = new() { ["MK_LAB"] = Root, ["KUBECONFIG"] = $"{Home}/config" };
+
+    private string? _logs;
 
     private static string Script => $"{LocalClusterFixture.Root}/tests/EndToEnd/Machines/lab";
 
     public static string AddressOf(string machine) => $"192.168.{(machine is "m1" or "m2" ? 1 : 2)}.1{machine[1..]}";
 
-    public async Task StartAsync(string package) => (await Shell.RunAsync($$"""
-        set -e
-        {{Script}} start && {{Script}} install {{package}} && mkdir {{Home}}
-        for machine in m1 m2 m3 m4; do
-          { env | grep -E '^(DOTNET_(TC_|Tiered|Enable)|GOGC=)' || true; printf '%s=/dev/null\n' SSL_CERT_FILE SSL_CERT_DIR; } |
-            {{Script}} run $machine "{{Economize}}"
-        done
-        """, _environment, Shell.BuildTimeout)).MustSucceed();
+    public async Task StartAsync(string package, int machines)
+    {
+        _logs = $"{LocalClusterFixture.Root}/artifacts/test-results/lab-of-{machines}";
+        (await Shell.RunAsync($"{Script} start --economize --package {package} {machines} && mkdir {Home}", _environment,
+            Shell.BuildTimeout)).MustSucceed();
+    }
 
     /// <param name="arguments">Those of the script, such as <c>unplug m1</c>.</param>
     public async Task DoAsync(string arguments) => (await Shell.RunAsync($"{Script} {arguments}", _environment)).MustSucceed();
 
     /// <summary>Runs a shell command as a user who may use sudo.</summary>
     public Task<ToolResult> RunAsync(string machine, string command) => ScriptAsync($"run {machine}", command);
+
+    public async Task<ToolResult> MustRunAsync(string machine, string command) => (await RunAsync(machine, command)).MustSucceed();
+
+    /// <summary>Runs a shell command as root in the files of a machine that is off.</summary>
+    /// <returns>Its output.</returns>
+    public async Task<string> OnDiskAsync(string machine, string command) =>
+        (await ScriptAsync($"disk {machine}", command)).MustSucceed().Output;
 
     public Task<ToolResult> OutsideAsync(string command) => ScriptAsync("outside", $"cd {Home}; export HOME={Home}; {command}");
 
@@ -47,10 +49,16 @@ public sealed class Lab
     public Task<ToolResult> UntilOutsideAsync(string command, params string[] texts) =>
         RepeatAsync(() => OutsideAsync(command), $"`{command}`", texts);
 
-    /// <summary>Copies the logs of all machines to <c>artifacts/test-results/lab</c>.</summary>
-    public static Task SaveLogsAsync() => Shell.RunAsync($"""
-        logs={LocalClusterFixture.Root}/artifacts/test-results/lab; rm -rf $logs; mkdir -p $logs; cp {Root}/m?/lib/mk/logs/*.log $logs
-        """);
+    /// <summary>The same on the router, which is in the subnet of every machine.</summary>
+    public Task<ToolResult> UntilOnRouterAsync(string command, params string[] texts) =>
+        RepeatAsync(() => ScriptAsync("router", command), $"`{command}` on the router", texts);
+
+    /// <summary>Ends the lab, and keeps the logs of its machines in <c>artifacts/test-results</c>.</summary>
+    public async Task StopAsync()
+    {
+        if (_logs is not null) await Shell.RunAsync($"rm -rf {_logs}; {Script} logs {_logs}", _environment);
+        await DoAsync("stop");
+    }
 
     private static async Task<ToolResult> RepeatAsync(Func<Task<ToolResult>> run, string what, string[] texts)
     {
