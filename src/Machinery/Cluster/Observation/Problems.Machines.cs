@@ -72,8 +72,24 @@ public static partial class Problems
         return problem with
         {
             Repair = string.Join(" && ", commands[""]),
-            RepairElsewhere = string.Join("; ", commands.Where(c => c.Key.Length > 0).Select(c => $"on {c.Key}: {string.Join(" && ", c)}")),
+            RepairElsewhere = string.Join("; ", commands.Where(c => c.Key.Length > 0).Select(c => $"on {c.Key}: {string.Join(" && ", c)}")
+                .Concat(problem is { Id: "store", IsOutage: true } ? Recovery(processes) : [])),
         };
+    }
+
+    /// <summary>What to do if the store cannot have a quorum without machines that do not respond.</summary>
+    private static IEnumerable<string> Recovery(IReadOnlyList<ProcessStatus> processes)
+    {
+        var members = Of(processes, ProcessKind.Store);
+        var lost = members.FindAll(m => m.State == MachineProcesses.Unreachable);
+        if (lost.Count == 0 || lost.Count * 2 < members.Count || CutMachines(processes).Any()) yield break;
+        yield return $"bring back {string.Join(" and ", lost.Select(m => m.Machine))}; if {(lost.Count == 1 ? "it is" : "they are")} "
+            + "lost for good" + members.Except(lost).MinBy(m => m.IsRemote) switch
+            {
+                null => ", restore a backup on a new machine: sudo mk init --restore SOURCE --recovery-key KEY",
+                { IsRemote: true } survivor => $", on {survivor.Machine}: sudo mk store recover",
+                _ => ": sudo mk store recover",
+            };
     }
 
     /// <summary>Empty for this machine and its processes.</summary>

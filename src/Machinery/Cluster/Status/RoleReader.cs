@@ -1,6 +1,8 @@
+using System.Security.Cryptography;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -86,7 +88,8 @@ internal sealed class RoleReader(LocalCluster cluster, HttpClient http)
                         holder == p.Name || holder.StartsWith(p.Name + "_", StringComparison.Ordinal) ? "leader" : "standby"));
             }
         }
-        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException
+            or KubeConfigException or CryptographicException)
         {
             return [];
         }

@@ -1,6 +1,8 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Observation.Trials;
 
 namespace MiniKube.Node.Agent.Reporting;
 
@@ -58,7 +60,13 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
                 return new AgentReply(Greeting: new(cluster.Spec.Machine!.Name, cluster.Spec.Machine.Version, time.GetUtcNow()));
             case AgentRequest.Status:
                 var sample = TimeSpan.FromSeconds(Math.Clamp(request.SampleSeconds, 0, MaxSampleSeconds));
-                return new AgentReply(Processes: [.. (await cluster.ReadStatusAsync(sample, cancellationToken)).Select(ProcessReport.Of)]);
+                return new AgentReply(Processes: [.. (await cluster.ReadStatusAsync(sample, cancellationToken)).Select(ProcessReport.Of)])
+                {
+                    IsJoining = MachineFolder.IsJoining(cluster.Paths),
+                };
+            case AgentRequest.Try:
+                var outcomes = await new TrialRunner(cluster, time).AnswerAsync(request.Trials ?? [], cancellationToken);
+                return new AgentReply { Outcomes = outcomes };
             case AgentRequest.Probe:
                 return await ProbeAsync(request.Targets ?? [], cancellationToken);
             default:

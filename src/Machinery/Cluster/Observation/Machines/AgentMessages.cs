@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -23,12 +24,24 @@ public sealed record AgentRequest(string Verb, double SampleSeconds = 0, IReadOn
 
     /// <summary>Has the machine's probe send packets through the pod network. The probe exists until the connection is closed.</summary>
     public const string Probe = "probe";
+
+    /// <summary>Has the machine run <see cref="Trials"/>.</summary>
+    public const string Try = "try";
+
+    public IReadOnlyList<Trial>? Trials { get; init; }
 }
 
 /// <param name="Error">Why the request has failed; null if it has not.</param>
 /// <param name="Connections">Each leads to an address with its port.</param>
 public sealed record AgentReply(string? Error = null, AgentGreeting? Greeting = null, IReadOnlyList<ProcessReport>? Processes = null,
-    IReadOnlyList<Connection>? Connections = null, ProbeReport? Probe = null);
+    IReadOnlyList<Connection>? Connections = null, ProbeReport? Probe = null)
+{
+    /// <summary>One for each trial; see <see cref="TrialRunner"/>.</summary>
+    public IReadOnlyList<string?>? Outcomes { get; init; }
+
+    /// <summary>With the status: whether the machine has begun to join, and not finished.</summary>
+    public bool IsJoining { get; init; }
+}
 
 /// <param name="Version">See <see cref="MachineSpec.Version"/>.</param>
 public sealed record AgentGreeting(string Name, string Version, DateTimeOffset Time);

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
@@ -44,7 +45,7 @@ public sealed class KnownMachines(LocalCluster cluster)
             return (Remember(nodes.Items), "");
         }
         catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException
-            or KubeConfigException)
+            or KubeConfigException or CryptographicException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             return (null, e is OperationCanceledException ? $"no response within {ListLimit.TotalSeconds:0}s" : e.Message);

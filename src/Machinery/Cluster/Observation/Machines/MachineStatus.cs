@@ -20,6 +20,12 @@ public sealed record MachineStatus(KnownMachine Machine)
     /// <summary>By how much its clock is ahead of this machine's; zero if that is not known.</summary>
     public TimeSpan ClockOffset { get; init; }
 
+    /// <summary>Whether its join is still running, or was interrupted.</summary>
+    public bool IsJoining { get; init; }
+
+    /// <summary>Whether its node is locked out, or the store has gone on without its member.</summary>
+    public bool IsRemoved { get; init; }
+
     /// <summary>Why its agent does not report; empty if it does, and for this machine.</summary>
     public string Failure { get; init; } = "";
 
@@ -40,6 +46,8 @@ public sealed record MachineStatus(KnownMachine Machine)
 
     /// <summary>Why it is not healthy; empty if it is.</summary>
     public string Reason => IsDown ? $"does not respond: {Failure}"
+        : IsRemoved ? "was removed from the cluster"
+        : IsJoining ? "its join has not finished"
         : Failure.Length > 0 ? $"is up, but its agent does not respond on port {MachineSpec.AgentPort}: {Failure}"
         : Processes.SelectMany(p => p.Faults).FirstOrDefault(f => f.IsMachine) is { } cut ? cut.Describe(Name)
         : Processes.Where(p => !p.IsHealthy).Select(p => p.Process.Name).ToList() is [_, ..] names

@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation.Machines;
@@ -21,15 +22,25 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
     private readonly KnownMachines _known = new(cluster);
 
     /// <param name="sample">How long to measure the CPU usage; zero to leave it out.</param>
-    public async Task<MachineSurvey> ReadAsync(TimeSpan sample, CancellationToken cancellationToken)
+    public Task<MachineSurvey> ReadAsync(TimeSpan sample, CancellationToken cancellationToken) =>
+        ReadAsync(sample, Task.FromResult<IReadOnlyList<KnownMachine>>([]), cancellationToken);
+
+    /// <param name="members">The machines of the store's members. During a join, the Nodes do not show all of them.</param>
+    public async Task<MachineSurvey> ReadAsync(TimeSpan sample, Task<IReadOnlyList<KnownMachine>> members,
+        CancellationToken cancellationToken)
     {
         // The remembered machines are asked at once, because the API may keep everybody waiting.
         var readings = _known.Read().ToDictionary(m => m, m => ReadAsync(m, sample, cancellationToken));
         var (ready, failure) = await _known.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var current = _known.Read().Select(m => readings.GetValueOrDefault(m) ?? ReadAsync(m, sample, cancellationToken));
+        var current = WithMembers(_known.Read(), await members.ConfigureAwait(false))
+            .Select(m => readings.GetValueOrDefault(m) ?? ReadAsync(m, sample, cancellationToken));
         var machines = await Task.WhenAll(current).ConfigureAwait(false);
         return new MachineSurvey([.. machines.Select(m => m with { IsReady = ready?.GetValueOrDefault(m.Name) })], failure);
     }
+
+    internal static IEnumerable<KnownMachine> WithMembers(IReadOnlyList<KnownMachine> nodes, IReadOnlyList<KnownMachine> members) => nodes
+        .Select(n => members.Any(m => m.IsControlPlane && m.Address == n.Address) ? n with { IsControlPlane = true } : n)
+        .Concat(members.Where(m => !nodes.Any(n => n.Address == m.Address || n.Name == m.Name)));
 
     /// <exception cref="IOException">The agent does not respond.</exception>
     internal Task<AgentClient> ConnectAsync(KnownMachine machine, CancellationToken cancellationToken) =>
@@ -40,6 +51,7 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
     {
         Version = agent.Version,
         ClockOffset = agent.ClockOffset,
+        IsJoining = reply.IsJoining,
         Processes = MachineProcesses.Reported(machine, reply.Processes ?? throw new IOException("the report is empty")),
         Connections = [.. (reply.Connections ?? []).Where(c => c is not null && MachineProcesses.IsOf(machine.Name, c.From))],
     };
@@ -56,7 +68,13 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
         if (machine.Name == cluster.Spec.Machine!.Name)
         {
             var processes = await cluster.ReadStatusAsync(sample, cancellationToken).ConfigureAwait(false);
-            return new MachineStatus(machine) { IsLocal = true, Processes = processes, Version = cluster.Spec.Machine.Version };
+            return new MachineStatus(machine)
+            {
+                IsLocal = true,
+                IsJoining = MachineFolder.IsJoining(cluster.Paths),
+                Processes = processes,
+                Version = cluster.Spec.Machine.Version,
+            };
         }
 
         try

@@ -1,0 +1,42 @@
+using System.Net;
+using MiniKube.Machinery.Cluster.Observation.Machines;
+
+namespace MiniKube.Machinery.Cluster.Observation.Trials;
+
+/// <summary>Agents of different versions exchange these as numbers, so a new kind goes at the end.</summary>
+public enum TrialKind
+{
+    /// <summary>Opens a TCP connection, and closes it.</summary>
+    Connect,
+
+    /// <summary>Asks a DNS server for the address of the Service <c>kubernetes</c>.</summary>
+    Lookup,
+
+    /// <summary>Fails if a program of the machine listens at the address.</summary>
+    FreePort,
+}
+
+/// <summary>Something that a node tries, to show that it works.</summary>
+/// <param name="Pod">The UID of the pod in whose network it is tried; null for the node's own network.</param>
+public sealed record Trial(TrialKind Kind, string Address, int Port, string? Pod = null)
+{
+    /// <summary>The failure if packets are dropped, as by a network policy.</summary>
+    public const string NoResponse = "no response";
+
+    /// <summary>The failure if the sender has no route to the address.</summary>
+    public const string NoRoute = "no route";
+
+    public static Trial OfDns(ClusterSpec spec) => new(TrialKind.Lookup, spec.ClusterDns, 53);
+
+    /// <summary>Connects to the Service <c>kubernetes</c>, which every cluster has.</summary>
+    public static Trial OfService(ClusterSpec spec) => new(TrialKind.Connect, spec.KubernetesService, 443);
+
+    /// <summary>Whether an agent does this for others. Every node may ask, so it tries only the cluster's own addresses.</summary>
+    internal bool IsWithin(ClusterSpec spec, IEnumerable<KnownMachine> machines)
+    {
+        if (this == OfDns(spec) with { Pod = Pod } || this == OfService(spec) with { Pod = Pod }) return true;
+        return this is { Pod: null, Kind: TrialKind.Connect or TrialKind.FreePort } && IPAddress.TryParse(Address, out var address)
+            && (machines.Any(m => m.Address == Address) || Address == spec.Machine!.ApiAddress
+                || spec.Machine.LoadBalancerPool.Any(p => IPNetwork.Parse(p).Contains(address)));
+    }
+}
