@@ -249,3 +249,55 @@ groups:
         expr: mk_doctor_findings{check="etcdEvenMembers"} > 0
         labels: { severity: warning }
         annotations: { summary: The store has an even number of members., fix: mk doctor }
+      - alert: MachineAddressLost
+        expr: mk_doctor_findings{check="MachineAddressLost"} > 0
+        labels: { severity: critical }
+        annotations: { summary: This machine no longer has its address., fix: mk doctor }
+      - alert: ClockOutsideCertificates
+        expr: mk_doctor_findings{check="ClockOutsideCertificates"} > 0
+        labels: { severity: critical }
+        annotations: { summary: The clock is outside the validity of the certificates., fix: mk doctor }
+      - alert: MachineRemoved
+        expr: mk_doctor_findings{check="MachineRemoved"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A machine was removed from the cluster or its store., fix: mk doctor }
+      - alert: JoinUnfinished
+        expr: mk_doctor_findings{check="JoinUnfinished"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The join of a machine has not finished., fix: mk doctor }
+      - alert: CertificateDamaged
+        expr: mk_doctor_findings{check="CertificateDamaged"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A certificate or key cannot be read., fix: mk doctor }
+      - alert: etcdMemberDamaged
+        expr: mk_doctor_findings{check="etcdMemberDamaged"} > 0
+        labels: { severity: critical }
+        annotations: { summary: The data of a store member is damaged or lost., fix: mk doctor }
+      - alert: ServicesUnreachable
+        expr: mk_doctor_findings{check="ServicesUnreachable"} > 0
+        labels: { severity: critical }
+        annotations: { summary: Services do not answer on a node., fix: mk doctor }
+      - alert: AddonDown
+        expr: mk_doctor_findings{check="AddonDown"} > 0
+        labels: { severity: critical }
+        annotations: { summary: An add-on is not healthy., fix: mk doctor }
+      - alert: NamesDoNotResolve
+        expr: mk_doctor_findings{check="NamesDoNotResolve"} > 0
+        labels: { severity: critical }
+        annotations: { summary: Names do not resolve on a node., fix: mk doctor }
+      - alert: MetricsMissing
+        expr: mk_doctor_findings{check="MetricsMissing"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The metrics API does not answer for a node., fix: mk doctor }
+      - alert: IngressNotServed
+        expr: mk_doctor_findings{check="IngressNotServed"} > 0
+        labels: { severity: critical }
+        annotations: { summary: An Ingress is not served., fix: mk doctor }
+      - alert: AddressUnreachable
+        expr: mk_doctor_findings{check="AddressUnreachable"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A published address does not answer., fix: mk doctor }
+      - alert: HostPortHidesProgram
+        expr: mk_doctor_findings{check="HostPortHidesProgram"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A host port hides a program of its machine., fix: mk doctor }

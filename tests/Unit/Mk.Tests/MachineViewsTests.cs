@@ -11,7 +11,7 @@ using MiniKube.Machinery.Cluster.Status;
 namespace MiniKube.Mk.Tests;
 
 /// <summary>What <c>mk status</c>, <c>mk doctor</c> and the faults say on the first of three machines.</summary>
-public sealed class MachineViewsTests
+public sealed partial class MachineViewsTests
 {
     private static readonly MachineStatus M1 = Healthy(1), M2 = Healthy(2), M3 = Healthy(3);
 

@@ -10,17 +10,19 @@ namespace MiniKube.Cli.Mk.Commands;
 internal static class MachineTable
 {
     /// <summary>A row for each machine, and then one for each process of those that respond.</summary>
-    public static string Full(IReadOnlyList<MachineStatus> machines, string apiFailure = "") =>
+    /// <param name="hasFindings">Whether findings follow, which say what to do.</param>
+    public static string Full(IReadOnlyList<MachineStatus> machines, string apiFailure = "", bool hasFindings = false) =>
         TextTable.Format(["MACHINE", "ADDRESS", "ROLE", "NODE", "VERSION", "STORE", "HEALTH"], machines.Select(Row))
         + $"{machines.Count(m => m.IsHealthy)} of {machines.Count} machines are healthy.{Quorum(machines)}\n"
         + (apiFailure.Length == 0 ? ""
             : $"The API does not respond ({TerminalText.Line(apiFailure)}), so these are the machines last seen.\n")
-        + "\n" + StatusTable.Full([.. machines.Where(m => m.Failure.Length == 0).SelectMany(m => m.Processes)]) + Advice(machines);
+        + "\n" + StatusTable.Full([.. machines.Where(m => m.Failure.Length == 0).SelectMany(m => m.Processes)])
+        + Advice(machines, hasFindings);
 
     /// <summary>The count of processes ends the table, and would read as if all were well.</summary>
-    private static string Advice(IReadOnlyList<MachineStatus> machines) =>
+    private static string Advice(IReadOnlyList<MachineStatus> machines, bool hasFindings) =>
         string.Concat(machines.Where(m => m.Failure.Length > 0).Select(m => $"This leaves out {m.Name}, which does not respond.\n"))
-        + (machines.Any(m => m is { IsLocal: true, Processes.Count: > 0 } && m.Processes.All(p => p.Pid is null))
+        + (!hasFindings && machines.Any(m => m is { IsLocal: true, Processes.Count: > 0 } && m.Processes.All(p => p.Pid is null))
             ? Installation.Hint("Nothing runs on this machine; start it with `mk up`.\n")
             : "");
 

@@ -1,13 +1,13 @@
 using System.CommandLine;
 using System.Text;
+using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Commands;
 
-/// <summary><c>mk status</c>. The exit code is 0 if every process and machine is healthy, else 1.</summary>
+/// <summary><c>mk status</c>. The exit code is 0 if every process, machine and add-on is healthy, else 1.</summary>
 public static class StatusCommand
 {
     private static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(500);
@@ -44,16 +44,26 @@ public static class StatusCommand
     private static async Task<(string Text, bool IsHealthy)> ReadAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
         TimeProvider time, CancellationToken cancellationToken)
     {
-        if (cluster.Spec.Machine is not null)
+        if (cluster.Spec.Simulation is null)
         {
-            var survey = await new SurveyReader(cluster, time).ReadAsync(sample, cancellationToken);
-            return (MachineTable.Full(survey.Machines, survey.ApiFailure),
-                survey.ApiFailure.Length == 0 && survey.Machines.All(m => m.IsHealthy));
+            var facts = await FactsReader.ReadForStatusAsync(cluster, sample, time, cancellationToken);
+            return Describe(facts, Mysteries.MysteryState.IsUnsolved(cluster.Paths));
         }
 
         var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
-        var simulated = cluster.Spec.Simulation is null ? "" : Simulated.SimulatedTables.Text(cluster.Paths, processes, allNodes);
-        return (StatusTable.Full(processes, Mysteries.MysteryState.IsUnsolved(cluster.Paths)) + simulated,
+        return (StatusTable.Full(processes) + Simulated.SimulatedTables.Text(cluster.Paths, processes, allNodes),
             processes.All(p => p.IsHealthy));
+    }
+
+    /// <param name="hidesReasons">During a mystery, which a finding would give away.</param>
+    internal static (string Text, bool IsHealthy) Describe(Facts facts, bool hidesReasons)
+    {
+        var findings = Examination.ForStatus(facts);
+        var tables = facts.Machines.Count > 0 ? MachineTable.Full(facts.Machines, facts.ApiFailure, findings.Count > 0)
+            : StatusTable.Full(facts.Processes, hidesReasons);
+        var rest = findings.Count > 0 ? "The cluster is not healthy.\n" + (hidesReasons ? "" : Diagnosis.Explain(findings))
+            : facts.Objects is null ? "The add-ons could not be checked, because the API has not responded.\n"
+            : "";
+        return (tables + rest, rest.Length == 0 && facts.Processes.All(p => p.IsHealthy) && facts.Machines.All(m => m.IsHealthy));
     }
 }

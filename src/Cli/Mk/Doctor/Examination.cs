@@ -6,47 +6,104 @@ namespace MiniKube.Cli.Mk.Doctor;
 public static class Examination
 {
     /// <summary>The checks of <c>mk up</c>, which need no cluster.</summary>
-    public static Check MachineIsFit { get; } = new("this machine can run the cluster", "MachineNotFit", MachineChecks.IsFit);
+    public static Check MachineIsFit { get; } =
+        new("this machine can run the cluster", "MachineNotFit", MachineChecks.IsFit) { Layer = Layer.Processes };
 
     /// <summary>The checks of a simulated cluster, which has no redundancy, backups or containers, and needs nothing of the machine.
     /// </summary>
     private static readonly string[] OfSimulation =
     [
         "ControlPlaneFrozen", "TargetDown", "WebhookUnreachable", "PodNotRunning", "PodStuckTerminating", "NamespaceStuckTerminating",
-        "KubeClientCertificateExpiration", "DefaultAccountIsAdmin", "PasswordInConfigMap",
+        "KubeClientCertificateExpiration", "DefaultAccountIsAdmin", "PasswordInConfigMap", "ClockOutsideCertificates",
+        "CertificateDamaged",
     ];
 
+    /// <summary>The checks of <c>mk status</c>: the causes that its tables do not show.</summary>
+    private static readonly string[] OfStatus =
+    [
+        "MachineAddressLost", "ClockOutsideCertificates", "MachineRemoved", "JoinUnfinished", "CertificateDamaged", "etcdMemberDamaged",
+        "ControlPlaneFrozen", "AddonDown", "ServicesUnreachable", "NamesDoNotResolve",
+    ];
+
+    /// <summary>Causes come before their symptoms.</summary>
     public static IReadOnlyList<Check> Checks { get; } =
     [
-        new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges),
-        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds,
-            f => HasApi(f) || f.IsWorker || f.ApiFailure.Length > 0),
+        .. OfFoundations,
+        .. OfProcesses.Select(c => c with { Layer = Layer.Processes }),
+        .. OfTraffic.Concat(OfRisks).Select(c => c with { Layer = Layer.Objects }),
+    ];
+
+    private static Check[] OfFoundations =>
+    [
+        new("this machine has its address", "MachineAddressLost", IdentityChecks.HasItsAddress) { Applies = HasMachines },
+        new("the clock fits the certificates", "ClockOutsideCertificates", IdentityChecks.ClockFitsCertificates),
+        new("no machine was removed", "MachineRemoved", MembershipChecks.NoneWasRemoved)
+        { Layer = Layer.Membership, Applies = f => f.Machines.Any(m => m.IsRemoved) },
+        new("all joins have finished", "JoinUnfinished", MembershipChecks.JoinsHaveFinished)
+        { Layer = Layer.Membership, Applies = f => f.Machines.Any(m => m.IsJoining) },
+        new("the certificate files are intact", "CertificateDamaged", IdentityChecks.CertificatesAreIntact) { Layer = Layer.Files },
+        new("no certificate expires soon", "KubeClientCertificateExpiration", DataChecks.CertificatesAreValid)
+        { Layer = Layer.Files, FindGap = f => f.CertificateFiles.Any(c => c.Start > f.Now) ? "the clock is in doubt" : null },
+        new("the store's members have their data", "etcdMemberDamaged", MembershipChecks.StoresHaveTheirData)
+        { Layer = Layer.Files, FindGap = DataChecks.SilentMembers },
+    ];
+
+    private static Check[] OfProcesses =>
+    [
+        MachineIsFit,
+        new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
+        new("the limits on files and processes are high enough", "MachineLimitTooLow", MachineChecks.LimitsAreHighEnough),
         new("all machines respond", "MachineDown", MachineSetChecks.AllRespond) { Applies = HasMachines },
-        new("all nodes are Ready", "MachineNotReady", MachineSetChecks.NodesAreReady, f => f.Machines.All(m => m.IsReady is not null))
-        {
-            Applies = HasMachines,
-        },
+        new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges)
+        { FindGap = f => f.ApiFailure.Length > 0 ? "the API does not respond" : null },
+        new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy) { FindGap = SilentMachines },
+        new("the machines' clocks agree", "MachineClockSkew", MachineSetChecks.ClocksAgree)
+        { Applies = HasSeveralMachines, FindGap = SilentMachines },
+        new("the control plane has no CPU limits", "ControlPlaneCPULimited", ControlPlaneChecks.HasNoCpuLimits),
+        new("the store's disks have space", "etcdDiskLowSpace", DataChecks.DisksHaveSpace) { FindGap = DataChecks.SilentMembers },
+        new("the store is well below its size limit", "etcdDatabaseQuotaLowSpace", DataChecks.QuotaHasSpace)
+        { FindGap = DataChecks.SilentMembers },
+        new("the store's disks are fast", "etcdHighFsyncDurations", DataChecks.DisksAreFast) { FindGap = DataChecks.SilentMembers },
+    ];
+
+    private static Check[] OfTraffic =>
+    [
+        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds, f => f.Objects is not null || f.ApiFailure.Length > 0),
+        new("all nodes are Ready", "MachineNotReady", MachineSetChecks.NodesAreReady,
+            f => HasMachines(f) ? f.Machines.All(m => m.IsReady is not null) : HasApi(f))
+        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
         new("the pod network carries small and large packets between all machines", "PodNetworkBroken", PodNetworkChecks.CarriesPackets,
             f => f.PodNetwork is not null)
-        {
-            Applies = f => f.Machines.Count > 1,
-        },
-        new("the machines' clocks agree", "MachineClockSkew", MachineSetChecks.ClocksAgree) { Applies = HasMachines },
-        new("all machines run the same version", "MachineVersionSkew", MachineSetChecks.VersionsAgree) { Applies = HasMachines },
-        new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy),
+        { Applies = HasSeveralMachines, FindGap = SilentMachines },
+        new("a Service answers on each node", "ServicesUnreachable", ServiceChecks.ServicesAnswer, HasTrials)
+        { FindGap = ServiceChecks.UntriedServices },
         new("required webhooks are reachable", "WebhookUnreachable", ControlPlaneChecks.WebhooksAreReachable, HasApi),
-        new("no pod is crashing or unable to start", "PodNotRunning", WorkloadChecks.PodsRun, HasApi),
+        new("the add-ons run", "AddonDown", AddonChecks.AddonsRun, f => f.Objects is not null)
+        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
+        new("a name resolves on each node", "NamesDoNotResolve", ServiceChecks.NamesResolve, HasTrials)
+        { FindGap = ServiceChecks.UntriedNames },
+        new("the metrics API answers for each node", "MetricsMissing", AddonChecks.MetricsAnswer, f => f.Metrics is not null)
+        { FindGap = AddonChecks.UnmeasuredNodes },
+        new("the gateway accepts its Ingresses", "IngressNotServed", AddressChecks.IngressesAreServed)
+        { Applies = f => f.Api?.Ingresses.Count > 0 },
+        new("published addresses answer", "AddressUnreachable", AddressChecks.AddressesAnswer, HasTrials)
+        { Applies = f => f.Api?.GatewayAddresses is null || PublishedAddresses.Of(f).Count > 0, FindGap = AddressChecks.UntriedAddresses },
+        new("no host port hides a program of its machine", "HostPortHidesProgram", AddressChecks.HostPortsHideNothing)
+        { Applies = f => AddressChecks.PortTrials(f).Any(), FindGap = f => ServiceChecks.Untried(AddressChecks.PortTrials(f)) },
+        new("every pod that should run does", "PodNotRunning", PodChecks.PodsRun, HasApi)
+        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) ?? PodChecks.UnreadyPods(f) },
         new("no pod is stuck in deletion", "PodStuckTerminating", DeletionChecks.PodsAreDeleted, HasApi),
         new("no namespace is stuck in deletion", "NamespaceStuckTerminating", DeletionChecks.NamespacesAreDeleted, HasApi),
+    ];
+
+    private static Check[] OfRisks =>
+    [
+        new("all machines run the same version", "MachineVersionSkew", MachineSetChecks.VersionsAgree)
+        { Applies = HasSeveralMachines, FindGap = SilentMachines },
         new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated),
         new("the store has an odd number of members", "etcdEvenMembers", MachineSetChecks.MembersAreOdd) { Applies = HasMachines },
         new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby) { Applies = IsLocal },
-        new("the control plane has no CPU limits", "ControlPlaneCPULimited", ControlPlaneChecks.HasNoCpuLimits),
         new("a recent backup has passed a test restore", "etcdBackupNotProven", DataChecks.HasProvenBackup, f => !f.AreBackupsHidden),
-        new("the store's disks have space", "etcdDiskLowSpace", DataChecks.DisksHaveSpace),
-        new("the store is well below its size limit", "etcdDatabaseQuotaLowSpace", DataChecks.QuotaHasSpace),
-        new("the store's disks are fast", "etcdHighFsyncDurations", DataChecks.DisksAreFast),
-        new("no certificate expires soon", "KubeClientCertificateExpiration", DataChecks.CertificatesAreValid),
         new("default service accounts are not administrators", "DefaultAccountIsAdmin", SecurityChecks.DefaultAccountsAreHarmless, HasApi),
         new("ConfigMaps contain no passwords", "PasswordInConfigMap", SecurityChecks.ConfigMapsHaveNoPasswords, HasApi),
         new("Secrets are encrypted", "SecretsNotEncrypted", SecurityChecks.SecretsAreEncrypted, HasApi),
@@ -61,16 +118,42 @@ public static class Examination
         new("pods request CPU and memory", "PodWithoutRequests", WorkloadChecks.PodsRequestResources, HasApi),
         new("workloads are not all in one namespace", "EverythingInOneNamespace", WorkloadChecks.UseNamespaces, HasApi),
         new("Deployments have autoscalers", "DeploymentWithFixedReplicas", WorkloadChecks.DeploymentsAreAutoscaled, HasApi),
-        MachineIsFit,
-        new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
-        new("the limits on files and processes are high enough", "MachineLimitTooLow", MachineChecks.LimitsAreHighEnough),
     ];
 
     public static IReadOnlyList<CheckResult> Of(Facts facts) =>
+        Run(Checks.Where(c => !facts.IsSimulated || OfSimulation.Contains(c.Alert)), facts);
+
+    /// <summary>What does not work now, without the symptoms.</summary>
+    internal static List<Finding> ForStatus(Facts facts) =>
     [
-        .. Checks.Where(c => c.Applies?.Invoke(facts) != false && (!facts.IsSimulated || OfSimulation.Contains(c.Alert)))
-            .Select(c => c.IsPossible?.Invoke(facts) == false ? new CheckResult(c, false, []) : new(c, true, [.. c.Find(facts)])),
+        .. Run(Checks.Where(c => OfStatus.Contains(c.Alert)), facts).SelectMany(r => r.Findings)
+            .Where(f => f is { Severity: Severity.Error, IsSymptom: false }),
     ];
+
+    private static List<CheckResult> Run(IEnumerable<Check> checks, Facts facts)
+    {
+        var results = checks.Where(c => c.Applies?.Invoke(facts) != false).Select(c => Run(c, facts)).ToList();
+        var blocked = results.Find(r => r.Findings.Any(f => f.IsBlocking))?.Check.Layer;
+        return results.ConvertAll(r =>
+            r.Check.Layer > blocked ? r with { Findings = [.. r.Findings.Select(f => f with { IsSymptom = true })] } : r);
+    }
+
+    private static CheckResult Run(Check check, Facts facts)
+    {
+        if (check.IsPossible?.Invoke(facts) == false) return new CheckResult(check, false, []);
+        var findings = check.Find(facts).ToList();
+        var gap = findings.Count == 0 ? check.FindGap?.Invoke(facts) : null;
+        return new CheckResult(check, gap is null, findings) { Gap = gap };
+    }
+
+    private static string? SilentMachines(Facts facts) =>
+        Advice.List(facts.Machines.Where(m => m.Failure.Length > 0).Select(m => m.Name)) is [_, ..] names ? $"unknown for {names}" : null;
+
+    private static string? StaleObjects(Facts facts) => facts.IsFrozen ? "no status can be updated now" : null;
+
+    private static bool HasTrials(Facts facts) => facts.Trials is not null;
+
+    private static bool HasSeveralMachines(Facts facts) => facts.Machines.Count > 1;
 
     private static bool HasMachines(Facts facts) => facts.Machines.Count > 0;
 

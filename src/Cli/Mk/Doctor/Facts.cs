@@ -1,8 +1,13 @@
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Autoscaling;
+using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
+using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Api.Types.Rbac;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
@@ -49,7 +54,26 @@ public sealed record Facts
 
     /// <summary>Why it does not; empty if it was not waited for.</summary>
     public string ApiFailure { get; init; } = "";
+
+    internal ClusterSpec Spec { get; init; } = new();
+
+    internal bool IsFrozen => Problems.OfApi(Processes).Any(p => p.IsOutage);
+
+    internal IReadOnlyList<CertificateFile> CertificateFiles { get; init; } = [];
+
+    /// <summary>The same as <see cref="Api"/>, or on a worker what it may read: Nodes, Services, policies and its own pods.</summary>
+    internal ApiFacts? Objects { get => field ?? Api; init; }
+
+    /// <summary>Null if nothing was tried, because the control plane does not work.</summary>
+    internal IReadOnlyList<TrialResult>? Trials { get; init; }
+
+    /// <summary>Null if the metrics API was not asked.</summary>
+    internal MetricsAnswer? Metrics { get; init; }
 }
+
+/// <param name="Nodes">Those for which the metrics API has an item.</param>
+/// <param name="Failure">Why it has not answered; null if it has.</param>
+internal sealed record MetricsAnswer(IReadOnlyList<string> Nodes, string? Failure = null);
 
 /// <summary>The machine that the cluster runs on.</summary>
 public sealed record MachineFacts
@@ -61,6 +85,9 @@ public sealed record MachineFacts
 
     /// <summary>Limits by their sysctl names, and <c>nofile</c>, the number of open files.</summary>
     public IReadOnlyDictionary<string, long> Limits { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>Whether no network device has the address under which the machine is in its cluster.</summary>
+    internal bool LacksItsAddress { get; init; }
 }
 
 /// <summary>Objects of the API.</summary>
@@ -90,4 +117,27 @@ public sealed record ApiFacts
     public IReadOnlyList<HorizontalPodAutoscaler> Autoscalers { get; init; } = [];
 
     public IReadOnlyList<UnreachableWebhook> UnreachableWebhooks { get; init; } = [];
+
+    internal IReadOnlyList<Event> Warnings { get; init; } = [];
+
+    internal IReadOnlyList<DaemonSet> DaemonSets { get; init; } = [];
+
+    internal IReadOnlyList<StatefulSet> StatefulSets { get; init; } = [];
+
+    internal IReadOnlyList<ReplicaSet> ReplicaSets { get; init; } = [];
+
+    internal IReadOnlyList<Job> Jobs { get; init; } = [];
+
+    internal IReadOnlyList<Service> Services { get; init; } = [];
+
+    internal IReadOnlyList<EndpointSlice> EndpointSlices { get; init; } = [];
+
+    internal IReadOnlyList<NetworkPolicy> NetworkPolicies { get; init; } = [];
+
+    internal IReadOnlyList<Ingress> Ingresses { get; init; } = [];
+
+    internal IReadOnlyList<IngressClass> IngressClasses { get; init; } = [];
+
+    /// <summary>Null if Gateways are defined, but cannot be listed.</summary>
+    internal IReadOnlyList<PublishedAddress>? GatewayAddresses { get; init; } = [];
 }

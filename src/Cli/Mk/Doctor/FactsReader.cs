@@ -1,20 +1,9 @@
-using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Types.AdmissionRegistration;
-using MiniKube.Machinery.Api.Types.ApiExtensions;
-using MiniKube.Machinery.Api.Types.Apps;
-using MiniKube.Machinery.Api.Types.Autoscaling;
-using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Api.Types.Discovery;
-using MiniKube.Machinery.Api.Types.Rbac;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
-using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -30,80 +19,72 @@ internal static class FactsReader
 
     public static async Task<Facts> ReadAsync(LocalCluster cluster, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(Limit);
-        var reading = cluster.Spec.Machine is { IsControlPlane: false } ? null : ReadApiAsync(cluster, deadline.Token);
         var machine = cluster.Spec.Simulation is null ? LocalMachine.InspectAsync(cluster, cancellationToken) : null;
-        var survey = cluster.Spec.Machine is null ? null
-            : await new SurveyReader(cluster, time).ReadAsync(TimeSpan.Zero, cancellationToken);
-        var processes = survey?.Processes ?? await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
-        var podNetwork = TestPodNetworkAsync(cluster, survey, time, cancellationToken);
-        var isFrozen = Problems.OfApi(processes).Any(p => p.IsOutage);
-        if (isFrozen) deadline.CancelAfter(LimitIfFrozen);
-        var (api, failure) = reading is null ? (null, survey!.ApiFailure) : await reading;
+        var facts = await ObserveAsync(cluster, TimeSpan.Zero, isBrief: false, time, cancellationToken);
+        var podNetwork = TestPodNetworkAsync(cluster, facts.Machines, time, cancellationToken);
+        var canTry = facts is { IsSimulated: false, IsFrozen: false, Objects: not null };
+        var metrics = canTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
         // Each machine has its own folder of backups, and only the leader writes to its one.
-        var seesBackups = Environment.IsPrivilegedProcess
-            && (survey is null || processes.Any(p => p is { Process.Kind: ProcessKind.Store, IsLeader: true, IsRemote: false }));
-        return new Facts
+        var seesBackups = Environment.IsPrivilegedProcess && (cluster.Spec.Machine is null
+            || facts.Processes.Any(p => p is { Process.Kind: ProcessKind.Store, IsLeader: true, IsRemote: false }));
+        return facts with
         {
-            Now = time.GetUtcNow(),
-            Processes = processes,
-            Machines = survey?.Machines ?? [],
+            Trials = canTry ? await new TrialReader(cluster, facts, isBrief: false, time).ReadAsync(cancellationToken) : null,
+            Metrics = metrics is null ? null : await metrics,
             PodNetwork = await podNetwork,
-            Api = api,
-            ApiFailure = failure ?? (isFrozen ? "" : $"no response within {Limit.TotalSeconds:0}s"),
-            CpuLimits = MachineReader.CpuLimits(processes),
-            Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
+            CpuLimits = MachineReader.CpuLimits(facts.Processes),
             ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
             UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
             AreBackupsHidden = !seesBackups,
-            Machine = MachineReader.Read() with { Problems = machine is null ? [] : await machine },
+            Machine = facts.Machine with { Problems = machine is null ? [] : await machine },
         };
     }
 
-    private static async Task<PodNetworkResult?> TestPodNetworkAsync(LocalCluster cluster, MachineSurvey? survey, TimeProvider time,
-        CancellationToken cancellationToken) =>
-        survey?.Machines.Where(m => m.Failure.Length == 0).Select(m => m.Machine).ToList() is { Count: > 1 } machines
+    /// <summary>What <see cref="Examination.ForStatus"/> needs. A trial that fails takes seconds, so there are trials only if all else
+    /// looks healthy.</summary>
+    /// <param name="sample">How long to measure the CPU usage.</param>
+    public static async Task<Facts> ReadForStatusAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        var facts = await ObserveAsync(cluster, sample, isBrief: true, time, cancellationToken);
+        return facts.Objects is not null && facts.Processes.All(p => p.IsHealthy) && Examination.ForStatus(facts).Count == 0
+            ? facts with { Trials = await new TrialReader(cluster, facts, isBrief: true, time).ReadAsync(cancellationToken) }
+            : facts;
+    }
+
+    private static async Task<Facts> ObserveAsync(LocalCluster cluster, TimeSpan sample, bool isBrief, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(Limit);
+        var reading = ObjectReader.ReadAsync(cluster, isBrief, deadline.Token);
+        var survey = cluster.Spec.Machine is null ? null : await new MembershipReader(cluster, time).SurveyAsync(sample, cancellationToken);
+        var processes = survey?.Processes ?? await cluster.ReadStatusAsync(sample, cancellationToken);
+        var isHurried = Problems.OfApi(processes).Any(p => p.IsOutage) || (isBrief && processes.Any(p => !p.IsHealthy));
+        if (isHurried) deadline.CancelAfter(LimitIfFrozen);
+        var (objects, failure) = await reading;
+        var certificates = CertificateFiles.Read(cluster.Paths);
+        return new Facts
+        {
+            Now = time.GetUtcNow(),
+            Spec = cluster.Spec,
+            Processes = processes,
+            Machines = survey?.Machines ?? [],
+            Objects = objects,
+            Api = cluster.Spec.Machine is { IsControlPlane: false } ? null : objects,
+            ApiFailure = failure ?? (isHurried ? survey?.ApiFailure ?? "" : $"no response within {Limit.TotalSeconds:0}s"),
+            CertificateFiles = certificates,
+            Certificates = certificates.Where(c => c.Damaged is null).ToDictionary(c => c.Name, c => c.End),
+            Machine = MachineReader.Read(cluster.Spec.Machine),
+        };
+    }
+
+    private static async Task<PodNetworkResult?> TestPodNetworkAsync(LocalCluster cluster, IReadOnlyList<MachineStatus> all,
+        TimeProvider time, CancellationToken cancellationToken) =>
+        all.Where(m => m is { Failure: "", IsRemoved: false }).Select(m => m.Machine).ToList() is { Count: > 1 } machines
             && cluster.Spec.Machine!.HasPodNetwork
             ? await new PodNetworkTest(cluster, time).RunAsync(machines, cancellationToken)
             : null;
-
-    /// <returns>Neither facts nor a failure if the deadline has passed.</returns>
-    private static async Task<(ApiFacts? Facts, string? Failure)> ReadApiAsync(LocalCluster cluster, CancellationToken deadline)
-    {
-        await using var client = cluster.Connect();
-        // The caches are recent enough, and they respond at once when the store does not.
-        async Task<IReadOnlyList<T>> ListAsync<T>(string? fields = null)
-            where T : class, IKubeObject =>
-            (await client.Resource<T>().ListAsync(null, new ListOptions { ResourceVersion = "0", FieldSelector = fields }, deadline)).Items;
-        try
-        {
-            var response = await client.Raw.SendAsync(HttpMethod.Get, "/metrics", default, null, "text/plain", deadline);
-            var metrics = new MetricsText(Encoding.UTF8.GetString(response.EnsureSuccess().Body));
-            var pods = await ListAsync<Pod>();
-            return (new ApiFacts
-            {
-                UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets") ?? 0),
-                UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
-                Pods = pods,
-                Namespaces = await ListAsync<Namespace>(),
-                FailedKills = pods.Any(pod => pod.IsBeingDeleted) ? await ListAsync<Event>("reason=FailedKillPod") : [],
-                ConfigMaps = await ListAsync<ConfigMap>(),
-                ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),
-                Nodes = await ListAsync<Node>(),
-                Deployments = await ListAsync<Deployment>(),
-                Autoscalers = await ListAsync<HorizontalPodAutoscaler>(),
-                UnreachableWebhooks = await WebhookProbe.FindUnreachableAsync(
-                    WebhookProbe.Required(await ListAsync<MutatingWebhookConfiguration>(),
-                        await ListAsync<ValidatingWebhookConfiguration>(), await ListAsync<CustomResourceDefinition>()),
-                    await ListAsync<Service>(), await ListAsync<EndpointSlice>(), deadline),
-            }, "");
-        }
-        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)
-        {
-            return (null, e is OperationCanceledException ? null : e.Message);
-        }
-    }
 
     /// <summary>Beside each backup, the store keeps a record with the time of its last successful drill.</summary>
     private static DateTimeOffset? ReadProvenBackup(string folder) => BackupRecords(folder)
@@ -114,5 +95,18 @@ internal static class FactsReader
         (string?)BackupRecords(folder).MaxBy(r => (DateTimeOffset?)r?["TakenAt"])?["UploadFailure"];
 
     private static IEnumerable<JsonNode?> BackupRecords(string folder) =>
-        !Directory.Exists(folder) ? [] : Directory.EnumerateFiles(folder, "*.db.json").Select(f => JsonNode.Parse(File.ReadAllText(f)));
+        !Directory.Exists(folder) ? [] : Directory.EnumerateFiles(folder, "*.db.json").Select(ReadRecord);
+
+    /// <summary>A damaged record proves nothing.</summary>
+    private static JsonNode? ReadRecord(string file)
+    {
+        try
+        {
+            return JsonNode.Parse(File.ReadAllText(file));
+        }
+        catch (Exception e) when (e is JsonException or IOException)
+        {
+            return null;
+        }
+    }
 }

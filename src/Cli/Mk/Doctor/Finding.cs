@@ -19,6 +19,22 @@ public sealed record Finding(Severity Severity, string Title, string Why, string
 {
     /// <summary>How many findings this one stands for in the metrics.</summary>
     public int Count { get; init; } = 1;
+
+    /// <summary>Whether the fixes of all later <see cref="Check.Layer"/>s are wrong or cannot work until this is fixed.</summary>
+    internal bool IsBlocking { get; init; }
+
+    /// <summary>Whether another finding has to be fixed first. It is then listed last, and without its fix.</summary>
+    internal bool IsSymptom { get; init; }
+}
+
+/// <summary>What a check is about. Each layer needs the earlier ones.</summary>
+internal enum Layer
+{
+    Machine,
+    Membership,
+    Files,
+    Processes,
+    Objects,
 }
 
 /// <summary>A question that the doctor asks.</summary>
@@ -30,6 +46,16 @@ public sealed record Check(string Name, string Alert, Func<Facts, IEnumerable<Fi
 {
     /// <summary>Whether the question makes sense for this kind of cluster; null if it always does. Otherwise it is not shown.</summary>
     public Func<Facts, bool>? Applies { get; init; }
+
+    internal Layer Layer { get; init; }
+
+    /// <summary>Which part could not be checked; null if all was. Asked if there are no findings, and then the check has not passed.
+    /// </summary>
+    internal Func<Facts, string?>? FindGap { get; init; }
 }
 
-public sealed record CheckResult(Check Check, bool WasPossible, IReadOnlyList<Finding> Findings);
+public sealed record CheckResult(Check Check, bool WasPossible, IReadOnlyList<Finding> Findings)
+{
+    /// <summary>Why it was not possible, if only a part was left out.</summary>
+    internal string? Gap { get; init; }
+}

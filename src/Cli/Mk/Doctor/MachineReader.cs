@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net.NetworkInformation;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -9,11 +11,19 @@ internal static class MachineReader
 {
     private static readonly string[] Sysctls = ["fs.inotify.max_user_instances", "fs.inotify.max_user_watches", "kernel.pid_max"];
 
-    public static MachineFacts Read()
+    /// <param name="member">Null unless the cluster consists of machines.</param>
+    public static MachineFacts Read(MachineSpec? member)
     {
         var limits = Sysctls.Where(s => File.Exists(FileOf(s))).ToDictionary(s => s, s => Number(File.ReadAllText(FileOf(s))));
-        limits["nofile"] = OpenFiles(File.ReadLines("/proc/self/limits"));
-        return new MachineFacts { MissingKernelFeatures = [.. MissingFeatures()], Limits = limits };
+        // The units of systemd set their own limit.
+        if (member is not { HasSystemd: true }) limits["nofile"] = OpenFiles(File.ReadLines("/proc/self/limits"));
+        return new MachineFacts
+        {
+            MissingKernelFeatures = [.. MissingFeatures()],
+            Limits = limits,
+            LacksItsAddress = member is not null && !NetworkInterface.GetAllNetworkInterfaces()
+                .SelectMany(device => device.GetIPProperties().UnicastAddresses).Any(a => a.Address.ToString() == member.Address),
+        };
     }
 
     /// <summary>The limits of the control plane's processes, by name.</summary>

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Core;
@@ -52,10 +51,7 @@ internal static class WebhookProbe
         if (service.Spec?.Type == "ExternalName") return null;
         var port = reference.Port ?? 443;
         if (service.Spec?.Ports?.Any(p => p.Port == port) != true) return $"service {key} has no port {port}";
-        var isReady = slices
-            .Where(s => s.Namespace == reference.Namespace && s.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) == reference.Name)
-            .SelectMany(s => s.Endpoints ?? []).Any(e => e.Conditions?.Ready != false);
-        return isReady ? null : $"no endpoints available for service {key}";
+        return slices.HaveReadyEndpoint(service) ? null : $"no endpoints available for service {key}";
     }
 
     /// <summary>Null if the port is open, or if there is no time left. This process is in the same network as the API servers.</summary>

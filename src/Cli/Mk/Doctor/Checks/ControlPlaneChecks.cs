@@ -9,14 +9,16 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 /// <summary>Whether the cluster can be changed, and whether it still could after the next failure.</summary>
 internal static partial class ControlPlaneChecks
 {
+    private const string ComposeProfile = "a cluster of compose keeps its size; choose the default profile for the next one";
+
     public static IEnumerable<Finding> AcceptsChanges(Facts facts) => Problems.OfApi(facts.Processes).Where(p => p.IsOutage).Select(p =>
         new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails} Still works: {p.Works}",
-            p.Repair.Length + p.RepairElsewhere.Length > 0 ? $"{p.Repair}; {p.RepairElsewhere}".Trim(';', ' ')
-            : p.Id == "space" ? DataChecks.FreeSpace + " && mk store alarms disarm" : "mk status"));
+            Thaw(p, facts))
+        { IsBlocking = true });
 
     public static IEnumerable<Finding> ApiResponds(Facts facts)
     {
-        if (facts.Api is not null || (facts.IsWorker && facts.ApiFailure.Length == 0)) yield break;
+        if (facts.Objects is not null) yield break;
         yield return new Finding(Severity.Error, $"the API does not respond: {facts.ApiFailure}",
             "Pods and their traffic continue. Nothing can be read or changed.", "mk up");
     }
@@ -26,7 +28,8 @@ internal static partial class ControlPlaneChecks
     {
         var isSummary = NodeSummary.IsNeeded(facts.Processes);
         return facts.Processes.Where(p => !p.IsHealthy && !facts.Machines.Any(m => m.Name == p.Machine && m.Failure.Length > 0))
-            .GroupBy(p => isSummary && NodeSummary.IsNode(p) ? p.State : (object)p, (_, same) => Unhealthy([.. same]));
+            .Where(p => StoreDamage.Of(p) is null)
+            .GroupBy(p => isSummary && NodeSummary.IsNode(p) ? p.State : (object)p, (_, same) => Unhealthy([.. same], facts));
     }
 
     /// <summary>What precedes a command for a process, if it has to be typed on another machine.</summary>
@@ -41,8 +44,8 @@ internal static partial class ControlPlaneChecks
         if (facts.Processes.Count(p => p.Process.Kind == ProcessKind.Store) != 1) yield break;
         yield return new Finding(Severity.Warning, "the store has a single member",
             "If its disk is lost, the cluster is lost. While it is down, nothing can be changed.",
-            facts.Machines.Count > 0 ? $"{MachineSetChecks.JoinControlPlane} two more machines"
-            : facts.Processes.Any(p => p.Process.Container is not null) ? "start over, without the data, with three stores in compose"
+            facts.Machines.Count > 0 ? $"{facts.OnControlPlane()}{MachineSetChecks.JoinControlPlane} two more machines"
+            : facts.Processes.Any(p => p.Process.Container is not null) ? ComposeProfile
             : "mk up --stores 3");
     }
 
@@ -52,7 +55,7 @@ internal static partial class ControlPlaneChecks
         .Where(g => g.Count() == 1)
         .Select(g => new Finding(Severity.Warning, $"{g.First().Process.Name} is the only one of its kind",
             "Nothing takes over when it fails.",
-            g.Key switch
+            g.First().Process.Container is not null ? ComposeProfile : g.Key switch
             {
                 ProcessKind.ApiServer => "mk up --apiservers 2",
                 ProcessKind.Scheduler => "mk up --schedulers 2",
@@ -65,11 +68,32 @@ internal static partial class ControlPlaneChecks
             "A throttled process misses heartbeats and falls behind its queue, which looks like Deployments that are lost.",
             $"echo {g.Key.Unlimited} > {g.Key.File}"));
 
-    private static Finding Unhealthy(List<ProcessStatus> same)
+    private static string Thaw(Problem problem, Facts facts)
+    {
+        if (facts.Processes.FirstOrDefault(p => !p.IsRemote && p.Faults.Any(f => f.IsMachine)) is { } cut) return $"mk heal {cut.Machine}";
+        var own = facts.Processes.Where(p => !p.IsRemote).ToList();
+        // After `mk down`, the network has to be set up too.
+        if (own.TrueForAll(p => p.State is "absent" or "stopped")) return "mk up";
+        // No process can be started in a container that is stopped.
+        var containers = facts.Processes.Select(p => CommandIn(p.Reason))
+            .Where(command => command?.StartsWith("docker", StringComparison.Ordinal) == true && facts.Spec.HasContainers).Distinct();
+        var repair = string.Join("; ", containers.Append(problem.Repair).Append(problem.RepairElsewhere).Where(step => step!.Length > 0));
+        return repair.Length > 0 ? repair
+            : problem.Id == "space" ? $"{facts.OnControlPlane()}{DataChecks.FreeSpace} && mk store alarms disarm" : "mk status";
+    }
+
+    /// <summary>Whether a process only waits for the store or the API, or belongs to a machine that has a finding of its own.</summary>
+    private static bool IsWaiting(ProcessStatus process, Facts facts) =>
+        facts.Machines.Any(m => m.Name == process.Machine && (m.IsRemoved || m.IsJoining))
+        || (facts.IsFrozen && process is { State: "running", Faults: [] } && Problems.Responds(process));
+
+    private static Finding Unhealthy(List<ProcessStatus> same, Facts facts)
     {
         if (same is [var p])
-            return new Finding(Severity.Error, $"{p.Process.Name} is not healthy", p.Reason,
-                Where(p) + (CommandIn(p.Reason) ?? $"mk logs {p.Process.Name}"));
+            return new Finding(Severity.Error, $"{p.Process.Name} is not healthy",
+                p.LastFailure.Length == 0 ? p.Reason : $"{p.Reason}; it was restarted after: {p.LastFailure}",
+                Where(p) + (CommandIn(p.Reason) ?? $"mk logs {(p.Process.Kind == ProcessKind.Console ? "console" : p.Process.Name)}"))
+            { IsSymptom = IsWaiting(p, facts) };
         var (state, fix) = same[0].State == "running" ? ("not Ready", "mk logs host") : ("dead", "mk up");
         var title = $"{same.Count} nodes are {state}: {NodeSummary.Names(same)}";
         return new Finding(Severity.Error, title, "Their pods are not ready, and will be evicted.", fix) { Count = same.Count };

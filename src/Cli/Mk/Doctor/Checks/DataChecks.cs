@@ -1,4 +1,7 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
@@ -17,15 +20,16 @@ internal static class DataChecks
 
     public static IEnumerable<Finding> HasProvenBackup(Facts facts)
     {
+        var backUp = $"{Installation.RootCommand} store backups create";
         if (facts.ProvenBackup is not { } taken)
         {
             yield return new Finding(Severity.Warning, "there is no backup that has been restored successfully",
-                "Whether a backup is complete is known only after it has been restored.", "mk store drill");
+                "Whether a backup is complete is known only after it has been restored.", backUp);
         }
         else if (facts.Now - taken > OldBackup)
         {
             yield return new Finding(Severity.Warning, Text($"the last proven backup is {(facts.Now - taken).TotalHours:0} hours old"),
-                "Everything that was changed since then would be lost with the store.", "mk store backups; mk store drill");
+                "Everything that was changed since then would be lost with the store.", backUp);
         }
 
         if (facts.UploadFailure is { } reason)
@@ -42,13 +46,13 @@ internal static class DataChecks
         select new Finding(Severity.Warning,
             Text($"the disk of {string.Join(", ", disk.Select(m => m.Process.Name))} is {used * 100:0}% full"),
             "When it is full, the store refuses writes, while reads still work: the failure looks like one of the applications.",
-            FreeSpace + ", and remove other files");
+            $"{ControlPlaneChecks.Where(disk.First())}{FreeSpace}, and free space outside the state folder");
 
     public static IEnumerable<Finding> QuotaHasSpace(Facts facts)
     {
         if (facts.Processes.Max(p => Share(p, "size", "quota")) is not (>= NearlyFull and var used)) yield break;
         yield return new Finding(Severity.Warning, Text($"the store uses {used * 100:0}% of its quota"),
-            "At 100%, the store refuses writes, while reads still work.", FreeSpace);
+            "At 100%, the store refuses writes, while reads still work.", facts.OnControlPlane() + FreeSpace);
     }
 
     public static IEnumerable<Finding> DisksAreFast(Facts facts) =>
@@ -57,7 +61,8 @@ internal static class DataChecks
         where write >= SlowWrite
         select new Finding(Severity.Warning, Text($"the disk of {member.Process.Name} needs {write.TotalMilliseconds:0} ms for a write"),
             "Every change of the cluster waits for the disks of a majority. Above 100 ms, leaders change and controllers fall behind.",
-            $"{ControlPlaneChecks.Where(member)}mk heal {member.Process.Name}, or move the state folder to a faster disk");
+            ControlPlaneChecks.Where(member) + (member.Faults.Count > 0 ? $"mk heal {member.Process.Name}"
+                : "keep other programs off that disk, or move the state folder to a faster one"));
 
     public static IEnumerable<Finding> CertificatesAreValid(Facts facts)
     {
@@ -67,8 +72,16 @@ internal static class DataChecks
         yield return new Finding(expired > 0 ? Severity.Error : Severity.Warning,
             expired > 0 ? $"{expired} certificates have expired"
                 : Text($"{soon.Count} certificates expire within {(soon[^1].Value - facts.Now).TotalDays:0} days, first {soon[0].Key}"),
-            "Components with an expired certificate cannot connect any more.", "mk certs renew");
+            "Components with an expired certificate cannot connect any more.",
+            expired == 0 ? "mk certs renew"
+            : facts.IsWorker ? $"if the clock is right, {facts.ResetAndJoin()}" : "if the clock is right: mk certs renew")
+        { IsBlocking = expired > 0 && facts.Objects is null };
     }
+
+    /// <summary>The members that have not reported their numbers; null if all have.</summary>
+    public static string? SilentMembers(Facts facts) => Advice.List(facts.Processes
+        .Where(p => p.Process.Kind == ProcessKind.Store && (p.State != "running" || !Problems.Responds(p))).Select(p => p.Process.Name))
+        is [_, ..] names ? $"unknown for {names}" : null;
 
     /// <summary>Null if the process does not report both numbers.</summary>
     private static double? Share(ProcessStatus process, string part, string whole) =>

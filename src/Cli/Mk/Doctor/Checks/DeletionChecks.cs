@@ -18,7 +18,7 @@ internal static class DeletionChecks
     public static IEnumerable<Finding> PodsAreDeleted(Facts facts) =>
         from pod in facts.Api!.Pods
         where IsOverdue(pod, facts.Now)
-        let cause = CauseOf(pod, facts.Api)
+        let cause = CauseOf(pod, facts)
         group (pod, cause.Fix) by cause.Why into pods
         select new Finding(Severity.Warning, $"pods are stuck in Terminating: {WorkloadChecks.Names([.. pods.Select(p => p.pod)])}",
             pods.Key, pods.First().Fix);
@@ -29,14 +29,15 @@ internal static class DeletionChecks
         let pods = facts.Api.Pods.Where(pod => pod.Namespace == ns.Name && pod.IsBeingDeleted).ToList()
         let stuck = pods.Find(pod => IsOverdue(pod, facts.Now))
         where stuck is not null || pods.Count == 0
-        let cause = stuck is null ? CauseOf(ns) : ($"It waits for its pod {stuck.Name}.", CauseOf(stuck, facts.Api).Fix)
+        let cause = stuck is null ? CauseOf(ns) : ($"It waits for its pod {stuck.Name}.", CauseOf(stuck, facts).Fix)
         select new Finding(Severity.Warning, $"the namespace {ns.Name} is stuck in Terminating", cause.Item1, cause.Item2);
 
     /// <summary>The deletion timestamp of a pod is the end of its grace period.</summary>
     private static bool IsOverdue(IKubeObject item, DateTimeOffset now) => now - item.Metadata?.DeletionTimestamp?.Value > MaxDelay;
 
-    private static (string Why, string Fix) CauseOf(Pod pod, ApiFacts api)
+    private static (string Why, string Fix) CauseOf(Pod pod, Facts facts)
     {
+        var api = facts.Api!;
         var (name, nodeName) = ($"pod {pod.Name} -n {pod.Namespace}", pod.Spec?.NodeName ?? "");
         var force = $"kubectl delete {name} --force --grace-period=0";
         // The kubelet sets the grace period to 0 when it has ended the pod.
@@ -48,7 +49,8 @@ internal static class DeletionChecks
             { IsReady: false } => ($"Their node {nodeName} is not ready, so it cannot confirm that they have ended.",
                 $"bring the node back (see `mk status`), or if it is switched off for good: {force}"),
             _ => ($"The kubelet of {nodeName} has not ended them" + (LastFailure(pod, api) is { } error ? $": {error}" : "."),
-                $"mk logs kubelet-{nodeName}; if their processes have ended: {force}"),
+                $"{facts.On(nodeName)}mk logs {(facts.IsSimulated ? "host" : "kubelet-" + nodeName)}; "
+                    + $"if their processes have ended: {force}"),
         };
     }
 

@@ -16,11 +16,13 @@ internal static class MachineChecks
         facts.Machine.Problems.Select(p => new Finding(p.IsFatal ? Severity.Error : Severity.Warning, p.Title, p.Why, p.Fix));
 
     public static IEnumerable<Finding> KernelIsComplete(Facts facts) => facts.Machine.MissingKernelFeatures.Select(f =>
-        new Finding(Severity.Error, $"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"modprobe {f}"));
+        new Finding(Severity.Error, $"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"sudo modprobe {f}"));
 
     public static IEnumerable<Finding> LimitsAreHighEnough(Facts facts) =>
         from needed in Needed
         where facts.Machine.Limits.TryGetValue(needed.Name, out var limit) && limit < needed.Least
         select new Finding(Severity.Warning, $"{needed.Name} is {facts.Machine.Limits[needed.Name]}, less than {needed.Least}", needed.Why,
-            needed.Name == "nofile" ? $"ulimit -n {needed.Least} && mk down && mk up" : $"sysctl -w {needed.Name}={needed.Least}");
+            needed.Name != "nofile" ? $"sudo sysctl -w {needed.Name}={needed.Least}"
+            : facts.Spec.HasContainers ? "raise `ulimits` in docker-compose.yml, and then: docker compose up"
+            : $"in a shell of root: ulimit -n {needed.Least} && mk down && mk up");
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
@@ -16,29 +17,37 @@ internal static class MachineSetChecks
         from machine in facts.Machines
         let name = $"{machine.Name} ({machine.Machine.Address})"
         where machine.Failure.Length > 0
-        select machine.IsDown
+        let finding = machine.IsDown
             ? new Finding(Severity.Error, $"the machine {name} does not respond: {machine.Failure}",
-                "It is switched off, stopped or cut off. Its pods are replaced on other machines after about six minutes."
+                "It is switched off, stopped or cut off, or has another address."
+                    + (facts.IsFrozen ? "" : " Its pods are replaced on other machines after about six minutes.")
                     + (machine.Machine.IsControlPlane ? " The store has one member fewer." : ""),
-                $"switch it on, and if it has no systemd, type there: mk up; if it is gone for good: mk leave {machine.Name}")
+                "switch it on, and if it does not return, type there: mk doctor"
+                    + (facts.IsFrozen ? "" : $"; if it is gone for good: {facts.OnControlPlane()}mk leave {machine.Name}"))
             : new Finding(Severity.Error, $"the agent of {name} does not respond: {machine.Failure}",
                 "The machine is up, but its processes and its pod network cannot be checked.",
-                $"let its firewall accept TCP port {MachineSpec.AgentPort}, or on {machine.Name}: mk start agent");
+                $"let its firewall accept TCP port {MachineSpec.AgentPort}, or on {machine.Name}: mk start agent")
+        select finding with { IsSymptom = machine.IsJoining || machine.IsRemoved };
 
     public static IEnumerable<Finding> NodesAreReady(Facts facts) =>
-        from machine in facts.Machines
-        where machine is { IsReady: false, IsDown: false }
-        select new Finding(Severity.Error, $"the node {machine.Name} is not Ready", "It gets no new pods, and its pods get no traffic.",
-            $"kubectl describe node {machine.Name}");
+        from node in facts.Machines.Count > 0
+            ? facts.Machines.Where(m => m is { IsReady: false, IsDown: false }).Select(m => m.Name)
+            : facts.Api!.Nodes.Where(n => n.Status is not null && !n.IsReady).Select(n => n.Name)
+        select new Finding(Severity.Error, $"the node {node} is not Ready", "It gets no new pods, and its pods get no traffic.",
+            $"{facts.OnControlPlane()}kubectl describe node {node}")
+        {
+            IsSymptom = facts.Machines.Any(m => m.Name == node && (m.IsJoining || m.IsRemoved))
+                || facts.Processes.Any(p => p.Process.Name == $"kubelet-{node}" && !p.IsHealthy),
+        };
 
     public static IEnumerable<Finding> MembersAreOdd(Facts facts)
     {
-        var members = facts.Machines.Count(m => m.Machine.IsControlPlane);
+        var members = facts.Machines.Count(m => m.Machine.IsControlPlane && !m.IsRemoved);
         if (members == 0 || members % 2 == 1) yield break;
         yield return new Finding(Severity.Warning, $"the store has {members} members",
             members == 2 ? "Both are needed for a majority: if either fails, all writes are refused. That is less safe than one member."
                 : $"They tolerate no more failures than {members - 1} members.",
-            $"{JoinControlPlane} one more machine");
+            $"{facts.OnControlPlane()}{JoinControlPlane} one more machine");
     }
 
     public static IEnumerable<Finding> ClocksAgree(Facts facts) =>
@@ -48,7 +57,7 @@ internal static class MachineSetChecks
         select new Finding(Severity.Warning,
             $"the clock of {machine.Name} is {seconds} s {(machine.ClockOffset > TimeSpan.Zero ? "ahead of" : "behind")} this machine's",
             "Tokens and new certificates are refused as expired or not yet valid, and logs cannot be compared.",
-            "timedatectl set-ntp true, on both machines");
+            "sudo timedatectl set-ntp true, on both machines");
 
     public static IEnumerable<Finding> VersionsAgree(Facts facts)
     {

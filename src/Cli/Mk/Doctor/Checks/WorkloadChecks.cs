@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
-/// <summary>Whether and where workloads run, and whether the cluster knows what they need.</summary>
+/// <summary>Where workloads run, and whether the cluster knows what they need.</summary>
 internal static class WorkloadChecks
 {
     private const int Shown = 3;
@@ -13,18 +13,6 @@ internal static class WorkloadChecks
 
     /// <summary>With fewer Deployments, one namespace is enough.</summary>
     private const int ManyDeployments = 3;
-
-    private static readonly TimeSpan LongPending = TimeSpan.FromMinutes(2);
-
-    public static IEnumerable<Finding> PodsRun(Facts facts) =>
-        from pod in facts.Api!.Pods
-        where pod.IsActive
-        group pod by FailureOf(pod, facts.Now) into pods
-        where pods.Key is not null
-        let first = $"{pods.First().Name} -n {pods.First().Namespace}"
-        select new Finding(Severity.Warning, $"pods are not running ({pods.Key}): {Names([.. pods])}",
-            "They cannot serve requests or do any work. Their events and logs show the cause.",
-            pods.Key == "CrashLoopBackOff" ? $"kubectl logs {first} --all-containers" : $"kubectl describe pod {first}");
 
     public static IEnumerable<Finding> ControlPlaneNodesAreTainted(Facts facts) => ControlPlaneNodes(facts)
         .Where(n => n.Spec?.Taints?.Any(t => t is { Key: ControlPlaneRole, Effect: Taints.NoSchedule or Taints.NoExecute }) != true)
@@ -71,16 +59,8 @@ internal static class WorkloadChecks
         if (others is not [{ Spec.Replicas: { } replicas } first, ..]) yield break;
         yield return new Finding(Severity.Note, $"the number of replicas is fixed for {Names(others)}",
             "If their load varies, they are too few at peak hours, and too many at night.",
-            $"kubectl autoscale deployment {first.Name} -n {first.Namespace} --cpu-percent=70 --min={replicas} --max={replicas * 3}");
+            $"mk autoscale deployment {first.Name} -n {first.Namespace} --cpu=70% --min={replicas} --max={replicas * 3}");
     }
-
-    /// <summary>Null if the pod runs, or may still be starting.</summary>
-    private static string? FailureOf(Pod pod, DateTimeOffset now) =>
-        (pod.Status?.InitContainerStatuses ?? []).Concat(pod.Status?.ContainerStatuses ?? []).Select(c => c.State?.Waiting?.Reason)
-            .FirstOrDefault(reason => reason is not (null or "" or "ContainerCreating" or "PodInitializing"))
-        ?? (pod.Phase == PodPhase.Pending && now - pod.Metadata?.CreationTimestamp?.Value > LongPending
-            ? $"Pending for more than {LongPending.TotalMinutes:0} minutes"
-            : null);
 
     private static bool IsOfUser(IKubeObject item) => item.Namespace != "kube-system";
 

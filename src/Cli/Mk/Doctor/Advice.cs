@@ -1,0 +1,36 @@
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+
+namespace MiniKube.Cli.Mk.Doctor;
+
+/// <summary>The parts of findings that depend on where a command has to be typed, or that several checks share.</summary>
+internal static class Advice
+{
+    private const int MaxQuoteLength = 300;
+    private const int MaxNames = 5;
+
+    /// <summary>What precedes a command for a node, if that is another machine.</summary>
+    public static string On(this Facts facts, string node) => facts.Machines.Any(m => m.Name == node && !m.IsLocal) ? $"on {node}: " : "";
+
+    /// <summary>What precedes a command that a worker refuses.</summary>
+    public static string OnControlPlane(this Facts facts) => facts.IsWorker ? "on the control plane: " : "";
+
+    public static string JoinAgain(bool isControlPlane) =>
+        $"join again with the command that `mk token create{(isControlPlane ? " --control-plane" : "")}` prints on the control plane";
+
+    /// <summary>For this machine, if it can no longer talk to the cluster.</summary>
+    public static string ResetAndJoin(this Facts facts) => $"run `mk leave {facts.Spec.Machine?.Name}` on the control plane "
+        + $"if it still lists this machine, `sudo mk reset` here, and {JoinAgain(!facts.IsWorker)}";
+
+    /// <summary>The latest warning about an object, as a sentence after a space; empty if there is none.</summary>
+    public static string LastWarning(this ApiFacts api, IKubeObject item) =>
+        api.Warnings.Where(e => e.InvolvedObject?.Uid == item.Uid).MaxBy(e => e.LastTimestamp?.Value)?.Message is { } message
+            ? $" The last warning for {item.Name}: {LongText.Shorten(message, MaxQuoteLength)}"
+            : "";
+
+    public static string List(IEnumerable<string> names)
+    {
+        var all = names.Distinct().ToList();
+        return string.Join(", ", all.Take(MaxNames)) + (all.Count > MaxNames ? $" and {all.Count - MaxNames} more" : "");
+    }
+}

@@ -1,0 +1,75 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.Cli.Mk.Doctor.Checks;
+
+/// <summary>Whether the parts of the cluster that run as pods do, and whether the metrics API answers.</summary>
+internal static class AddonChecks
+{
+    public static IEnumerable<Finding> AddonsRun(Facts facts) => AddonPods.All.Select(addon => FailureOf(addon, facts)).OfType<Finding>();
+
+    /// <summary>Null if the add-on works, or has been removed with its Service. Only DNS is always needed.</summary>
+    public static Finding? FailureOf(AddonPods addon, Facts facts)
+    {
+        var api = facts.Objects!;
+        var title = $"the add-on {addon.Title} is not healthy";
+        var pods = api.Pods.Where(p => addon.Includes(p) && p.IsActive).ToList();
+        var unready = pods.FindAll(p => !p.IsReady && !api.Nodes.Any(n => n.Name == p.Spec?.NodeName && !n.IsReady));
+        var isDead = IsDead(addon, facts);
+        if (unready.Find(p => isDead || PodChecks.IsPastStart(p, facts.Now) || PodChecks.FailureOf(p, facts.Now) is not null) is { } pod)
+        {
+            var failure = PodChecks.FailureOf(pod, facts.Now);
+            return new Finding(Severity.Error, $"{title}: {Advice.List(unready.Select(Place))} ({failure ?? "not ready"})",
+                addon.Loss + api.LastWarning(pod),
+                $"{facts.OnControlPlane()}{PodChecks.Inspection(pod, failure)}; "
+                    + $"to restore its image and settings: {facts.On(pod.Spec?.NodeName ?? "")}mk up");
+        }
+
+        return !isDead ? null : new Finding(Severity.Error, $"{title}: no pod serves it", addon.Loss,
+            pods.Count > 0 && unready.Count == 0 && !pods.Exists(p => p.IsReady)
+                ? $"bring {Advice.List(pods.Select(p => p.Spec?.NodeName ?? ""))} back"
+                : $"{facts.OnControlPlane()}mk up; if that does not bring it back: kubectl describe all {addon.Selection}");
+    }
+
+    public static IEnumerable<Finding> MetricsAnswer(Facts facts)
+    {
+        var cause = FailureOf(AddonPods.Metrics, facts);
+        var logs = $"kubectl logs {AddonPods.Metrics.Selection}";
+        if (facts.Metrics!.Failure is { } failure)
+        {
+            yield return new Finding(Severity.Error, $"the metrics API does not answer: {failure}", AddonPods.Metrics.Loss,
+                $"kubectl describe apiservice v1beta1.metrics.k8s.io; if it is missing: mk up; otherwise: {logs}")
+            { IsSymptom = cause is not null };
+        }
+        else if (WithoutMetrics(facts).Where(n => IsMeasurable(n, facts)).Select(n => n.Name).ToList() is [_, ..] nodes)
+        {
+            yield return new Finding(Severity.Error, $"the metrics API has nothing for {Advice.List(nodes)}",
+                $"The add-on does not get the metrics from TCP port 10250 of the kubelet. {AddonPods.Metrics.Loss}", logs)
+            { IsSymptom = cause is not null };
+        }
+    }
+
+    public static string? UnmeasuredNodes(Facts facts) => WithoutMetrics(facts).Select(n => n.Name).ToList() is [_, ..] nodes
+        ? $"not yet for {Advice.List(nodes)}"
+        : null;
+
+    private static string Place(Pod pod) => pod.Spec?.NodeName is { Length: > 0 } node ? $"{pod.Name} on {node}" : pod.Name;
+
+    private static IEnumerable<Node> WithoutMetrics(Facts facts) => facts.Api!.Nodes.ExceptBy(facts.Metrics!.Nodes, n => n.Name);
+
+    /// <summary>The first metrics take two readings after the start of the node or the add-on.</summary>
+    private static bool IsMeasurable(Node node, Facts facts) => node.IsReady && !facts.Api!.Pods.Where(AddonPods.Metrics.Includes)
+        .Select(p => p.Condition("Ready")?.LastTransitionTime)
+        .Concat(node.Status!.Conditions!.Where(c => c.Type == "Ready").Select(c => c.LastTransitionTime))
+        .Any(since => facts.Now - since?.Value < PodChecks.MaxStartTime);
+
+    private static bool IsDead(AddonPods addon, Facts facts)
+    {
+        var (api, key) = (facts.Objects!, $"{AddonPods.Namespace}/{addon.Name}");
+        var service = api.Services.FirstOrDefault(s => addon == AddonPods.Dns ? s.Spec?.ClusterIP == facts.Spec.ClusterDns : s.Key == key);
+        return service is not null ? !api.HasReadyEndpoint(service)
+            : addon == AddonPods.Dns ? api.Services.Count > 0
+            : api.DaemonSets.Any(d => d.Key == key && d.Status is { NumberReady: 0 });
+    }
+}

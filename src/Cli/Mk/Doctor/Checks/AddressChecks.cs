@@ -1,0 +1,107 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Observation.Trials;
+
+namespace MiniKube.Cli.Mk.Doctor.Checks;
+
+/// <summary>Whether clients outside the cluster get in where they are told to.</summary>
+internal static class AddressChecks
+{
+    public static IEnumerable<Finding> AddressesAnswer(Facts facts) =>
+        from address in PublishedAddresses.Of(facts)
+        let failures = ResultsOf(address, facts).Where(r => r.HasFailed && !IsKeptOut(r, address, facts.Objects!)).ToList()
+        where failures.Count > 0
+        select Explain(address, failures, facts);
+
+    public static string? UntriedAddresses(Facts facts)
+    {
+        if (facts.Api?.GatewayAddresses is null) return facts.IsWorker ? "a worker sees only load balancers" : "Gateways cannot be listed";
+        var all = PublishedAddresses.Of(facts);
+        if (all.FindAll(a => ResultsOf(a, facts).Any(r => r.HasFailed)) is [_, ..] guarded)
+            return $"a network policy or source ranges may keep the test out of {Advice.List(guarded.Select(a => a.ToString()))}";
+        return all.FindAll(a => ResultsOf(a, facts).All(r => r.Failure is null)) is [_, ..] others
+            ? $"not tried: {Advice.List(others.Select(a => a.ToString()))}"
+            : ServiceChecks.Untried(all.SelectMany(a => ResultsOf(a, facts)).Where(r => r.Obstacle is not null));
+    }
+
+    public static IEnumerable<Finding> IngressesAreServed(Facts facts)
+    {
+        var api = facts.Api!;
+        var services = api.Services.ToDictionary(s => s.Key);
+        var ours = IngressAccessControl.OfGateway(api.IngressClasses, api.Ingresses).ToList();
+        var refused = IngressAccessControl.Refusals(ours, key => services.GetValueOrDefault(key));
+        foreach (var (key, reason) in refused)
+        {
+            yield return new Finding(Severity.Error, $"the Ingress {key} is not served: {reason}",
+                "It would be open to everyone, so its requests get 403.", IngressAccessControl.Remedy);
+        }
+
+        var waiting = ours.FindAll(i =>
+            !refused.ContainsKey(i.Key) && i.Status?.LoadBalancer?.Ingress is null or [] && PodChecks.IsPastStart(i, facts.Now));
+        if (waiting.Count == 0) yield break;
+        yield return new Finding(Severity.Error, $"Ingresses have no address: {WorkloadChecks.Names(waiting)}",
+            "The gateway does not run, or its load balancer has no address.",
+            $"kubectl describe daemonset,service {AddonPods.Gateway.Name} -n {AddonPods.Namespace}")
+        { IsSymptom = AddonChecks.FailureOf(AddonPods.Gateway, facts) is not null };
+    }
+
+    public static IEnumerable<Finding> HostPortsHideNothing(Facts facts) =>
+        from result in PortTrials(facts)
+        where result.HasFailed
+        let port = result.Trial.Port
+        from pod in facts.Objects!.Pods.Where(p => RedirectsPorts(p, result.Node) && Backends.HostPorts(p).Contains(port)).Take(1)
+        let isGateway = AddonPods.Gateway.Includes(pod)
+        select new Finding(Severity.Warning,
+            $"{(isGateway ? "the gateway" : "the pod " + pod.Key)} hides a program that listens on port {port} of {result.Node}",
+            "A host port takes precedence, so the program's clients reach the pod instead.",
+            $"{facts.On(result.Node)}move the program that `sudo ss -ltnp sport = :{port}` names to another port, or "
+                + (isGateway ? "give the gateway its own address with `mk init --load-balancer-pool RANGE` on the control plane"
+                    : "change the pod's hostPort"));
+
+    public static IEnumerable<TrialResult> PortTrials(Facts facts) => (facts.Trials ?? []).Where(r => r.Trial.Kind == TrialKind.FreePort);
+
+    /// <summary>A pod in the node's network listens on its host ports itself.</summary>
+    public static bool RedirectsPorts(Pod pod, string node) => pod.IsActive && pod.Spec?.NodeName == node && pod.Spec.HostNetwork != true;
+
+    private static IEnumerable<TrialResult> ResultsOf(PublishedAddress address, Facts facts) =>
+        address.Trial is { } trial ? facts.Trials!.Where(r => r.Trial == trial) : [];
+
+    /// <summary>Policies and source ranges drop packets, so a refused connection is a fault even with them.</summary>
+    private static bool IsKeptOut(TrialResult result, PublishedAddress address, ApiFacts api) => result.Failure == Trial.NoResponse
+        && (address.Service is { } service ? api.IsGuarded(service) : address.Pod is { } pod && api.IsIsolated(pod, "Ingress"));
+
+    private static Finding Explain(PublishedAddress address, List<TrialResult> failures, Facts facts)
+    {
+        var api = facts.Objects!;
+        var title = $"{address} does not answer: {failures[0].Failure}";
+        var why = $"It is an address of {address.Owner}, and was tried from {Advice.List(failures.Select(f => f.Node))}.";
+        if (address.Host == facts.Spec.Machine?.ApiAddress)
+        {
+            return new Finding(Severity.Error, title, $"{why} The proxy of one machine of the control plane should hold it.",
+                "check that no other host of the LAN has this address, and on each machine of the control plane: mk logs proxy");
+        }
+
+        var node = address.Pod?.Spec?.NodeName ?? api.Nodes.FirstOrDefault(n => n.InternalIPs.Contains(address.Host))?.Name;
+        var finding = new Finding(Severity.Error, title, why, $"{facts.On(node ?? "")}mk up")
+        {
+            IsSymptom = (address.IsOurs && AddonChecks.FailureOf(AddonPods.Gateway, facts) is not null)
+                || failures.TrueForAll(f => ServiceChecks.HasKnownFault(facts, node ?? f.Node)),
+        };
+        if (address.Service is { } service)
+        {
+            var describe = $"{facts.OnControlPlane()}kubectl describe service {service.Name} -n {service.Namespace}";
+            return api.HasReadyEndpoint(service)
+                ? finding with { Fix = $"{describe}, and check that its pods listen on the target port; if they do: mk up" }
+                : finding with { Severity = Severity.Warning, Why = $"{why} The Service has no ready pod.", Fix = describe };
+        }
+
+        return address.Pod is not { } pod ? finding : finding with
+        {
+            Why = $"{why} The rules of the host port are missing, as after a reload of the firewall, or a firewall blocks it.",
+            Fix = AddonPods.Gateway.Includes(pod)
+                ? $"if it is not back within a minute, have the pod replaced: kubectl delete pod {pod.Name} -n {pod.Namespace}"
+                : PodChecks.Inspection(pod, null),
+        };
+    }
+}

@@ -1,0 +1,44 @@
+using System.Globalization;
+
+namespace MiniKube.Cli.Mk.Doctor.Checks;
+
+/// <summary>What this machine needs before any of its processes can be reached and trusted: its address, the time, and its certificates.
+/// </summary>
+internal static class IdentityChecks
+{
+    private const string SetClock = "set the clock, for example with `sudo timedatectl set-ntp true`";
+
+    public static IEnumerable<Finding> HasItsAddress(Facts facts)
+    {
+        if (!facts.Machine.LacksItsAddress) yield break;
+        var isAlone = !facts.IsWorker && facts.Machines.Count(m => m.Machine.IsControlPlane) == 1;
+        yield return new Finding(Severity.Error, $"this machine no longer has the address {facts.Spec.Machine?.Address}",
+            "Its processes listen there, and the other machines look for it there. Either fix keeps its volumes and backups.",
+            "give it that address again, and make it a fixed one; or "
+                + (isAlone ? "move the cluster to its new address: sudo mk init --address NEW" : facts.ResetAndJoin()))
+        { IsBlocking = true };
+    }
+
+    public static IEnumerable<Finding> ClockFitsCertificates(Facts facts)
+    {
+        var intact = facts.CertificateFiles.Where(c => c.Damaged is null).OrderByDescending(c => c.IsAuthority).ToList();
+        if (intact.Find(c => facts.Now < c.Start || (c.IsAuthority && facts.Now > c.End)) is not { } invalid) yield break;
+        var subject = invalid.IsAuthority ? "the cluster's authority" : $"the certificate {invalid.Name}";
+        yield return new Finding(Severity.Error,
+            $"the clock of this machine is {(facts.Now < invalid.Start ? "before the start" : "after the end")} of {subject}",
+            $"It shows {Date(facts.Now)}, and {subject} is valid from {Date(invalid.Start)} to {Date(invalid.End)}, so connections fail.",
+            $"{SetClock}, and then: mk up" + (invalid.IsAuthority || facts.IsWorker ? "" : "; if the clock is right: mk certs renew"))
+        { IsBlocking = true };
+    }
+
+    public static IEnumerable<Finding> CertificatesAreIntact(Facts facts) =>
+        from file in facts.CertificateFiles
+        where file.Damaged is not null
+        select new Finding(Severity.Error, $"{file.Damaged} is damaged", "The processes that need it cannot start, or cannot connect.",
+            file.IsAuthority ? "an authority cannot be issued again, so copy the file from another machine or a backup, and then: mk up"
+            : facts.IsWorker ? $"mk up; if that cannot get a new one, {facts.ResetAndJoin()}"
+            : "mk up")
+        { IsBlocking = facts.IsFrozen || facts.Objects is null };
+
+    private static string Date(DateTimeOffset date) => date.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,70 @@
+using MiniKube.Machinery.Cluster.Observation.Trials;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cli.Mk.Doctor.Checks;
+
+/// <summary>Whether a Service has answered and a name has resolved on each node.</summary>
+internal static class ServiceChecks
+{
+    public static IEnumerable<Finding> ServicesAnswer(Facts facts) =>
+    [
+        .. from result in Connections(facts)
+           where result.HasFailed && !LacksRoute(result)
+           group result.Node by result.Failure into nodes
+           select new Finding(Severity.Error, $"Services do not answer on {Advice.List(nodes)}: {nodes.Key}",
+               $"A connection to the Service kubernetes at {facts.Spec.KubernetesService} has failed. "
+                   + "The rules of the proxy are missing, or a firewall drops the packets.",
+               RepairNetwork(facts, nodes.First()))
+           { IsSymptom = nodes.All(node => HasKnownFault(facts, node)) },
+        .. from result in Connections(facts)
+           where LacksRoute(result)
+           select new Finding(Severity.Warning, $"{result.Node} has no route to cluster IPs",
+               $"Its own programs, and pods with hostNetwork, cannot reach Services in {facts.Spec.ServiceCidr}.",
+               facts.Machines.Count == 0 ? "mk up"
+                   : $"{facts.On(result.Node)}add a default route, or: sudo ip route add {facts.Spec.ServiceCidr} dev DEVICE"),
+    ];
+
+    public static IEnumerable<Finding> NamesResolve(Facts facts) =>
+        from result in Lookups(facts)
+        where result.HasFailed
+        group result.Node by result.Failure into nodes
+        select new Finding(Severity.Error, $"names do not resolve on {Advice.List(nodes)}: {nodes.Key}",
+            $"A query to the cluster's DNS at {facts.Spec.ClusterDns} has failed, so pods there cannot find Services by name.",
+            $"{RepairNetwork(facts, nodes.First())}; to restart DNS: kubectl delete pod {AddonPods.Dns.Selection}")
+        {
+            IsSymptom = AddonChecks.FailureOf(AddonPods.Dns, facts) is not null || nodes.All(node =>
+                HasKnownFault(facts, node) || Connections(facts).Any(c => c.Node == node && c.HasFailed && !LacksRoute(c))),
+        };
+
+    public static string? UntriedServices(Facts facts) => Untried(Connections(facts));
+
+    public static string? UntriedNames(Facts facts) => Untried(Lookups(facts));
+
+    /// <summary>Where trials were not made, and why; null if all were.</summary>
+    public static string? Untried(IEnumerable<TrialResult> results) => results.Where(r => r.Failure is null)
+        .GroupBy(r => r.Obstacle, r => r.Node, (why, nodes) => $"not tried on {Advice.List(nodes)}{(why is null ? "" : ": " + why)}")
+        .ToList() is [_, ..] gaps ? string.Join("; ", gaps) : null;
+
+    public static string RepairNetwork(Facts facts, string node) =>
+        $"{facts.On(node)}mk up; if that does not help, look for firewall rules that drop the packets, and see `mk logs proxy-{node}`";
+
+    /// <summary>Whether an earlier check has reported the node's proxy, or the whole node.</summary>
+    public static bool HasKnownFault(Facts facts, string node) =>
+        facts.Processes.Any(p => p.Process.Kind == ProcessKind.Proxy && p.Process.Name == $"proxy-{node}" && !p.IsHealthy);
+
+    private static bool LacksRoute(TrialResult result) => result is { Failure: Trial.NoRoute, Trial.Pod: null };
+
+    private static IEnumerable<TrialResult> Connections(Facts facts) =>
+        facts.Trials!.Where(r => r.Trial with { Pod = null } == Trial.OfService(facts.Spec));
+
+    /// <summary>A failure that says nothing about the pods' DNS counts as not tried.</summary>
+    private static IEnumerable<TrialResult> Lookups(Facts facts)
+    {
+        var api = facts.Objects!;
+        var isGuarded = api.Services.Any(s => s.Spec?.ClusterIP == facts.Spec.ClusterDns && api.HasReadyEndpoint(s) && api.IsGuarded(s));
+        return facts.Trials!.Where(r => r.Trial.Kind == TrialKind.Lookup).Select(r =>
+            LacksRoute(r) ? r with { Failure = null, Obstacle = "no route to cluster IPs" }
+            : isGuarded && r.Failure == Trial.NoResponse ? r with { Failure = null, Obstacle = "a network policy may keep the query out" }
+            : r);
+    }
+}
