@@ -20,4 +20,8 @@ internal static partial class AdmissionLog
     [LoggerMessage(204, LogLevel.Warning,
         "ignored a webhook's or policy's changes to {Fields} of {Resource} {Namespace}/{Name} in a request from {User}")]
     public static partial void MutationIgnored(ILogger log, string fields, string resource, string @namespace, string name, string user);
+
+    [LoggerMessage(205, LogLevel.Warning,
+        "{Plugin} is in both --enable-admission-plugins and --disable-admission-plugins, so it is disabled; remove it from one")]
+    public static partial void EnabledAndDisabled(ILogger log, string plugin);
 }

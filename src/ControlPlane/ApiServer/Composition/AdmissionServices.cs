@@ -87,7 +87,7 @@ public static class AdmissionServices
     ];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
-    /// <exception cref="ConfigurationException">There is no plugin of that name, or it is both enabled and disabled.</exception>
+    /// <exception cref="ConfigurationException">There is no plugin of that name.</exception>
     public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options, bool protections = true)
     {
         foreach (var (flag, names) in new[] { ("enable", options.Enabled), ("disable", options.Disabled) })
@@ -96,11 +96,8 @@ public static class AdmissionServices
                 throw new ConfigurationException($"{flag}-admission-plugins plugin \"{unknown}\" is unknown");
         }
 
-        if (options.Enabled.Intersect(MissingPlugins).FirstOrDefault() is { } missing)
+        if (options.Enabled.Except(options.Disabled).Intersect(MissingPlugins).FirstOrDefault() is { } missing)
             throw new ConfigurationException($"enable-admission-plugins plugin \"{missing}\" is not supported");
-        if (options.Enabled.Intersect(options.Disabled).ToList() is { Count: > 0 } both)
-            throw new ConfigurationException(
-                $"[{string.Join(' ', both)}] in enable-admission-plugins and disable-admission-plugins overlapped");
 
         services.AddSingleton(options);
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
@@ -111,7 +108,13 @@ public static class AdmissionServices
             else if (!OwnPlugins.Contains(name) || options.Enabled.Contains(name)) services.AddSingleton(make);
         }
 
-        services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IMutatingAdmission>()]);
+        services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s =>
+        {
+            // Unlike Kubernetes, which refuses to start, the server treats a plugin in both lists as disabled.
+            foreach (var name in options.Enabled.Intersect(options.Disabled))
+                AdmissionLog.EnabledAndDisabled(s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"), name);
+            return [.. s.GetServices<IAdmissionPlugin>().OfType<IMutatingAdmission>()];
+        });
         services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(
             s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
         return services;

@@ -10,7 +10,6 @@ public sealed class AdmissionServicesTests
     [Theory]
     [InlineData("Nope", "Priority", "enable-admission-plugins plugin \"Nope\" is unknown")]
     [InlineData("Priority", "Nope", "disable-admission-plugins plugin \"Nope\" is unknown")]
-    [InlineData("Priority", "Priority", "[Priority] in enable-admission-plugins and disable-admission-plugins overlapped")]
     public void A_wrong_list_of_plugins_is_refused_by_its_flag(string enabled, string disabled, string message) => Assert.Equal(message,
         Assert.Throws<ConfigurationException>(
             () => new ServiceCollection().AddAdmission(new AdmissionOptions { Enabled = [enabled], Disabled = [disabled] })).Message);
