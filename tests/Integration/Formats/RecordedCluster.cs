@@ -7,7 +7,7 @@ using MiniKube.Machinery.Cluster.Pki;
 namespace MiniKube.Integration.Tests.Formats;
 
 /// <summary>A copy of a recorded state folder, and the store and the API server that <c>mk up</c> plans for it, on ports of the test.
-/// </summary>
+/// For a simulated cluster, that is its host.</summary>
 internal sealed class RecordedCluster : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -22,19 +22,28 @@ internal sealed class RecordedCluster : IAsyncDisposable
     /// <summary>What the API server that wrote the folder has listed, by the path of the list.</summary>
     public JsonObject Objects => JsonNode.Parse(File.ReadAllBytes(_folder["objects.json"]))!.AsObject();
 
+    /// <summary>What <c>mk trace</c> has shown for the Deployment.</summary>
+    public JsonNode Trace => JsonNode.Parse(File.ReadAllBytes(_folder["trace.json"]))!;
+
+    /// <summary>In the order of their starts.</summary>
+    public IReadOnlyList<ChildProcess> Processes => _processes;
+
+    public static TheoryData<string> Named(Func<string, bool> isWanted) =>
+        [.. Directory.GetFiles(Recordings, "format-*.tar.gz").Select(file => Path.GetFileName(file)).Where(isWanted)];
+
+    /// <summary>Whether it is of <c>mk up</c>. The names of other recordings have their kind after the number.</summary>
+    public static bool IsLocal(string recording) => recording.Split('-').Length == 2;
+
     public async Task UnpackAsync(string recording) =>
         (await Tool.RunAsync("tar", ["-xzf", Path.Combine(Recordings, recording), "-C", _folder.Path])).Require();
 
     /// <returns>The administrator's client. The caller disposes it.</returns>
-    public async Task<KubeClient> StartAsync()
+    public async Task<KubeClient> StartAsync(params string[] apiServerFlags)
     {
-        var cluster = LocalCluster.Open(Paths, TimeProvider.System);
-        var (store, port) = ($"https://127.0.0.1:{Ports.Take()}", Ports.Take());
-        IssueCertificates(PkiPlan.Local(cluster.Spec) with { ServerUrl = $"https://127.0.0.1:{port}" });
-        Start(cluster.Process("store-1"), $"--listen-client-urls={store}", $"--advertise-client-urls={store}",
-            $"--listen-peer-urls=https://127.0.0.1:{Ports.Take()}", $"--listen-metrics-urls=http://127.0.0.1:{Ports.Take()}",
-            "--backup-dir=");
-        var server = Start(cluster.Process("apiserver-1"), "--bind-address=127.0.0.1", $"--secure-port={port}", $"--etcd-servers={store}");
+        var spec = ClusterSpec.Load(Paths)!;
+        var port = Ports.Take();
+        IssueCertificates(PkiPlan.Local(spec) with { ServerUrl = $"https://127.0.0.1:{port}" });
+        var server = spec.Simulation is null ? StartServers(port, apiServerFlags) : await StartHostAsync(port);
         var client = KubeClient.FromKubeConfig(Paths.AdminKubeconfig, new KubeClientOptions { Timeout = TimeSpan.FromMinutes(5) });
         await server.WaitUntilAsync(() => IsReadyAsync(client));
         return client;
@@ -44,6 +53,27 @@ internal sealed class RecordedCluster : IAsyncDisposable
     {
         foreach (var process in _processes) await process.DisposeAsync();
         _folder.Dispose();
+    }
+
+    private ChildProcess StartServers(int port, string[] apiServerFlags)
+    {
+        var store = $"https://127.0.0.1:{Ports.Take()}";
+        Start(ProcessKind.Store, $"--listen-client-urls={store}", $"--advertise-client-urls={store}",
+            $"--listen-peer-urls=https://127.0.0.1:{Ports.Take()}", $"--listen-metrics-urls=http://127.0.0.1:{Ports.Take()}",
+            "--backup-dir=", "--backup-attachment=");
+        return Start(ProcessKind.ApiServer, ["--bind-address=127.0.0.1", $"--secure-port={port}", $"--etcd-servers={store}",
+            "--etcd-discover-members=false", .. apiServerFlags]);
+    }
+
+    /// <summary>Waits until its controllers and nodes have taken over the objects.</summary>
+    private async Task<ChildProcess> StartHostAsync(int port)
+    {
+        var simulation = JsonNode.Parse(await File.ReadAllTextAsync(Paths.SpecFile))!["simulation"]!;
+        (simulation["apiPort"], simulation["storePort"], simulation["storePeerPort"]) = (port, Ports.Take(), Ports.Take());
+        await File.WriteAllTextAsync(Paths.SpecFile, simulation.Root.ToJsonString());
+        var host = Start(ProcessKind.Host);
+        await host.WaitUntilAsync(() => Task.FromResult(File.Exists(Path.Combine(Paths.Run, "host.ready"))));
+        return host;
     }
 
     private async Task<bool> IsReadyAsync(KubeClient client)
@@ -73,10 +103,13 @@ internal sealed class RecordedCluster : IAsyncDisposable
         new ClusterPki(Paths, TimeProvider.System).Renew(plan);
     }
 
-    private ChildProcess Start(ClusterProcess planned, params string[] replacements)
+    private ChildProcess Start(ProcessKind kind, params string[] replacements)
     {
+        var planned = LocalCluster.Open(Paths, TimeProvider.System).Processes.Single(p => p.Spec.Kind == kind);
         var kept = planned.Spec.Arguments.Where(flag => replacements.All(r => r.Split('=')[0] != flag.Split('=')[0]));
-        _processes.Add(ChildProcess.Start(planned.Spec.FileName, [.. kept, .. replacements]));
+
+        // The background jobs of a shell ignore SIGQUIT, and pass that on.
+        _processes.Add(ChildProcess.Start("env", ["--default-signal=QUIT", planned.Spec.FileName, .. kept, .. replacements]));
         return _processes[^1];
     }
 }

@@ -4,6 +4,8 @@ using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Protections.PodDisks;
 using MiniKube.Node.Kubelet.Volumes;
@@ -19,8 +21,11 @@ public sealed class StoredFormatTests
 {
     private const string Kept = "kept";
 
-    public static TheoryData<string> Recordings =>
-        [.. Directory.GetFiles(RecordedCluster.Recordings, "format-*.tar.gz").Select(file => Path.GetFileName(file))];
+    public static TheoryData<string> Recordings => RecordedCluster.Named(_ => true);
+
+    public static TheoryData<string> LocalClusters => RecordedCluster.Named(RecordedCluster.IsLocal);
+
+    public static TheoryData<string> Machines => RecordedCluster.Named(name => name.Contains("-machine", StringComparison.Ordinal));
 
     [Theory]
     [MemberData(nameof(Recordings))]
@@ -33,7 +38,7 @@ public sealed class StoredFormatTests
     }
 
     [Theory]
-    [MemberData(nameof(Recordings))]
+    [MemberData(nameof(LocalClusters))]
     public async Task A_snapshot_opens_whole(string recording)
     {
         await using var cluster = new RecordedCluster();
@@ -45,6 +50,30 @@ public sealed class StoredFormatTests
             .Require();
 
         Assert.True((int)JsonNode.Parse(status.Require())!["totalKey"]! >= cluster.Objects.Sum(list => list.Value!.AsArray().Count));
+        await AssertWholeAsync(cluster);
+    }
+
+    /// <summary>Takes the steps of <c>mk init --restore</c> that read the backup.</summary>
+    [Theory]
+    [MemberData(nameof(Machines))]
+    public async Task The_backup_of_a_machine_opens_whole_with_the_recovery_key(string recording)
+    {
+        await using var cluster = new RecordedCluster();
+        await cluster.UnpackAsync(recording);
+        var (paths, spec) = (cluster.Paths, ClusterSpec.Load(cluster.Paths)!);
+        var (name, peer) = (spec.Machine!.StoreName, spec.Addresses.StorePeer(1));
+        var key = await File.ReadAllTextAsync(paths.PkiFile(ClusterKeys.RecoveryKeyFile));
+        foreach (var lost in new[] { paths.Store(1), paths.Pki, paths.Conf }) Directory.Delete(lost, recursive: true);
+        paths.CreateFolders();
+
+        var fetched = await Tool.RunAsync(paths.Binary("mk-store"), ["fetch", paths.Backups, $"--backup-dir={paths.Run}"]);
+        var backup = (string)JsonNode.Parse(fetched.Require())!["File"]!;
+        ClusterKeys.Unseal(await File.ReadAllBytesAsync(backup + ".attachment"), key.Trim(), paths);
+        (await Tool.RunAsync(paths.Binary("mk-store"), ["snapshot", "restore", backup, $"--name={name}", $"--data-dir={paths.Store(1)}",
+            $"--initial-cluster={name}={peer}", $"--initial-advertise-peer-urls={peer}"])).Require();
+
+        var settings = ClusterSettings.Parse(await File.ReadAllTextAsync(paths.PkiFile(ClusterKeys.SettingsFile)));
+        Assert.Equivalent(ClusterSettings.Of(spec, new ClusterPaths(ClusterPaths.DefaultRoot)), settings);
         await AssertWholeAsync(cluster);
     }
 
@@ -80,6 +109,9 @@ public sealed class StoredFormatTests
         var metadata = recorded["metadata"]!;
         if (metadata["labels"]?["apiserver.kubernetes.io/identity"] is not null) return [];
         if (served is null) return [$"{name} is gone"];
+
+        // The last API server removes this slice when it stops, and a controller publishes the authority that the test has replaced.
+        if (name is "/apis/discovery.k8s.io/v1/endpointslices default/kubernetes" or "/api/v1/configmaps kept/kube-root-ca.crt") return [];
         var isUpdated = !JsonNode.DeepEquals(metadata["resourceVersion"], served["metadata"]!["resourceVersion"]);
         return isUpdated && (string?)metadata["namespace"] != Kept
             ? Missing(metadata["uid"], served["metadata"]!["uid"], name + " uid")
@@ -87,7 +119,7 @@ public sealed class StoredFormatTests
     }
 
     /// <summary>The recorded values that are not served. Members may have been added, such as new defaults.</summary>
-    private static IEnumerable<string> Missing(JsonNode? recorded, JsonNode? served, string path) => (recorded, served) switch
+    internal static IEnumerable<string> Missing(JsonNode? recorded, JsonNode? served, string path) => (recorded, served) switch
     {
         (JsonObject before, JsonObject after) => before.SelectMany(m => Missing(m.Value, after[m.Key], $"{path}.{m.Key}")),
         (JsonArray before, JsonArray after) when before.Count == after.Count =>

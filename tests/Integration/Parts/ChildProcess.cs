@@ -53,6 +53,13 @@ public sealed class ChildProcess : IAsyncDisposable
         }
     }
 
+    /// <returns>The exit code. Fails after ten minutes.</returns>
+    public async Task<int> WaitForExitAsync()
+    {
+        await _process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(10));
+        return _process.ExitCode;
+    }
+
     public void Kill() => _process.Kill();
 
     public async ValueTask DisposeAsync()

@@ -1,0 +1,54 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Pki;
+
+namespace MiniKube.Integration.Tests.Formats;
+
+/// <summary>The files of a state folder that are read without a running cluster.</summary>
+public sealed class RecordedFilesTests
+{
+    public static TheoryData<string> Recordings => RecordedCluster.Named(_ => true);
+
+    /// <summary>The first two formats have no traces.</summary>
+    public static TheoryData<string> WithTraces =>
+        RecordedCluster.Named(name => RecordedCluster.IsLocal(name) && name is not ("format-1.tar.gz" or "format-2.tar.gz"));
+
+    [Theory]
+    [MemberData(nameof(Recordings))]
+    public async Task Settings_and_authorities_are_kept(string recording)
+    {
+        await using var cluster = new RecordedCluster();
+        await cluster.UnpackAsync(recording);
+        var paths = cluster.Paths;
+        var (settings, keys) = (JsonNode.Parse(await File.ReadAllTextAsync(paths.SpecFile)), Keys());
+        using var authority = X509CertificateLoader.LoadCertificateFromFile(paths.PkiFile("ca.crt"));
+
+        var spec = ClusterSpec.Load(paths)!;
+        paths.CreateFolders();
+        new ClusterPki(paths, new FakeTimeProvider(authority.NotBefore.ToUniversalTime().AddDays(2))).Ensure(PkiPlan.Local(spec));
+
+        Assert.Empty(StoredFormatTests.Missing(settings, JsonSerializer.SerializeToNode(spec, JsonSerializerOptions.Web), "cluster.json"));
+        Assert.Empty(keys.Except(Keys()));
+
+        string[] Keys() => [.. Directory.GetFiles(paths.Pki, "*ca.*", SearchOption.AllDirectories).Append(paths.PkiFile("sa.key"))
+            .Select(File.ReadAllText)];
+    }
+
+    [Theory]
+    [MemberData(nameof(WithTraces))]
+    public async Task A_trace_shows_the_recorded_steps(string recording)
+    {
+        await using var cluster = new RecordedCluster();
+        await cluster.UnpackAsync(recording);
+
+        var shown = await Tool.RunAsync(cluster.Paths.Binary("mk"),
+            ["trace", "deployment/web", "-n", "kept", "--all", "-o", "json", "--state", cluster.Paths.Root]);
+
+        var steps = cluster.Trace["steps"]!.AsArray();
+        Assert.Contains(steps, step => (string?)step!["process"] == "kubelet-node-1");
+        Assert.Empty(StoredFormatTests.Missing(steps, JsonNode.Parse(shown.Require())!["steps"], "steps"));
+    }
+}
