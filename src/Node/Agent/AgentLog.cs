@@ -19,6 +19,10 @@ internal static partial class AgentLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed node {Node}, which has asked to leave")]
     public static partial void NodeRemoved(this ILogger log, string node);
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "Stopping the API server and the store, because the cluster at {Address} has removed this machine; see `mk doctor`")]
+    public static partial void MachineRemoved(this ILogger log, string address);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Signing request {Request} of {User}: {Decision}. {Reason}")]
     public static partial void RequestDecided(this ILogger log, string request, string user, string decision, string reason);
 }

@@ -29,6 +29,7 @@ internal static class AgentProcess
             .Add("reports", stop => Reports.RunAsync(cluster, logs, time, stop))
             .Add("upkeep", new MachineUpkeep(paths, client, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("membership", new MembershipController(client, informers, time, log).RunAsync);
+        if (spec.Machine.IsControlPlane) loops.Add("removal", new RemovalWatch(cluster, time, log).RunAsync);
         await loops.RunAsync(cancellationToken);
     }
 }

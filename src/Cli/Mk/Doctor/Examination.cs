@@ -40,7 +40,7 @@ public static class Examination
         new("no machine was removed", "MachineRemoved", MembershipChecks.NoneWasRemoved)
         { Layer = Layer.Membership, Applies = f => f.Machines.Any(m => m.IsRemoved) },
         new("all joins have finished", "JoinUnfinished", MembershipChecks.JoinsHaveFinished)
-        { Layer = Layer.Membership, Applies = f => f.Machines.Any(m => m.IsJoining) },
+        { Layer = Layer.Membership, Applies = f => f.Unfinished is not null || f.Machines.Any(m => m.IsJoining) },
         new("the certificate files are intact", "CertificateDamaged", IdentityChecks.CertificatesAreIntact) { Layer = Layer.Files },
         new("no certificate expires soon", "KubeClientCertificateExpiration", DataChecks.CertificatesAreValid)
         { Layer = Layer.Files, FindGap = f => f.CertificateFiles.Any(c => c.Start > f.Now) ? "the clock is in doubt" : null },

@@ -49,6 +49,9 @@ public sealed record Facts
 
     public MachineFacts Machine { get; init; } = new();
 
+    /// <summary>An interrupted change of this machine other than a join.</summary>
+    internal (string What, string Fix)? Unfinished { get; init; }
+
     /// <summary>Null if the API does not respond.</summary>
     public ApiFacts? Api { get; init; }
 

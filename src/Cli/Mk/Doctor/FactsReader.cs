@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
@@ -76,6 +77,7 @@ internal static class FactsReader
             CertificateFiles = certificates,
             Certificates = certificates.Where(c => c.Damaged is null).ToDictionary(c => c.Name, c => c.End),
             Machine = MachineReader.Read(cluster.Spec.Machine),
+            Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),
         };
     }
 

@@ -193,7 +193,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     {
         // The cluster works without its console, whose port may be taken.
         if (started.FirstOrDefault(p => p.Spec.Kind != ProcessKind.Console && isRequired(p.Spec) && !p.IsRunning) is { } ended)
-            throw new ClusterException($"{ended.Name} has ended; the end of its log:\n{LogTail.Of(ended.Spec.LogFile, 8)}");
+            throw new ClusterException($"{ended.Name} has ended; the end of its log:\n{LogTail.Of(ended.Spec.LogFile, 8)}\nSee `mk doctor`.");
     }
 }
 

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -89,9 +90,18 @@ internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, 
             // The machine works without its console, whose port may be taken.
             if (restarts.FirstOrDefault(r => r.Key.Spec.Kind != ProcessKind.Console
                 && r.Key.ReadRecord()?.Restarts >= r.Value + MaxRestarts).Key is { } failing)
-                throw new ClusterException($"{failing.Name} keeps ending; the end of its log:\n{LogTail.Of(failing.Spec.LogFile, 8)}");
+                throw new ClusterException($"{failing.Name} keeps ending; the end of its log:\n{LogTail.Of(failing.Spec.LogFile, 8)}"
+                    + await RemedyAsync(failing, cancellationToken).ConfigureAwait(false));
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async Task<string> RemedyAsync(ClusterProcess failing, CancellationToken cancellationToken)
+    {
+        if (failing.Spec.Kind != ProcessKind.Store || !StoreDamage.IsIn(failing.ReadRecord()?.Failure ?? "")) return "";
+        var processes = cluster.Spec.Machine is null ? await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false)
+            : (await new SurveyReader(cluster, time).ReadAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Processes;
+        return $"\nIts data is damaged or lost. Fix: {StoreDamage.Remedy(failing.Name, processes)}";
     }
 
     private async Task<string?> ProblemAsync(Func<CancellationToken, Task<string?>> check, string? unreachable,
@@ -109,6 +119,6 @@ internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, 
         }
     }
 
-    private ClusterException Removed() => new($"{cluster.Spec.Machine!.Name} has been removed from its cluster, or is locked out; "
+    public ClusterException Removed() => new($"{cluster.Spec.Machine!.Name} has been removed from its cluster, or is locked out; "
         + "to use it again, run `mk reset`, which keeps its volumes and backups, and join anew");
 }

@@ -25,6 +25,8 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         var isFirstStart = !Directory.Exists(_paths.Node(1));
         await PrepareAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureAsync(cancellationToken).ConfigureAwait(false);
+        if (await RemovalCheck.FindServerAsync(_machine, _paths, cancellationToken).ConfigureAwait(false) is not null)
+            throw _readiness.Removed();
         await cluster.Faults.HealAsync(null, cancellationToken).ConfigureAwait(false);
         // The other machines may be off, so a member starts all at once. The clients of a new API would only slow it down.
         await StartAsync("processes", p => !isFirstStart || IsServer(p.Kind), cancellationToken).ConfigureAwait(false);

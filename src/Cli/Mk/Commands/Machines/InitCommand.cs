@@ -61,6 +61,8 @@ internal sealed class InitCommand(TimeProvider time)
         Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode];
         if (isRestore && Array.Find(fixedByBackup, option => result.GetResult(option) is not null) is { } given)
             throw new CommandException($"{given.Name} cannot be combined with --restore: the cluster keeps what it had");
+        if (isRestore && result.GetValue(_apiAddress) is "none")
+            throw new CommandException("--api-address none cannot be combined with --restore; afterwards, run: mk init --api-address none");
         var spec = saved is null ? await NewAsync(result, paths, cancellationToken)
             : Change(result, saved.Cluster.Spec.On(saved.Machine with { Address = _machine.Address(result) ?? saved.Machine.Address }));
         MachineNetwork.CheckPool(spec.Machine!.LoadBalancerPool);

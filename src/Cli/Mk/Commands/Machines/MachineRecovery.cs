@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
@@ -27,6 +28,8 @@ internal static class MachineRecovery
 
         // The survivor may be a machine whose join was interrupted after it had got its vote.
         MachineFolder.EndJoin(member.Paths);
+        // If its address has changed too, the next step then advises the move.
+        ControlPlaneList.Load(member.Paths).With([new(member.Machine.Name, member.Machine.Address)]).Save(member.Paths);
         await new MachineStarter(member.Cluster, progress, time).PrepareAsync(cancellationToken);
         var removed = await new ControlPlaneTakeover(member, progress, time).RunAsync(cancellationToken);
         await member.Cluster.StartAsync(progress, cancellationToken);

@@ -36,6 +36,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
         if (_own.IsControlPlane && ControlPlaneList.Load(member.Paths).Machines.All(m => m.Name == _own.Name))
             throw new CommandException($"{_own.Name} is the only machine of the control plane, so the cluster would end with it; "
                 + "to end it, and to keep its volumes and a last backup, run: mk reset");
+        if (await FinishIfRemovedAsync(cancellationToken)) return;
         await using var client = await ConnectAsync(_own.Name, cancellationToken);
         if (_own.IsControlPlane) await RequireQuorumAsync(_own.Name, _own.Address, cancellationToken);
         if (await FindOwnNodeAsync(client, cancellationToken) is { IsReady: true } node) await DrainAsync(client, node, cancellationToken);
@@ -45,7 +46,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     /// <summary>Removes this machine without a drain.</summary>
     public async Task WithdrawAsync(CancellationToken cancellationToken)
     {
-        if (!File.Exists(Kubeconfig)) return;
+        if (!File.Exists(Kubeconfig) || await FinishIfRemovedAsync(cancellationToken)) return;
         await ResumeStoreAsync(cancellationToken);
         await using var client = await ConnectAsync(_own.Name, cancellationToken);
         if (_own.IsControlPlane) await RemoveFromControlPlaneAsync(client, _own.Name, _own.Address, cancellationToken);
@@ -75,6 +76,16 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
         if (node is not null)
             await progress.StepAsync("node", () => Departures.RemoveAsync(admin, name, cancellationToken), $"{name} is removed");
         return isAlive;
+    }
+
+    /// <summary>The store is not asked, because the one that this machine knows may have been replaced in a recovery.</summary>
+    /// <returns>Whether the cluster has already removed this machine.</returns>
+    private async Task<bool> FinishIfRemovedAsync(CancellationToken cancellationToken)
+    {
+        if (await RemovalCheck.FindServerAsync(_own, member.Paths, cancellationToken) is not { } server) return false;
+        await using var admin = MachineJoin.ConnectDirectly(Kubeconfig, server);
+        if (await FindOwnNodeAsync(admin, cancellationToken) is not null) await Departures.RemoveAsync(admin, _own.Name, cancellationToken);
+        return true;
     }
 
     /// <summary>A dead node stays Ready for most of a minute, and again after a recovery of the store. Its drain would never end.</summary>

@@ -35,7 +35,8 @@ internal static class IdentityChecks
         from file in facts.CertificateFiles
         where file.Damaged is not null
         select new Finding(Severity.Error, $"{file.Damaged} is damaged", "The processes that need it cannot start, or cannot connect.",
-            file.IsAuthority ? "an authority cannot be issued again, so copy the file from another machine or a backup, and then: mk up"
+            file.IsAuthority && facts.Spec.Machine is null
+                ? "an authority cannot be issued again, so copy the file from a backup, and then: mk up"
             : facts.IsWorker ? $"mk up; if that cannot get a new one, {facts.ResetAndJoin()}"
             : "mk up")
         { IsBlocking = facts.IsFrozen || facts.Objects is null };

@@ -13,8 +13,9 @@ internal static class MembershipChecks
             "The store was recovered or restored without it, or its removal was interrupted. A reset keeps its volumes and backups.",
             $"mk leave {m.Name}; to bring it back, run `sudo mk reset` on it, and {Advice.JoinAgain(true)}"));
 
-    public static IEnumerable<Finding> JoinsHaveFinished(Facts facts) =>
-        facts.Machines.Where(m => m.IsJoining).Select(m => Unfinished(m, facts) with { IsBlocking = m.IsLocal || LacksVote(m, facts) });
+    public static IEnumerable<Finding> JoinsHaveFinished(Facts facts) => facts.Unfinished is var (what, fix)
+        ? [new Finding(Severity.Error, what, "Unless the command is still running, the machine stays as it is.", fix) { IsBlocking = true }]
+        : facts.Machines.Where(m => m.IsJoining).Select(m => Unfinished(m, facts) with { IsBlocking = m.IsLocal || LacksVote(m, facts) });
 
     public static IEnumerable<Finding> StoresHaveTheirData(Facts facts) =>
         from member in facts.Processes
