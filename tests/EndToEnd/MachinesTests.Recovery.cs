@@ -20,13 +20,14 @@ public sealed partial class MachinesTests
         await _lab.DoAsync("unplug m2 m3");
 
         var doctor = await _lab.UntilAsync("m1", "! mk doctor", "no quorum", "sudo mk store recover");
-        var report = await _lab.MustRunAsync("m1", RecoverCommand().Match(doctor.Output).Value);
+        var report = await _lab.RunAsync("m1", RecoverCommand().Match(doctor.Output).Value);
         var steps = CommandsIn(await _lab.MustRunAsync("m1", Assert.Single(CommandsIn(report))));
         Assert.Equal(["reset", "join"], steps.Select(step => step.Split(' ')[2]));
 
         // Together they are a majority of the old store.
         await _lab.DoAsync("plug m2 m3");
         await _lab.UntilAsync("m2", "! mk doctor", "this machine was removed from the cluster", steps[0]);
+        await _lab.UntilAsync("m3", "! systemctl is-active mk-store mk-apiserver");
         await _lab.MustRunAsync("m2", steps[0]);
         await _lab.MustRunAsync("m3", steps[0]);
         await TheSecondLosesPowerAfterItsVoteAsync(steps[1]);

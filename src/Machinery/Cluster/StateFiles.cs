@@ -24,12 +24,12 @@ internal static class StateFiles
         : [.. new DirectoryInfo(folder).EnumerateFileSystemInfos().Select(e => e.Name).Where(name => name != LostAndFound).Order()];
 
     /// <summary>Deletes a file, a link, or a folder with all that it holds. A link is not followed. A mount point stays.</summary>
-    /// <param name="emptiesMounts">Whether the files of a mounted disk are deleted too.</param>
+    /// <param name="emptiesMounts">Whether the files of a mounted disk are deleted too. If not, a link to a folder stays as well.</param>
     public static void Remove(string path, bool emptiesMounts = true)
     {
         if (IsLink(path) || File.Exists(path))
         {
-            File.Delete(path);
+            if (emptiesMounts || !Directory.Exists(path)) File.Delete(path);
             return;
         }
 

@@ -18,11 +18,14 @@ public sealed class KeptData(ClusterPaths paths)
     public bool IsLeftOver => File.Exists(KeyFile) || Volumes.Any();
 
     /// <summary>The node that all volumes belong to; null if there are none, or those of several.</summary>
-    public string? FormerName =>
-        Volumes.Select(volume => Path.GetFileName(Path.GetDirectoryName(volume))).Distinct().ToList() is [var only] ? only : null;
+    public string? FormerName => Nodes.ToList() is [var only] ? only : null;
 
-    /// <summary>Whether <see cref="SetAside"/> has kept something.</summary>
-    public bool HasFormerCluster => StateFiles.Names(paths.Backups).Any(name => name.StartsWith("former-", StringComparison.Ordinal));
+    /// <summary>Whether the folder of a local cluster also has what a machine has left there.</summary>
+    public bool HasFormerCluster => StateFiles.Names(paths.Backups).Any(name => name.StartsWith("former-", StringComparison.Ordinal))
+        || Nodes.Except(Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(ClusterNetwork.ControlPlaneNode)
+            .Concat(Enumerable.Range(1, ClusterSpec.MaxNodes)).Select(ClusterNetwork.NodeName)).Any();
+
+    private IEnumerable<string> Nodes => Volumes.Select(volume => Path.GetFileName(Path.GetDirectoryName(volume)!)).Distinct();
 
     private string KeyFile => paths.PkiFile(ClusterKeys.RecoveryKeyFile);
 

@@ -42,10 +42,18 @@ public static class MachineFolder
     /// <summary>From here on, the machine is not started again with what is left of its files. Its processes must have stopped.</summary>
     public static void BeginClear(ClusterPaths paths)
     {
-        // The note needs a block, and the disk may be full.
-        StateFiles.Remove(paths.Images);
+        FreeSpace(paths);
         UnfinishedChange.Begin(paths, MachineChange.Clear);
+        // These are deleted by their names, because a link to the store's disk is not followed.
+        foreach (var path in StoreData(paths).Append(Path.Combine(paths.Store(1), "lock"))) StateFiles.Remove(path);
     }
+
+    /// <summary>Deletes the archives of images, which a start makes again, so that a machine with a full disk can be cleared.</summary>
+    public static void FreeSpace(ClusterPaths paths) => StateFiles.Remove(paths.Images);
+
+    /// <summary>The folder of the store's member, and what restores and recoveries have left beside it.</summary>
+    public static IEnumerable<string> StoreData(ClusterPaths paths) => StateFiles.Names(paths.Store(1))
+        .Where(name => name.Split('.', '-')[0] is "member" or "recovered" or "recovering").Select(name => Path.Combine(paths.Store(1), name));
 
     /// <summary>Deletes what belongs to the cluster. <see cref="KeptData"/> stays, and so does whatever else the user keeps there.
     /// </summary>
@@ -54,8 +62,6 @@ public static class MachineFolder
     {
         if (!Directory.Exists(paths.Root)) return false;
         BeginClear(paths);
-        // The member is deleted by its name too, because a link to the store's disk is not followed.
-        StateFiles.Remove(Path.Combine(paths.Store(1), "member"));
         foreach (var path in OfCluster(paths).Append(Path.Combine(paths.Root, "systemd")))
             if (HasFiles(path) || !StateFiles.IsLink(path) || !Directory.Exists(path)) StateFiles.Remove(path);
         foreach (var name in LastEntries) File.Delete(Path.Combine(paths.Root, name));

@@ -22,6 +22,14 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     /// <summary>Starts whatever is not running, and returns when the node, its processes and its add-ons work.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        await StartNodeAsync(cancellationToken).ConfigureAwait(false);
+        await WaitUntilUsableAsync(cancellationToken).ConfigureAwait(false);
+        UnfinishedChange.End(_paths, MachineChange.StartAfterRestore);
+    }
+
+    /// <summary>Returns when the node is Ready, for a caller whose next step may be what repairs an add-on.</summary>
+    public async Task StartNodeAsync(CancellationToken cancellationToken)
+    {
         var isFirstStart = !Directory.Exists(_paths.Node(1));
         await PrepareAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureAsync(cancellationToken).ConfigureAwait(false);
@@ -35,13 +43,13 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         if (isFirstStart) await StartAsync("components", _ => true, cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(WaitForNodeAsync(cancellationToken), InstallAddonsAsync(isFirstStart, cancellationToken)).ConfigureAwait(false);
         if (_machine.IsControlPlane) await EnterControlPlaneAsync(cancellationToken).ConfigureAwait(false);
-        await WaitUntilUsableAsync(cancellationToken).ConfigureAwait(false);
-        UnfinishedChange.End(_paths, MachineChange.StartAfterRestore);
     }
 
     /// <summary>After a boot, before any process starts: makes the derived files again, and prepares the kernel.</summary>
     public async Task PrepareBootAsync(CancellationToken cancellationToken)
     {
+        // The next attempt deletes the store, so it must not accept writes.
+        if (UnfinishedChange.Read(_paths) == MachineChange.Restore) UnfinishedChange.RequireNone(_paths);
         await new MachineFiles(cluster, progress, time).RepairAsync(cancellationToken).ConfigureAwait(false);
         await MachineKernel.PrepareBootAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
     }

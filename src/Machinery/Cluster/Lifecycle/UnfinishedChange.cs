@@ -17,6 +17,9 @@ public enum MachineChange
     /// <summary>The spec may have a new address that the cluster does not know yet.</summary>
     Move,
 
+    /// <summary>The store may have been recovered, while the cluster still lists the lost machines.</summary>
+    Recover,
+
     /// <summary>The machine's keys and data are being deleted.</summary>
     Clear,
 }
@@ -27,9 +30,15 @@ public static class UnfinishedChange
     internal const string FileName = "unfinished";
 
     public static MachineChange Read(ClusterPaths paths) =>
-        Enum.TryParse(RegularFiles.ReadEnd(FileOf(paths)), out MachineChange change) ? change : MachineChange.None;
+        Enum.TryParse(RegularFiles.ReadEnd(FileOf(paths))?.Split('\n')[0], out MachineChange change) ? change : MachineChange.None;
 
-    public static void Begin(ClusterPaths paths, MachineChange change) => PemFiles.WritePublic(FileOf(paths), $"{change}\n");
+    /// <param name="subject">What the command was given, such as the source of a restore.</param>
+    public static void Begin(ClusterPaths paths, MachineChange change, string subject = "") =>
+        PemFiles.WritePublic(FileOf(paths), $"{change}\n{subject}");
+
+    /// <summary>Whether exactly this change is noted.</summary>
+    public static bool Is(ClusterPaths paths, MachineChange change, string subject) =>
+        RegularFiles.ReadEnd(FileOf(paths)) == $"{change}\n{subject}";
 
     /// <summary>Does nothing if another change is noted, or none.</summary>
     public static void End(ClusterPaths paths, MachineChange change)
@@ -44,6 +53,7 @@ public static class UnfinishedChange
     {
         MachineChange.Restore => ("a restore on this machine was interrupted", "repeat it, or undo it with `mk reset`"),
         MachineChange.Move => ("the move of this machine to another address was interrupted", "repeat it: mk init --address ADDRESS"),
+        MachineChange.Recover => ("the recovery of the store was interrupted", "repeat it: mk store recover --yes"),
         MachineChange.Clear => ("the clearing of this machine was interrupted", "finish it with `mk reset`"),
         _ => MachineFolder.IsJoining(paths) ? ("a join of this machine was interrupted", "repeat it, or undo it with `mk leave`") : null,
     };

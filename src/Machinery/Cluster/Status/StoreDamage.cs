@@ -34,7 +34,9 @@ public static partial class StoreDamage
         var (store, isMachine) = ($"{Installation.RootCommand} store", damaged.Machine.Length > 0);
         var stop = $"mk stop {Names(all.Where(p => p.Machine == damaged.Machine), " ")}";
         var restore = $"{stop} && {store} snapshot restore FILE && mk up";
-        if (intact.Count == 0) return $"{Where(damaged)}restore the newest backup that `{store} backups` lists: {restore}";
+        var mount = damaged.LastFailure.Contains("is missing", StringComparison.Ordinal)
+            || damaged.Reason.Contains("is missing", StringComparison.Ordinal) ? "if its disk is not mounted, mount it; otherwise " : "";
+        if (intact.Count == 0) return $"{Where(damaged)}{mount}restore the newest backup that `{store} backups` lists: {restore}";
         if (intact.Count * 2 <= all.Count)
         {
             return $"go on from the data of {intact[0].Process.Name}: "

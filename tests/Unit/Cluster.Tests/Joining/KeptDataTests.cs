@@ -78,12 +78,17 @@ public sealed class KeptDataTests : IDisposable
     }
 
     [Fact]
-    public void A_link_to_the_disk_of_the_volumes_stays()
+    public void Links_to_the_disks_of_the_volumes_and_the_store_stay()
     {
+        Write("store-1/member.before-recover-1/wal/0.wal");
+        Directory.Move(Paths.Store(1), $"{_elsewhere}/store");
+        Directory.CreateSymbolicLink(Paths.Store(1), $"{_elsewhere}/store");
         Directory.Move(Paths.Volumes, $"{_elsewhere}/volumes");
         Directory.CreateSymbolicLink(Paths.Volumes, $"{_elsewhere}/volumes");
 
         Assert.True(MachineFolder.Clear(Paths));
+        Assert.Empty(Directory.GetFileSystemEntries(Paths.Store(1)));
+        new KeptData(Paths).Delete();
         Assert.True(File.Exists($"{Paths.Volumes}/m1/pvc-1/diary"));
     }
 
@@ -110,6 +115,7 @@ public sealed class KeptDataTests : IDisposable
 
     [Theory]
     [InlineData(MachineChange.Clear, "mk reset")]
+    [InlineData(MachineChange.Recover, "mk store recover --yes")]
     [InlineData(MachineChange.Move, "mk init --address")]
     [InlineData(MachineChange.Restore, "repeat it")]
     public void A_machine_in_the_middle_of_a_change_names_the_way_on(MachineChange change, string advice)

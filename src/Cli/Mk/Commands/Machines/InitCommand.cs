@@ -141,7 +141,8 @@ internal sealed class InitCommand(TimeProvider time)
     {
         var address = member.Machine.Address;
         member = await new MachineMove(member, progress, time).RunAsync(_machine.Address(result), cancellationToken);
-        await member.Cluster.StartAsync(progress, cancellationToken);
+        UnfinishedChange.RequireNone(member.Paths);
+        await new MachineStarter(member.Cluster, progress, time).StartNodeAsync(cancellationToken);
         await using var admin = member.Cluster.Connect();
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
         var changed = member.With(Change(result, record.Settings.ApplyTo(member.Cluster.Spec)));
@@ -159,6 +160,7 @@ internal sealed class InitCommand(TimeProvider time)
         // This comes last: the agent reacts to it, and must find the new spec.
         var settings = ClusterSettings.Of(changed.Cluster.Spec, member.Paths) with { Version = record.Settings.Version };
         await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
+        await new MachineStarter(changed.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
         await WaitForApiAddressAsync(result, changed, progress, cancellationToken);
         return address != member.Machine.Address || (restarted == 0 && settings.ToJson() == record.Settings.ToJson())
             ? await JoinHints.OfInitAsync(changed, progress, time, cancellationToken)

@@ -55,6 +55,8 @@ internal sealed class JoinCommand(TimeProvider time)
         }, time);
         if (saved is null) await new MachineJoin(cluster, token, member, progress, time).RunAsync(cancellationToken);
         else await RepeatAsync(result, cluster, saved, member, progress, cancellationToken);
+        // The machine stays a member if this fails, so that the cause can be examined.
+        await new MachineStarter(member.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
         await Console.Out.WriteLineAsync(await JoinHints.OfJoinAsync(member, progress, cancellationToken));
     }
 
@@ -81,7 +83,7 @@ internal sealed class JoinCommand(TimeProvider time)
         if (machine.IsControlPlane && cluster.Record.ControlPlane.All(m => m.Name != machine.Name))
             throw new CommandException("this machine has been removed from the control plane; clear it first: mk reset");
         ControlPlaneList.Load(paths).With(cluster.Record.ControlPlane).Save(paths);
-        await member.With(saved.Cluster.Spec).Cluster.StartAsync(progress, cancellationToken);
+        await new MachineStarter(member.With(saved.Cluster.Spec).Cluster, progress, time).StartNodeAsync(cancellationToken);
         await MachineJoin.PublishNamesAsync(member, cancellationToken);
         await new MachineUpgrade(saved, member, progress, time).RunAsync(isNewPackage: false, cancellationToken);
     }

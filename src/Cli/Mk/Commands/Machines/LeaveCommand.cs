@@ -65,7 +65,9 @@ internal sealed class LeaveCommand(TimeProvider time)
             progress.Line("!", "cluster", $"{reason}. If it goes on, run `sudo mk leave {member.Machine.Name}` on its control plane.");
         }
 
-        await member.ClearAsync(progress, cancellationToken);
+        await member.StopAsync(progress, cancellationToken);
+        if (removal.WasRemoved) await Store.FinalBackup.SaveAsync(member.Paths, progress, cancellationToken);
+        await member.ClearStoppedAsync(progress, cancellationToken);
         await Console.Out.WriteLineAsync($"{member.Machine.Name} has left the cluster.");
     }
 }

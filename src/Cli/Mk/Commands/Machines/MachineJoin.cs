@@ -35,9 +35,6 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
             await TryUndoAsync();
             throw;
         }
-
-        // The machine stays a member if this fails, so that the cause can be examined.
-        await new MachineStarter(member.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
     }
 
     private async Task JoinAsWorkerAsync(CancellationToken cancellationToken)

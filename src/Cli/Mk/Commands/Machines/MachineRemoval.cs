@@ -28,6 +28,10 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     /// <summary>Whether pods without a controller are deleted, and disruption budgets are ignored.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>Whether the cluster had removed this machine without it. Its store member may then have writes that no other has.
+    /// </summary>
+    public bool WasRemoved { get; private set; }
+
     private string Kubeconfig => _own.IsControlPlane ? member.Paths.AdminKubeconfig : member.Paths.Kubeconfig($"kubelet-{_own.Name}");
 
     /// <summary>Drains and removes this machine. Its processes are left to the caller.</summary>
@@ -85,7 +89,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
         if (await RemovalCheck.FindServerAsync(_own, member.Paths, cancellationToken) is not { } server) return false;
         await using var admin = MachineJoin.ConnectDirectly(Kubeconfig, server);
         if (await FindOwnNodeAsync(admin, cancellationToken) is not null) await Departures.RemoveAsync(admin, _own.Name, cancellationToken);
-        return true;
+        return WasRemoved = true;
     }
 
     /// <summary>A dead node stays Ready for most of a minute, and again after a recovery of the store. Its drain would never end.</summary>

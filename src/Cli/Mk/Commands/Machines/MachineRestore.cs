@@ -32,7 +32,8 @@ internal sealed class MachineRestore
         (null, _) => throw new CommandException("--recovery-key is for --restore"),
         (_, null) => throw new CommandException("--restore needs --recovery-key, which decrypts the cluster's keys; "
             + $"every machine of its control plane has it in pki/{ClusterKeys.RecoveryKeyFile}"),
-        _ when saved is not null && UnfinishedChange.Read(saved.Paths) != MachineChange.StartAfterRestore => throw new CommandException(
+        ({ } source, _) when saved is not null && !UnfinishedChange.Is(saved.Paths, MachineChange.StartAfterRestore, source) =>
+            throw new CommandException(
             "--restore needs a machine that is in no cluster. If an earlier restore has brought it into this one, run `mk up`. Otherwise "
             + "first run `mk reset`, which keeps the volumes, and adds the store's present data to the backups"),
         _ => true,
@@ -65,7 +66,7 @@ internal sealed class MachineRestore
             throw;
         }
 
-        UnfinishedChange.Begin(member.Paths, MachineChange.StartAfterRestore);
+        UnfinishedChange.Begin(member.Paths, MachineChange.StartAfterRestore, result.GetValue(_source)!);
         return member;
     }
 

@@ -43,7 +43,8 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     {
         null => null,
         { Machine: null } => throw new CommandException($"{paths.Root} has a local cluster, which cannot span machines; "
-            + "this command is for the clusters of mk init. To make room for one, stop it with `mk down`, and move that folder away"),
+            + "this command is for the clusters of mk init. To make room for one, stop it with `mk down`, and move that folder away"
+            + (new KeptData(paths).HasFormerCluster ? $". Then move {paths.Volumes} back, which has this machine's earlier volumes" : "")),
         var spec => new Member(new LocalCluster(spec, paths, time), time),
     };
 

@@ -38,14 +38,18 @@ internal static class ResetCommand
         var hasOthers = ControlPlaneList.Load(paths).Machines.Any(m => m.Name != name);
         var isWithdrawn = hasOthers && await TryWithdrawAsync(member, progress, time, cancellationToken);
         await member.StopAsync(progress, cancellationToken);
-        await progress.StepAsync("store", () => FinalBackup.SaveAsync(paths, cancellationToken), place => place);
+        var backup = await FinalBackup.SaveAsync(paths, progress, cancellationToken);
         await member.ClearStoppedAsync(progress, cancellationToken);
-        List<string> lines = [$"\n{name} is reset. If it joins its cluster again under that name, pods find their volumes."];
+        List<string> lines =
+        [
+            $"\n{name} is reset. If it joins its cluster again under that name, pods find their volumes.",
+            "Its images are deleted, so repeat any `mk image load` afterwards.",
+        ];
         if (hasOthers && !isWithdrawn)
             lines.Add($"If the cluster still lists it, first run `sudo mk leave {name}` on a machine of the control plane.");
         if (!hasOthers && Directory.Exists(paths.Backups))
-            lines.Add($"To bring the cluster back as it was:\n  {Installation.RootCommand} init --name {name} "
-                + $"--restore {Installation.Quote(paths.Backups)} "
+            lines.Add($"To bring the cluster back {(backup is null ? "from its newest backup" : "with its last write")}:\n"
+                + $"  {Installation.RootCommand} init --name {name} --restore {Installation.Quote(backup ?? paths.Backups)} "
                 + $"--recovery-key {Installation.Quote(paths.PkiFile(ClusterKeys.RecoveryKeyFile))}{member.StateFlag}");
         return string.Join('\n', lines);
     }

@@ -11,33 +11,45 @@ namespace MiniKube.Cli.Mk.Commands.Store;
 /// <summary>Turns the data of a machine's stopped store member into a backup, before that data is deleted.</summary>
 internal static class FinalBackup
 {
-    /// <summary>Can be repeated. Data that cannot be saved, because it is damaged or the disk is full, is copied beside the backups.
-    /// </summary>
-    /// <returns>Where the data is now; null if there is none.</returns>
-    public static async Task<string?> SaveAsync(ClusterPaths paths, CancellationToken cancellationToken)
+    /// <summary>Can be repeated. What cannot be saved that way is copied beside the backups: damaged data, and what a restore or a
+    /// recovery has set aside.</summary>
+    /// <returns>The backup; null if none could be made.</returns>
+    public static async Task<string?> SaveAsync(ClusterPaths paths, Progress progress, CancellationToken cancellationToken)
     {
-        var member = new DirectoryInfo(Path.Combine(paths.Store(1), "member"));
-        if (!member.Exists) return null;
+        var (data, member) = (MachineFolder.StoreData(paths).ToList(), Path.Combine(paths.Store(1), "member"));
+        if (data.Count == 0) return null;
         // It is dated by its last write, so that the data of a machine that was long off does not pass for the newest backup.
-        var written = member.EnumerateFiles("*.wal", SearchOption.AllDirectories).Select(log => log.LastWriteTimeUtc)
-            .DefaultIfEmpty(member.LastWriteTimeUtc).Max();
+        var written = data.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, "*.wal", SearchOption.AllDirectories))
+            .DefaultIfEmpty(data[0]).Max(File.GetLastWriteTimeUtc);
         var name = Path.Combine(paths.Backups, string.Create(CultureInfo.InvariantCulture, $"reset-{written:yyyyMMdd'T'HHmmss'Z'}"));
-        var (file, part, keys) = (name + ".db", name + ".db.part", paths.PkiFile(ClusterKeys.SealedFile));
+        var file = name + ".db";
+        MachineFolder.FreeSpace(paths);
         FileModes.CreatePrivateFolder(paths.Backups);
         ClusterKeys.EnsureSealed(paths);
-        ClusterKeys.WriteSealed(file + KeptData.AttachmentSuffix, await File.ReadAllBytesAsync(keys, cancellationToken));
-        if ((await StoreProgram.CallAsync(["snapshot", "save", part, $"--data-dir={paths.Store(1)}"], cancellationToken)).ExitCode == 0)
+        ClusterKeys.WriteSealed(file + KeptData.AttachmentSuffix,
+            await File.ReadAllBytesAsync(paths.PkiFile(ClusterKeys.SealedFile), cancellationToken));
+        var isSaved = await TrySaveAsync(paths, file, written, cancellationToken);
+        if (isSaved) data.Remove(member);
+        foreach (var entry in data) await CopyAsync(entry, name, cancellationToken);
+        progress.Line(isSaved ? "✓" : "!", "store", !isSaved ? $"no backup could be made of it, so its files are kept in {name}"
+            : $"saved as the backup {file}" + (data.Count > 0 ? $"; its older data is in {name}" : ""));
+        return isSaved ? file : null;
+    }
+
+    private static async Task<bool> TrySaveAsync(ClusterPaths paths, string file, DateTime written, CancellationToken cancellationToken)
+    {
+        var part = file + ".part";
+        if ((await StoreProgram.CallAsync(["snapshot", "save", part, $"--data-dir={paths.Store(1)}"], cancellationToken)).ExitCode != 0)
         {
-            File.SetLastWriteTimeUtc(part, written);
-            File.Move(part, file, overwrite: true);
-            DurableFiles.SyncFolder(paths.Backups);
-            string[] drill = ["drill", $"--backup-dir={paths.Backups}", $"--backup={Path.GetFileName(file)}"];
-            if ((await StoreProgram.CallAsync(drill, cancellationToken)).ExitCode == 0) return $"saved as the backup {file}";
+            File.Delete(part);
+            return false;
         }
 
-        File.Delete(part);
-        await CopyAsync(member.FullName, name, cancellationToken);
-        return $"no backup could be made of it, so its files are kept in {name}";
+        File.SetLastWriteTimeUtc(part, written);
+        File.Move(part, file, overwrite: true);
+        DurableFiles.SyncFolder(paths.Backups);
+        string[] drill = ["drill", $"--backup-dir={paths.Backups}", $"--backup={Path.GetFileName(file)}"];
+        return (await StoreProgram.CallAsync(drill, cancellationToken)).ExitCode == 0;
     }
 
     /// <summary>Hard links need no space, but the backups may be on another disk.</summary>
