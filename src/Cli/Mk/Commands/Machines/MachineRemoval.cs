@@ -112,16 +112,10 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     private async Task ResumeStoreAsync(CancellationToken cancellationToken)
     {
         if (!Directory.Exists(Path.Combine(member.Paths.Store(1), "member")) || !MachineFolder.IsJoining(member.Paths)) return;
-        if (member.Cluster.Process("store") is { IsRunning: false } store
-            && await FindServerAsync(_own.Name, cancellationToken) is null)
-        {
-            await MachineKernel.PrepareBootAsync(member.Cluster, progress, cancellationToken);
-            await store.StartAsync(cancellationToken);
-        }
-
-        var begin = time.GetTimestamp();
-        while (await FindServerAsync(_own.Name, cancellationToken) is null && time.GetElapsedTime(begin) < QuorumTimeout)
-            await Task.Delay(TimeSpan.FromMilliseconds(500), time, cancellationToken);
+        if (member.Cluster.Process("store") is not { IsRunning: false } store) return;
+        if (await FindServerAsync(_own.Name, cancellationToken) is not null) return;
+        await MachineKernel.PrepareBootAsync(member.Cluster, progress, cancellationToken);
+        await store.StartAsync(cancellationToken);
     }
 
     private async Task RequireQuorumAsync(string name, string address, CancellationToken cancellationToken)
@@ -179,11 +173,21 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
 
     /// <summary>A client of an API server that is ready, and that does not go away with the machine that leaves.</summary>
     private async Task<KubeClient> ConnectAsync(string leaving, CancellationToken cancellationToken) =>
-        MachineJoin.ConnectDirectly(Kubeconfig, await FindServerAsync(leaving, cancellationToken) ?? throw new ClusterException(
+        MachineJoin.ConnectDirectly(Kubeconfig, await WaitForServerAsync(leaving, cancellationToken) ?? throw new ClusterException(
             $"the control plane ({Member.Names(Others(leaving))}) does not respond, or its store has no quorum; start the "
             + "machines that are off, and repeat a join that was interrupted, or see `mk store recover`"));
 
     private IEnumerable<ControlPlaneMachine> Others(string name) => ControlPlaneList.Load(member.Paths).Machines.Where(m => m.Name != name);
+
+    /// <summary>After a power cut, the others may still be starting, or electing a leader.</summary>
+    private async Task<Uri?> WaitForServerAsync(string leaving, CancellationToken cancellationToken)
+    {
+        for (var begin = time.GetTimestamp(); ; await Task.Delay(TimeSpan.FromMilliseconds(500), time, cancellationToken))
+        {
+            var server = await FindServerAsync(leaving, cancellationToken);
+            if (server is not null || time.GetElapsedTime(begin) > QuorumTimeout) return server;
+        }
+    }
 
     private async Task<Uri?> FindServerAsync(string leaving, CancellationToken cancellationToken)
     {
