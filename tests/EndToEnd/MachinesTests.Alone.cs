@@ -21,6 +21,7 @@ public sealed partial class MachinesTests
         await TheIngressOutlivesTheFirewallAsync();
         await EmptyFilesAreWrittenAgainAsync(diaries);
         await TheMachineMovesAsync(diaries);
+        await ANeighborReachesPodsThroughFirewalldAsync();
         await OnlyAWipeDeletesDataAsync(diaries);
     }
 
@@ -106,6 +107,17 @@ public sealed partial class MachinesTests
         await FetchKubeconfigAsync("m1");
         await _lab.UntilOutsideAsync("kubectl get nodes -o wide", Address);
         await _lab.UntilAsync("m1", "mk doctor", "✓ a name resolves on each node", "✓ published addresses answer");
+    }
+
+    /// <summary>No port is opened. The router stands in for another machine of the subnet.</summary>
+    private async Task ANeighborReachesPodsThroughFirewalldAsync()
+    {
+        await _lab.MustRunAsync("m1", "sudo dpkg --install /srv/firewalld.deb && sudo systemctl start firewalld");
+        await _lab.UntilAsync("m1", "sudo firewall-cmd --state");
+        var pod = await _lab.UntilAsync("m1", "kubectl get pods -l app=web -o jsonpath='{.items[0].status.podIP} {.items[0].status.hostIP}'");
+        var (address, machine) = (pod.Output.Split(' ')[0], pod.Output.Split(' ')[1]);
+        await _lab.UntilOnRouterAsync($"ip route replace {address} via {machine} && curl -sS -m 5 {address}:8080", "Hello");
+        await _lab.MustRunAsync("m1", "sudo systemctl stop firewalld && sudo dpkg --remove firewalld");
     }
 
     private async Task OnlyAWipeDeletesDataAsync(string[] diaries)
