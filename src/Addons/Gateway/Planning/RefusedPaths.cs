@@ -1,3 +1,4 @@
+using System.Buffers;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Patterns;
 
@@ -7,7 +8,7 @@ namespace MiniKube.Addons.Gateway.Planning;
 /// expression, and none of these requests must reach a broader rule.</summary>
 internal static class RefusedPaths
 {
-    private const string Operators = @"*+?()[]{}|^$\";
+    private static readonly SearchValues<char> Operators = SearchValues.Create(@"*+?()[]{}|^$\");
 
     public static TextMatch MatchOf(string? pathType, string path)
     {
