@@ -69,6 +69,18 @@ public sealed partial class DoctorTests
     public void A_Service_must_answer(string outcome, string line) => Says(line, Tried(WithDns, Trial.OfService(Healthy.Spec), outcome));
 
     [Fact]
+    public void A_dead_node_that_is_still_Ready_explains_lost_packets()
+    {
+        var node = Parse<Node>("{metadata: {name: node-2}, status: {conditions: [{type: Ready, status: 'True'}]}}");
+        var facts = Tried(WithDns with { Nodes = [node] }, Trial.OfDns(Healthy.Spec), Trial.NoResponse) with
+        {
+            Processes = [.. Healthy.Processes.Select(p => p.Process.Node == 2 ? p with { Reason = "no response" } : p)],
+        };
+        Says("  ✗ names do not resolve on node-1", facts);
+        Says("? every pod that should run does (kubelet-node-2", facts);
+    }
+
+    [Fact]
     public void Trials_use_a_pod_that_no_policy_restricts()
     {
         Assert.Equal("u1", TrialReader.Plan(Healthy with { Api = WithIngress }, "node-1")[0].Pod);

@@ -64,6 +64,16 @@ public sealed partial class MachineViewsTests
     }
 
     [Fact]
+    public void An_interrupted_change_comes_before_the_stopped_processes() => Advises(
+        Of(WithStore(M1, "stopped", "not running")) with { Unfinished = ("a restore was interrupted", "repeat it") },
+        "a restore was interrupted", "repeat it", "mk start");
+
+    [Fact]
+    public void A_stopped_machine_is_started_as_a_whole() => Advises(
+        Of(M1 with { Processes = [.. M1.Processes.Select(p => p with { State = "absent", Reason = "not running" })] }),
+        "nothing runs on this machine", "mk up", "mk start");
+
+    [Fact]
     public void A_clock_before_the_authority_is_named()
     {
         var facts = Of(M1) with { Api = null, ApiFailure = "the certificate is not yet valid" };

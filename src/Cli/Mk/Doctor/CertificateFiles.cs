@@ -39,8 +39,9 @@ internal static class CertificateFiles
             using var certificate = X509Certificate2.CreateFromPem(pem);
             found = new CertificateFile(name, certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
             if (config is null) file = Path.ChangeExtension(file, ".key");
-            // A worker has the authority's certificate without its key.
-            if (found.IsAuthority && !File.Exists(file)) return found;
+            // A worker has the authority's certificate without its key, and users may add those of other authorities.
+            if (!File.Exists(file) && certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority))
+                return found;
             X509Certificate2.CreateFromPem(pem, config is null ? File.ReadAllText(file) : config.ClientKey?.Read()).Dispose();
             return found;
         }

@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Doctor.Checks;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -149,7 +150,10 @@ public static class Examination
     private static string? SilentMachines(Facts facts) =>
         Advice.List(facts.Machines.Where(m => m.Failure.Length > 0).Select(m => m.Name)) is [_, ..] names ? $"unknown for {names}" : null;
 
-    private static string? StaleObjects(Facts facts) => facts.IsFrozen ? "no status can be updated now" : null;
+    private static string? StaleObjects(Facts facts) => facts.IsFrozen ? "no status can be updated now"
+        : facts.Processes.FirstOrDefault(p => p is { Process.Kind: ProcessKind.Kubelet, IsHealthy: false }) is { } kubelet
+            ? $"{kubelet.Process.Name} may not be reporting"
+            : null;
 
     private static bool HasTrials(Facts facts) => facts.Trials is not null;
 

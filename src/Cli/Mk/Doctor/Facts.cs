@@ -72,6 +72,8 @@ public sealed record Facts
 
     /// <summary>Null if the metrics API was not asked.</summary>
     internal MetricsAnswer? Metrics { get; init; }
+
+    internal bool HasUnhealthyKubelet(string node) => Processes.Any(p => p.Process.Name == $"kubelet-{node}" && !p.IsHealthy);
 }
 
 /// <param name="Nodes">Those for which the metrics API has an item.</param>

@@ -20,6 +20,12 @@ internal static class AddonChecks
         if (unready.Find(p => isDead || PodChecks.IsPastStart(p, facts.Now) || PodChecks.FailureOf(p, facts.Now) is not null) is { } pod)
         {
             var failure = PodChecks.FailureOf(pod, facts.Now);
+            if (failure is null && !PodChecks.IsPastStart(pod, facts.Now))
+            {
+                return new Finding(Severity.Error, $"{title}: {Place(pod)} is still starting", addon.Loss + api.LastWarning(pod),
+                    $"wait a minute, or see {facts.OnControlPlane()}`{PodChecks.Inspection(pod, null)}`");
+            }
+
             return new Finding(Severity.Error, $"{title}: {Advice.List(unready.Select(Place))} ({failure ?? "not ready"})",
                 addon.Loss + api.LastWarning(pod),
                 $"{facts.OnControlPlane()}{PodChecks.Inspection(pod, failure)}; "
@@ -46,7 +52,7 @@ internal static class AddonChecks
         {
             yield return new Finding(Severity.Error, $"the metrics API has nothing for {Advice.List(nodes)}",
                 $"The add-on does not get the metrics from TCP port 10250 of the kubelet. {AddonPods.Metrics.Loss}", logs)
-            { IsSymptom = cause is not null };
+            { IsSymptom = cause is not null || nodes.TrueForAll(facts.HasUnhealthyKubelet) };
         }
     }
 

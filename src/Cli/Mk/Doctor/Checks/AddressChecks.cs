@@ -79,13 +79,14 @@ internal static class AddressChecks
         if (address.Host == facts.Spec.Machine?.ApiAddress)
         {
             return new Finding(Severity.Error, title, $"{why} The proxy of one machine of the control plane should hold it.",
-                "check that no other host of the LAN has this address, and on each machine of the control plane: mk logs proxy");
+                "see `mk logs proxy` on the control plane; if another host has the address, choose a free one: mk init --api-address IP");
         }
 
         var node = address.Pod?.Spec?.NodeName ?? api.Nodes.FirstOrDefault(n => n.InternalIPs.Contains(address.Host))?.Name;
         var finding = new Finding(Severity.Error, title, why, $"{facts.On(node ?? "")}mk up")
         {
             IsSymptom = (address.IsOurs && AddonChecks.FailureOf(AddonPods.Gateway, facts) is not null)
+                || (address.Service is not null && ServiceChecks.MayHaveHitLostNode(facts, failures[0].Failure))
                 || failures.TrueForAll(f => ServiceChecks.HasKnownFault(facts, node ?? f.Node)),
         };
         if (address.Service is { } service)

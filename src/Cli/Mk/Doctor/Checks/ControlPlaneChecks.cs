@@ -11,10 +11,13 @@ internal static partial class ControlPlaneChecks
 {
     private const string ComposeProfile = "a cluster of compose keeps its size; choose the default profile for the next one";
 
-    public static IEnumerable<Finding> AcceptsChanges(Facts facts) => Problems.OfApi(facts.Processes).Where(p => p.IsOutage).Select(p =>
-        new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails} Still works: {p.Works}",
-            Thaw(p, facts))
-        { IsBlocking = true });
+    public static IEnumerable<Finding> AcceptsChanges(Facts facts) => IsStopped(facts)
+        ? [new Finding(Severity.Error, "nothing runs on this machine", "It was stopped, or not started after a boot.", "mk up")
+            { IsBlocking = true }]
+        : Problems.OfApi(facts.Processes).Where(p => p.IsOutage).Select(p =>
+            new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails} Still works: {p.Works}",
+                Thaw(p, facts))
+            { IsBlocking = true });
 
     public static IEnumerable<Finding> ApiResponds(Facts facts)
     {
@@ -68,12 +71,13 @@ internal static partial class ControlPlaneChecks
             "A throttled process misses heartbeats and falls behind its queue, which looks like Deployments that are lost.",
             $"echo {g.Key.Unlimited} > {g.Key.File}"));
 
+    /// <summary>Starting single processes does not help then, because the network has to be set up too.</summary>
+    private static bool IsStopped(Facts facts) => facts.Processes.Where(p => !p.IsRemote).ToList() is [_, ..] own
+        && own.TrueForAll(p => p.Pid is null && (p.State is "absent" or "stopped" || CommandIn(p.Reason) == $"mk start {p.Process.Name}"));
+
     private static string Thaw(Problem problem, Facts facts)
     {
         if (facts.Processes.FirstOrDefault(p => !p.IsRemote && p.Faults.Any(f => f.IsMachine)) is { } cut) return $"mk heal {cut.Machine}";
-        var own = facts.Processes.Where(p => !p.IsRemote).ToList();
-        // After `mk down`, the network has to be set up too.
-        if (own.TrueForAll(p => p.State is "absent" or "stopped")) return "mk up";
         // No process can be started in a container that is stopped.
         var containers = facts.Processes.Select(p => CommandIn(p.Reason))
             .Where(command => command?.StartsWith("docker", StringComparison.Ordinal) == true && facts.Spec.HasContainers).Distinct();
@@ -85,6 +89,7 @@ internal static partial class ControlPlaneChecks
     /// <summary>Whether a process only waits for the store or the API, or belongs to a machine that has a finding of its own.</summary>
     private static bool IsWaiting(ProcessStatus process, Facts facts) =>
         facts.Machines.Any(m => m.Name == process.Machine && (m.IsRemoved || m.IsJoining))
+        || (!process.IsRemote && IsStopped(facts))
         || (facts.IsFrozen && process is { State: "running", Faults: [] } && Problems.Responds(process));
 
     private static Finding Unhealthy(List<ProcessStatus> same, Facts facts)

@@ -36,8 +36,7 @@ internal static class MachineSetChecks
         select new Finding(Severity.Error, $"the node {node} is not Ready", "It gets no new pods, and its pods get no traffic.",
             $"{facts.OnControlPlane()}kubectl describe node {node}")
         {
-            IsSymptom = facts.Machines.Any(m => m.Name == node && (m.IsJoining || m.IsRemoved))
-                || facts.Processes.Any(p => p.Process.Name == $"kubelet-{node}" && !p.IsHealthy),
+            IsSymptom = facts.Machines.Any(m => m.Name == node && (m.IsJoining || m.IsRemoved)) || facts.HasUnhealthyKubelet(node),
         };
 
     public static IEnumerable<Finding> MembersAreOdd(Facts facts)

@@ -36,14 +36,7 @@ internal static class MembershipChecks
     {
         const string Why = "The command is still running, or it was interrupted.";
         var title = $"the join of {machine.Name} has not finished";
-        if (machine.IsLocal)
-        {
-            return facts.Spec.Machine is { IsControlPlane: true, InitialCluster: null }
-                ? new Finding(Severity.Error, $"the join or setup of {machine.Name} has not finished", Why,
-                    "repeat the `mk init` or `mk join` command")
-                : new Finding(Severity.Error, title, Why, "repeat the `mk join` command, or undo it: mk leave");
-        }
-
+        if (machine.IsLocal) return new Finding(Severity.Error, title, Why, "repeat the `mk join` command, or undo it: mk leave");
         var repeat = $"{(machine.IsDown ? "switch it on, and " : "")}repeat the `mk join` command on {machine.Name}";
         return LacksVote(machine, facts)
             ? new Finding(Severity.Error, title, $"{Why} Its store member already has a vote, which the store needs for its quorum.",

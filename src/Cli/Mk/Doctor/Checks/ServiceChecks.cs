@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -15,13 +17,12 @@ internal static class ServiceChecks
                $"A connection to the Service kubernetes at {facts.Spec.KubernetesService} has failed. "
                    + "The rules of the proxy are missing, or a firewall drops the packets.",
                RepairNetwork(facts, nodes.First()))
-           { IsSymptom = nodes.All(node => HasKnownFault(facts, node)) },
+           { IsSymptom = MayHaveHitLostNode(facts, nodes.Key) || nodes.All(node => HasKnownFault(facts, node)) },
         .. from result in Connections(facts)
            where LacksRoute(result)
            select new Finding(Severity.Warning, $"{result.Node} has no route to cluster IPs",
                $"Its own programs, and pods with hostNetwork, cannot reach Services in {facts.Spec.ServiceCidr}.",
-               facts.Machines.Count == 0 ? "mk up"
-                   : $"{facts.On(result.Node)}add a default route, or: sudo ip route add {facts.Spec.ServiceCidr} dev DEVICE"),
+               $"{facts.On(result.Node)}mk up, or add a default route"),
     ];
 
     public static IEnumerable<Finding> NamesResolve(Facts facts) =>
@@ -32,7 +33,7 @@ internal static class ServiceChecks
             $"A query to the cluster's DNS at {facts.Spec.ClusterDns} has failed, so pods there cannot find Services by name.",
             $"{RepairNetwork(facts, nodes.First())}; to restart DNS: kubectl delete pod {AddonPods.Dns.Selection}")
         {
-            IsSymptom = AddonChecks.FailureOf(AddonPods.Dns, facts) is not null || nodes.All(node =>
+            IsSymptom = AddonChecks.FailureOf(AddonPods.Dns, facts) is not null || MayHaveHitLostNode(facts, nodes.Key) || nodes.All(node =>
                 HasKnownFault(facts, node) || Connections(facts).Any(c => c.Node == node && c.HasFailed && !LacksRoute(c))),
         };
 
@@ -51,6 +52,10 @@ internal static class ServiceChecks
     /// <summary>Whether an earlier check has reported the node's proxy, or the whole node.</summary>
     public static bool HasKnownFault(Facts facts, string node) =>
         facts.Processes.Any(p => p.Process.Kind == ProcessKind.Proxy && p.Process.Name == $"proxy-{node}" && !p.IsHealthy);
+
+    /// <summary>Services keep sending connections to a dead node until it is NotReady.</summary>
+    public static bool MayHaveHitLostNode(Facts facts, string? failure) =>
+        failure == Trial.NoResponse && facts.Objects!.Nodes.Any(n => n.IsReady && HasKnownFault(facts, n.Name));
 
     private static bool LacksRoute(TrialResult result) => result is { Failure: Trial.NoRoute, Trial.Pod: null };
 
