@@ -171,7 +171,7 @@ internal sealed class LocalProvisioner
     private async Task DeleteUnusedFolderAsync(string name, Node node, CancellationToken cancellationToken)
     {
         var existing = await _client.Resource<PersistentVolume>().FindAsync(null, name, cancellationToken);
-        if (existing is null || !IsOurs(existing, node)) _folders.Delete(name);
+        if (existing is null || !IsOurs(existing, node)) _folders.DeleteIfEmpty(name);
     }
 
     /// <summary>Grows a volume to what its claim requests. Nothing happens to the folder: the kubelet looks at its size.</summary>

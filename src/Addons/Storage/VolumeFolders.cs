@@ -12,10 +12,18 @@ internal sealed class VolumeFolders(string root)
 
     public string PathOf(string volume) => Path.Combine(root, volume);
 
+    /// <summary>The folder and its mode are on the disk when this returns, because nothing creates it once the volume exists.</summary>
     public void Create(string volume)
     {
         Directory.CreateDirectory(root, ForRoot);
         File.SetUnixFileMode(Directory.CreateDirectory(PathOf(volume)).FullName, ForEverybody);
+        foreach (var folder in (string[])[PathOf(volume), root]) DurableFiles.SyncFolder(folder);
+    }
+
+    /// <summary>A folder can be older than its volume, and have data, after the cluster was restored from a backup.</summary>
+    public void DeleteIfEmpty(string volume)
+    {
+        if (Directory.Exists(PathOf(volume)) && !Directory.EnumerateFileSystemEntries(PathOf(volume)).Any()) Delete(volume);
     }
 
     /// <summary>Deletes the folder with its data. A container that still runs can change the folder meanwhile.</summary>
