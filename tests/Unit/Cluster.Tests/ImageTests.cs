@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Formats.Tar;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Images;
 
 namespace MiniKube.Cluster.Tests;
@@ -11,6 +12,23 @@ public sealed class ImageTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-images-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(3000, false)]
+    [InlineData(3000, true)]
+    public void A_damaged_archive_is_written_again(int keptBytes, bool keepsLength)
+    {
+        LayerEntry[] files = [new("run", TarEntryType.RegularFile, [.. Enumerable.Repeat((byte)1, 5000)])];
+        var addons = new ProgramImage("docker.io/library/mk-addons:1", "/dotnet", files);
+        foreach (var ensure in (Func<string>[])[() => LocalImages.Ensure(_folder, files), () => addons.EnsureArchive(_folder)])
+        {
+            var (file, intact) = (ensure(), File.ReadAllBytes(ensure()));
+            Assert.True(ImageArchive.IsIntact(file));
+            File.WriteAllBytes(file, [.. intact[..keptBytes], .. new byte[keepsLength ? intact.Length - keptBytes : 0]]);
+            Assert.Equal(intact, File.ReadAllBytes(ensure()));
+        }
+    }
 
     [Fact]
     public void Pause_is_a_program_that_waits_until_it_is_killed()

@@ -58,13 +58,13 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
         return new ProgramImage($"{Library}{name}:{Digest(files)}", root, files);
     }
 
-    /// <summary>Writes the archive of the image into a folder unless it is there, and removes those of older images.</summary>
+    /// <summary>Writes the archive of the image into a folder unless it is there and intact, and removes those of older images.</summary>
     /// <returns>Its path.</returns>
     public string EnsureArchive(string folder)
     {
         var nameAndTag = Name[Library.Length..].Split(':');
         var file = Path.Combine(folder, $"{nameAndTag[0]}-{nameAndTag[1]}.tar");
-        if (File.Exists(file)) return file;
+        if (ImageArchive.IsIntact(file)) return file;
         foreach (var older in Directory.EnumerateFiles(folder, nameAndTag[0] + "-*")) File.Delete(older);
         ImageArchive.Write(file,
         [

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Images;
 
@@ -35,7 +36,32 @@ public static class ImageArchive
             Add(archive, Manifest, JsonBytes(manifest));
         }
 
+        using (var written = File.OpenHandle(temporary, access: FileAccess.Write)) DurableFiles.SyncData(written);
         File.Move(temporary, file, overwrite: true);
+        DurableFiles.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
+    }
+
+    /// <summary>Whether a file is as <see cref="Write"/> has left it: each entry is named after its digest, and the manifest is last.
+    /// </summary>
+    internal static bool IsIntact(string file)
+    {
+        try
+        {
+            using var stream = File.OpenRead(file);
+            using var archive = new TarReader(stream);
+            while (archive.GetNextEntry() is { DataStream: { } content } entry)
+            {
+                if (entry.Name == Manifest) return JsonNode.Parse(content) is JsonArray && stream.Length % 512 == 0;
+                if (!entry.Name.StartsWith(Convert.ToHexStringLower(SHA256.HashData(content)), StringComparison.Ordinal)) break;
+            }
+
+            return false;
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or System.Text.Json.JsonException or FormatException
+            or OverflowException or NotSupportedException or InvalidOperationException or ArgumentException)
+        {
+            return false;
+        }
     }
 
     /// <summary>The names of the images in an archive that <see cref="Write"/> has written.</summary>

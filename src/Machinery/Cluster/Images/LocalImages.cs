@@ -48,7 +48,7 @@ public static class LocalImages
             Web("2", system),
         ];
         var digest = ProgramImage.Digest(images.SelectMany(image => image.Layer));
-        if (File.Exists(file) && MarkerOf(file) == Marker + digest) return file;
+        if (ImageArchive.IsIntact(file) && MarkerOf(file) == Marker + digest) return file;
         ImageArchive.Write(file, [.. images, new ImageSpec([Marker + digest], [], [new LayerEntry(digest, TarEntryType.RegularFile, [])])]);
         return file;
     }
