@@ -32,6 +32,9 @@ public sealed class ImageLoadTests(LocalClusterFixture cluster) : IDisposable
         (await cluster.KubectlAsync("wait --for=condition=Ready pod/own --timeout=300s")).MustSucceed();
         (await cluster.KubectlAsync("exec own -- env")).MustSay("VERSION=2");
         (await cluster.KubectlAsync("delete pod own --now")).MustSucceed();
+        (await cluster.MkAsync("image ls")).MustSucceed().MustSay("docker.io/library/own:1").MustSay("node-1,node-2,node-3");
+        (await cluster.MkAsync("image rm own:1")).MustSucceed().MustSay("own:1 removed from node-1, node-2, node-3");
+        (await cluster.MkAsync("image remove own:1")).MustFail().MustSay("image \"own:1\" not found");
 
         var runtime = LocalClusterFixture.Cluster.Process("containerd-node-2");
         await runtime.StopAsync(default);

@@ -7,8 +7,8 @@ using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
 
-/// <summary><c>mk image load</c>.</summary>
-public sealed class ImageCommand(TimeProvider time)
+/// <summary><c>mk image load</c>, <c>ls</c> and <c>rm</c>.</summary>
+public sealed partial class ImageCommand(TimeProvider time)
 {
     private readonly Argument<string[]> _sources = new("IMAGE")
     {
@@ -17,11 +17,11 @@ public sealed class ImageCommand(TimeProvider time)
         Arity = ArgumentArity.OneOrMore,
     };
     private readonly Option<string[]> _nodes =
-        new("--nodes") { Description = "load into these nodes only, separated by commas", HelpName = "NAMES" };
+        new("--nodes") { Description = "only these nodes, separated by commas", HelpName = "NAMES" };
     private readonly Option<string?> _name =
         new("--name") { Description = "a further name for the image; required if its archive has none", HelpName = "NAME:TAG" };
     private readonly Option<bool> _compose =
-        new("--compose") { Description = "load into the cluster of `docker compose up`; the default if there is no other" };
+        new("--compose") { Description = "use the cluster of `docker compose up`; the default if there is no other" };
     private readonly Option<string?> _state = StateOption.Create();
 
     public static Command Build(TimeProvider time)
@@ -32,7 +32,7 @@ public sealed class ImageCommand(TimeProvider time)
             image._sources, image._nodes, image._name, image._compose, image._state,
         };
         load.SetAction(image.RunAsync);
-        return new Command("image", "Manage the images of the nodes") { load };
+        return new Command("image", "Manage the images of the nodes") { load, image.BuildList(), image.BuildRemove() };
     }
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
@@ -56,21 +56,36 @@ public sealed class ImageCommand(TimeProvider time)
     /// <returns>A function that loads an archive, and returns whether every node has got it.</returns>
     private async Task<Func<PreparedArchive, Task<bool>>> ChooseClusterAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        string[] names = [.. (result.GetValue(_nodes) ?? []).SelectMany(list => list.Split(',')).Distinct()];
+        var names = NodeNames(result);
+        if (await FindConsoleAsync(result, cancellationToken) is { } console)
+            return async archive => await ShowAsync(await console.LoadAsync(archive, names, cancellationToken));
+        var (cluster, nodes) = Open(result, "load IMAGE");
+        if (cluster.Spec.Machine is not null && names.Length == 0 && new KnownMachines(cluster).Read().Count > 1)
+            await Console.Error.WriteLineAsync("Warning: only this machine gets the image; repeat the command on the others that need it");
+        return archive => LoadAsync(cluster, nodes, archive, cancellationToken);
+    }
+
+    private string[] NodeNames(ParseResult result) => [.. (result.GetValue(_nodes) ?? []).SelectMany(list => list.Split(',')).Distinct()];
+
+    /// <returns>Null unless the command is for the cluster of <c>docker compose</c>.</returns>
+    private async Task<ComposeConsole?> FindConsoleAsync(ParseResult result, CancellationToken cancellationToken)
+    {
         var (paths, isCompose) = (ClusterPaths.From(result.GetValue(_state)), result.GetValue(_compose));
         if (isCompose && result.GetValue(_state) is not null) throw new CommandException("--compose and --state cannot be used together");
         var isOpen = result.GetValue(_state) is null && paths.Root == ClusterPaths.DefaultRoot && !File.Exists(paths.SpecFile);
-        if ((isCompose || isOpen) && await ComposeConsole.FindAsync(cancellationToken) is { } console)
-            return async archive => await ShowAsync(await console.LoadAsync(archive, names, cancellationToken));
+        if ((isCompose || isOpen) && await ComposeConsole.FindAsync(cancellationToken) is { } console) return console;
         if (isCompose) throw new CommandException("`docker ps` shows no running cluster; start one with `docker compose up`");
+        return null;
+    }
+
+    private (LocalCluster Cluster, IReadOnlyList<int> Nodes) Open(ParseResult result, string verb)
+    {
+        var (paths, names) = (ClusterPaths.From(result.GetValue(_state)), NodeNames(result));
         if (File.Exists(paths.SpecFile) && !Environment.IsPrivilegedProcess)
             throw new CommandException("root privileges are required to reach the containerd of the nodes; run this command with sudo");
         var cluster = LocalCluster.Open(paths, time);
-        OwnMachine.Require(cluster, "image load IMAGE --nodes", names);
-        if (cluster.Spec.Machine is not null && names.Length == 0 && new KnownMachines(cluster).Read().Count > 1)
-            await Console.Error.WriteLineAsync("Warning: only this machine gets the image; repeat the command on the others that need it");
-        IReadOnlyList<int> nodes = names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Spec.NodeNumbers;
-        return archive => LoadAsync(cluster, nodes, archive, cancellationToken);
+        OwnMachine.Require(cluster, $"image {verb} --nodes", names);
+        return (cluster, names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Spec.NodeNumbers);
     }
 
     private static async Task<bool> ShowAsync(ToolResult result)

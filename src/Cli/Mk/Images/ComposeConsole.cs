@@ -31,6 +31,11 @@ internal sealed record ComposeConsole(string Container)
         }
     }
 
+    /// <summary>Runs a command of <c>mk image</c> in the container.</summary>
+    public Task<ToolResult> RunAsync(string verb, string[] images, IEnumerable<string> nodes, CancellationToken cancellationToken) =>
+        Tool.RunAsync("docker", ["exec", Container, "mk", "image", verb, .. images, .. nodes.Select(node => $"--nodes={node}")],
+            cancellationToken: cancellationToken);
+
     /// <summary>Runs <c>mk image load</c> in the container, with the archive on its standard input.</summary>
     public Task<ToolResult> LoadAsync(PreparedArchive archive, IEnumerable<string> nodes, CancellationToken cancellationToken) =>
         Tool.RunAsync("sh",
