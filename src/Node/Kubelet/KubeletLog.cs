@@ -131,4 +131,13 @@ internal static partial class KubeletLog
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The disk is nearly full; removing dead containers and their logs")]
     public static partial void DiskFull(this ILogger log);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the files of image {Image} were damaged, and have been unpacked again")]
+    public static partial void ImageRepaired(this ILogger log, string image);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the files of image {Image} are damaged; it must be pulled or loaded again")]
+    public static partial void ImageDamaged(this ILogger log, string image);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "the files of image {Image} were not checked: {Problem}")]
+    public static partial void ImageNotChecked(this ILogger log, string image, string problem);
 }

@@ -39,7 +39,7 @@ public sealed class KubeletParts : IAsyncDisposable
         Cgroups = settings.CgroupDriver == CgroupDriver.Systemd
             ? new SystemdPodCgroups(CgroupFiles, new SystemdSlices(), Log)
             : CgroupFiles;
-        Node = Describe(settings, Facts, Pids) with { HasCgroupV2 = CgroupFiles.Unified };
+        Node = Describe(settings, Facts, Pids) with { HasCgroupV2 = CgroupFiles.Unified, CanLimitSwap = SwapController.IsAvailable() };
         _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
         Room = new NodeRoomReader(
             settings.RootDir, Node.MemoryBytes, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));

@@ -49,6 +49,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("checkpoint", _pods.Checkpoint.RunAsync)
             .Add("node status", _pods.Agent.RunAsync)
             .Add("pod CIDR", cidr.RunAsync)
+            .AddTask("recovery", token => _pods.Recovery.RunAsync(_parts.Facts.BootId, token))
             .AddTask("first list of pods", _pods.Source.RunAsync)
             .AddTask("disk of images", token => _parts.Room.FindImagesAsync(_parts.Runtime, _parts.Time, token))
             .Add("plugins", loops.Plugins().RunAsync)

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Node.Kubelet.Files;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
+using MiniKube.Node.Kubelet.Recovery;
 using MiniKube.Node.Kubelet.Runtime;
 using Runtime.V1;
 
@@ -34,6 +35,8 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
         _channel = CriRuntime.Connect(Socket);
         await ImportAsync(await LocalImages.EnsureAsync(_folder.Path, default));
     }
+
+    public ImageRepair NewRepair() => new(_channel, TimeProvider.System, NullLogger.Instance);
 
     public Task<bool> ImportAsync(string archive) => NodeImages.ImportAsync(Socket, [archive], TimeProvider.System, default);
 

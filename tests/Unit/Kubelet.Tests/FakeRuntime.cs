@@ -24,6 +24,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public RuntimeException? ResizeError { get; set; }
 
+    public RuntimeException? TeardownError { get; set; }
+
     public string SandboxAddress { get; set; } = "10.244.1.5";
 
     public int StopExitCode { get; set; } = 143;
@@ -131,6 +133,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public Task StopPodSandboxAsync(string id, CancellationToken cancellationToken) => Do("stop-sandbox", () =>
     {
+        if (TeardownError is { } error) throw error;
         foreach (var sandbox in _sandboxes.Where(s => s.Id == id)) sandbox.State = Cri.PodSandboxState.SandboxNotready;
         return true;
     });

@@ -10,6 +10,7 @@ using MiniKube.Node.Kubelet.Protections.ImageChecks;
 using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
+using MiniKube.Node.Kubelet.Recovery;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.StaticPods;
@@ -29,6 +30,8 @@ internal sealed class PodParts : IAsyncDisposable
     private readonly ReferencedObjects _objects;
     private readonly TokenSource _tokens;
     private readonly HttpProber _http = new();
+    private readonly CniRecords _cniRecords;
+    private readonly ImageRepair? _repair;
 
     public PodParts(KubeletParts parts)
     {
@@ -39,6 +42,9 @@ internal sealed class PodParts : IAsyncDisposable
         Status = new StatusManager(parts.Client, StatusTurns.Order(parts.Time), parts.Time, parts.Log,
             (pod, status) => Manager!.SaveStatus(pod, status));
         UnusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
+        _cniRecords = new CniRecords(parts.Settings.CniConfFile, parts.Log);
+        _repair = parts.Settings.RegistryConfigDir is null ? null : new ImageRepair(parts.Channel, parts.Time, parts.Log);
+        Recovery = new NodeRecovery(parts.Channel, _cniRecords, _repair, parts.Paths, parts.Time, parts.Log);
         Images = NewImagePuller();
         var guards = NewGuards();
         Volumes = NewVolumeManager(guards);
@@ -77,6 +83,8 @@ internal sealed class PodParts : IAsyncDisposable
 
     public CniConfigFile Cni { get; }
 
+    public NodeRecovery Recovery { get; }
+
     public CsiDrivers Drivers { get; } = new();
 
     public async ValueTask DisposeAsync()
@@ -94,6 +102,9 @@ internal sealed class PodParts : IAsyncDisposable
         var access = new ImageAccess(_parts.Paths.ImageAccess);
         IImagePulls pulls = _parts.Settings.RegistryConfigDir is { } folder
             ? new RegistryPulls(_parts.Channel, access, folder, new ImageShares(_parts.Channel, UnusedImages, HasRoom), _parts.Time)
+            {
+                Repair = _repair!,
+            }
             : new RuntimePulls(_parts.Runtime, access);
         return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, new PullSlots(), access, pulls);
 
@@ -143,7 +154,8 @@ internal sealed class PodParts : IAsyncDisposable
         var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
         var (probes, ids) = (new ProbeResults(), new RuntimeIdIndex());
         var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time);
-        var podRuntime = new QueuedRuntime(new FixedImageNames(new PodRuntime(runtime), _parts.Channel, time), starts);
+        IPodRuntime podRuntime = new QueuedRuntime(new FixedImageNames(new PodRuntime(runtime), _parts.Channel, time), starts);
+        if (_repair is not null) podRuntime = new CheckedSandboxes(podRuntime, runtime, _repair);
         var probers = NewProbers(starts);
         var hooks = new HookRunner(probers, time);
         var killer = new ContainerKiller(runtime, hooks, events, time);
@@ -173,6 +185,8 @@ internal sealed class PodParts : IAsyncDisposable
             Exits = new ExitReports(time),
             Release = _objects.ForgetPod,
             Forget = ForgetPod,
+            Recovered = Recovery.Finished,
+            RepairSandbox = _cniRecords.RemoveDamagedResults,
         };
     }
 

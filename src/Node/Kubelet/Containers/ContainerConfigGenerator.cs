@@ -47,6 +47,7 @@ public sealed class ContainerConfigGenerator(
             TerminationMessageFile = message,
             NodeMemoryBytes = node.MemoryBytes,
             HasCgroupV2 = node.HasCgroupV2,
+            CanLimitSwap = node.CanLimitSwap,
             SeccompProfiles = paths.SeccompProfiles,
             TargetId = context.TargetOf(container),
             Users = context.Sandbox.Linux.SecurityContext.NamespaceOptions.UsernsOptions,

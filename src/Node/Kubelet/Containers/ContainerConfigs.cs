@@ -38,6 +38,8 @@ public sealed record ContainerInputs
 
     public bool HasCgroupV2 { get; init; }
 
+    public bool CanLimitSwap { get; init; }
+
     /// <summary>The folder of the seccomp profiles that pods can name.</summary>
     public string SeccompProfiles { get; init; } = "/var/lib/kubelet/seccomp";
 
@@ -69,7 +71,7 @@ public static class ContainerConfigs
             Tty = container.Tty == true,
             Linux = new Cri.LinuxContainerConfig
             {
-                Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes, inputs.HasCgroupV2),
+                Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes, inputs.HasCgroupV2, inputs.CanLimitSwap),
                 SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles, inputs.Users),
             },
         };

@@ -24,6 +24,8 @@ public sealed record NodeEnvironment
 
     public bool HasCgroupV2 { get; init; }
 
+    public bool CanLimitSwap { get; init; }
+
     /// <summary>The node's own /etc/hosts.</summary>
     public string HostsFile { get; init; } = "/etc/hosts";
 

@@ -22,12 +22,17 @@ public sealed class SystemFiles(KubeletPaths paths, NodeEnvironment node)
         {
             var file = paths.SystemFile(context.Pod.Uid, Path.GetFileName(path));
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-            if (path == Hosts || new FileInfo(file) is not { Exists: true, Length: > 0 }) Write(file, text);
+            if (path == Hosts || IsLost(file, text)) Write(file, text);
             var isReadOnly = path != Hosts && container.SecurityContext?.ReadOnlyRootFilesystem == true;
             mounts.Add(new Cri.Mount { ContainerPath = path, HostPath = file, Readonly = isReadOnly });
         }
         return mounts;
     }
+
+    /// <summary>A power cut can leave a file empty, cut off within a line, or filled with zeros.</summary>
+    private static bool IsLost(string file, string text) => RegularFiles.ReadEnd(file) is { } found
+        ? found.StartsWith('\0') || (!found.EndsWith('\n') && text.StartsWith(found, StringComparison.Ordinal))
+        : !File.Exists(file);
 
     private static void Write(string path, string text)
     {

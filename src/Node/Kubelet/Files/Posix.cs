@@ -19,11 +19,22 @@ internal static partial class Posix
     public static void ChangeOwner(string path, long uid, long gid) =>
         Check(LChown(CheckPath(path), unchecked((uint)uid), unchecked((uint)gid)), "chown", path);
 
+    /// <summary>Mounts a tmpfs that is never swapped out. Kernels before 6.4 refuse that option, and get an ordinary one.</summary>
     /// <param name="sizeBytes">0 for half of the machine's memory.</param>
-    public static void MountMemory(string path, long sizeBytes, UnixFileMode mode, long group) => Check(
-        Mount("tmpfs", CheckPath(path), "tmpfs", 0,
-            $"{(sizeBytes > 0 ? $"size={sizeBytes}," : "")}mode={Convert.ToString((int)mode, 8)},gid={group}"),
-        "mount", path);
+    public static void MountMemory(string path, long sizeBytes, UnixFileMode mode, long group)
+    {
+        var options = $"{(sizeBytes > 0 ? $"size={sizeBytes}," : "")}mode={Convert.ToString((int)mode, 8)},gid={group}";
+        if (Mount("tmpfs", CheckPath(path), "tmpfs", 0, options + ",noswap") < 0)
+            Check(Mount("tmpfs", path, "tmpfs", 0, options), "mount", path);
+    }
+
+    /// <summary>Makes everything durable that has been written to the file system of a folder.</summary>
+    public static void SyncFileSystem(string path)
+    {
+        using var place = OpenPath(path);
+        using var folder = OpenFolder(place, "."u8);
+        Check(SyncFs(folder), "syncfs", path);
+    }
 
     public static void ResizeMemory(string path, long sizeBytes) =>
         Check(Mount("tmpfs", CheckPath(path), null, Remount, $"size={sizeBytes}"), "remount", path);
@@ -139,6 +150,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     private static partial int Ioctl(SafeHandle file, nuint request, in uint argument);
+
+    [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
+    private static partial int SyncFs(SafeHandle file);
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int KillCall(int pid, int signal);

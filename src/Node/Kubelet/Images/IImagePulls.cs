@@ -11,6 +11,9 @@ public interface IImagePulls
 
     /// <summary>False if the image may come from a pull whose credentials have not been recorded yet.</summary>
     Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken);
+
+    /// <summary>False if the files of the image are damaged, and only a pull can repair them.</summary>
+    Task<bool> EnsureIntactAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
 }
 
 /// <summary>Decides when a pull may begin, like the tokens of Kubernetes' parallel image puller.</summary>

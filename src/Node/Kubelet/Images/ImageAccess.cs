@@ -83,6 +83,7 @@ public sealed class ImageAccess(string folder)
         using var file = File.Create(path);
         file.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
         DurableFiles.Flush(file);
+        DurableFiles.SyncFolder(Path.GetDirectoryName(path)!);
     }
 
     private static string LineOf(Pod pod) => LineOf(pod.Uid);
@@ -114,7 +115,7 @@ public sealed class ImageAccess(string folder)
 
     private static void Write(string file, IEnumerable<string> lines)
     {
-        File.WriteAllLines(file + ".new", lines);
+        WriteDurably(file + ".new", lines);
         File.Move(file + ".new", file, overwrite: true);
     }
 }

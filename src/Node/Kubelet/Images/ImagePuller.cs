@@ -68,7 +68,11 @@ public sealed class ImagePuller(
     {
         try
         {
-            return await images.ImageStatusAsync(name.ToString(), cancellationToken);
+            var image = await images.ImageStatusAsync(name.ToString(), cancellationToken);
+            if (image is null || await pulls.EnsureIntactAsync(image, cancellationToken)) return image;
+            events.Event(subject, "Warning", "ImageDamaged",
+                $"The files of image \"{name}\" are damaged; it must be pulled or loaded again");
+            return null;
         }
         catch (RuntimeException e)
         {

@@ -21,6 +21,9 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>Contains a tmpfs for each pod with files from the API. It exists only if the kubelet can mount them.</summary>
     public string Projected => Path.Combine(root, "projected");
 
+    /// <summary>The file with the ID of the boot in which the kubelet last started.</summary>
+    public string BootId => Path.Combine(root, "boot-id");
+
     /// <summary>The last known pods, one file each.</summary>
     public string Checkpoints => Path.Combine(root, "checkpoints");
 

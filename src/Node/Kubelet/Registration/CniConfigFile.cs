@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using MiniKube.Node.Kubelet.Recovery;
 
 namespace MiniKube.Node.Kubelet.Registration;
 
@@ -19,7 +20,7 @@ public sealed partial class CniConfigFile(string? path)
     /// <exception cref="IOException">The file cannot be read or written.</exception>
     public void Update(IEnumerable<string> cidrs)
     {
-        if (!File.Exists(path)) return;
+        if (!File.Exists(path) || RemoveIfDamaged(path)) return;
         IPNetwork[] wanted = [.. cidrs.Select(IPNetwork.Parse)];
         var subnets = new List<IPNetwork>();
         var before = File.ReadAllText(path);
@@ -35,6 +36,23 @@ public sealed partial class CniConfigFile(string? path)
             File.Move(path + ".new", path, overwrite: true);
         }
         _subnets = [.. subnets];
+    }
+
+    /// <summary>Makes the file durable, so that pods can start after a power cut even while the API server is away.</summary>
+    /// <exception cref="IOException">The file was damaged, and containerd must generate it again.</exception>
+    public void Sync()
+    {
+        if (!File.Exists(path)) return;
+        if (RemoveIfDamaged(path)) throw new IOException($"{path} is not valid JSON");
+        using (var file = File.OpenHandle(path)) DurableFiles.SyncData(file);
+        DurableFiles.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+    }
+
+    private static bool RemoveIfDamaged(string file)
+    {
+        if (CniRecords.Read(file) is not null) return false;
+        File.Delete(file);
+        return true;
     }
 
     /// <summary>containerd uses only the first configuration of the folder.</summary>

@@ -36,6 +36,7 @@ public sealed class PodCidrLoop(IContainerRuntime runtime, CniConfigFile cni, Ac
             cni.Update(cidr.Split(','));
             wakePods();
             await runtime.UpdatePodCidrAsync(cidr, cancellationToken);
+            cni.Sync();
             log.PodCidr(cidr);
             return true;
         }

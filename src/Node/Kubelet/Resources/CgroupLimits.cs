@@ -43,7 +43,8 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         || (spec.Containers ?? []).Concat(spec.InitContainers ?? []).All(c => Amount.Milli(c.Resources?.Limits, resource) > 0);
 
     /// <summary>The CRI form of a container's requests and limits.</summary>
-    public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes, bool hasCgroupV2 = false)
+    public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes, bool hasCgroupV2 = false,
+        bool canLimitSwap = false)
     {
         var limits = InheritedLimits.Effective(pod, container).Limits;
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
@@ -58,6 +59,9 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         };
         // An OOM kill ends all processes of the container. Runtimes refuse this setting on cgroup v1.
         if (hasCgroupV2) resources.Unified["memory.oom.group"] = "1";
+        // Kubernetes' NoSwap. Cgroup v1 limits only the sum of memory and swap.
+        if (canLimitSwap && hasCgroupV2) resources.Unified["memory.swap.max"] = "0";
+        else if (canLimitSwap) resources.MemorySwapLimitInBytes = resources.MemoryLimitInBytes;
         return resources;
     }
 }

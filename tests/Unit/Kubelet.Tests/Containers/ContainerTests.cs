@@ -270,6 +270,13 @@ public sealed class ContainerTests
             Assert.Equal("search shop.svc.cluster.local svc.cluster.local cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n",
                 File.ReadAllText(mounts[2].HostPath));
 
+            foreach (var damaged in (string[])["", "search sh", "\0\0\0"])
+            {
+                File.WriteAllText(mounts[2].HostPath, damaged);
+                new SystemFiles(paths, node).Write(context, Container("main"));
+                Assert.EndsWith("ndots:5\n", File.ReadAllText(mounts[2].HostPath), StringComparison.Ordinal);
+            }
+
             File.WriteAllText(mounts[2].HostPath, "nameserver 10.8.0.1\n");
             var locked = Container("other") with { SecurityContext = new SecurityContext { ReadOnlyRootFilesystem = true } };
             mounts = new SystemFiles(paths, node).Write(context, locked);

@@ -29,6 +29,7 @@ internal sealed class LeakedAddresses() : Mystery("after-the-storm", Grade.Hard,
             The network plugin of {cast.Node} records each pod's address in a file, and removes it when the sandbox is deleted. The power
             cuts ended sandboxes without that step, until the node's whole range was reserved. The scheduler does not count addresses.
             Deleting all files would let the plugin hand out the addresses of running pods a second time.
+            Unlike that of Kubernetes, MiniKube's kubelet removes such files after a real boot.
             """,
         Investigation =
         [

@@ -41,6 +41,13 @@ public sealed class FixedImageNames(IPodRuntime inner, GrpcChannel channel, Time
         catch (RuntimeException e) when (e.Code is "AlreadyExists" or "Unimplemented")
         {
             if (e.Code == "Unimplemented") return; // the runtime is not containerd
+            // The CRI does not list the names of an image that was damaged when containerd started, until they are updated.
+            var touch = new Names.UpdateImageRequest
+            {
+                Image = new() { Name = FixedName.For(image.Id), Labels = { ["io.cri-containerd.image"] = "managed" } },
+                UpdateMask = new() { Paths = { "labels.io.cri-containerd.image" } },
+            };
+            await Call(_names.UpdateAsync(touch, _runtime.NameOptions(cancellationToken)), cancellationToken);
         }
         if (await _listing.WaitForImageAsync(image.Id, listed => listed.RepoDigests.Any(FixedName.Is), cancellationToken) is null)
             throw new RuntimeException("DeadlineExceeded", $"the runtime does not list the fixed name of image {image.Id}");

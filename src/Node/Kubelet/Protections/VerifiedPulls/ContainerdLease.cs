@@ -8,6 +8,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Node.Kubelet.Recovery;
 using MiniKube.Node.Kubelet.Runtime;
 using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
 
@@ -22,7 +23,7 @@ public sealed class LeasesInUse
 /// <summary>Adds content and snapshots to containerd. When the lease ends, containerd removes those that no image refers to.</summary>
 public sealed class ContainerdLease : IAsyncDisposable
 {
-    private const string SourcesLabel = "mk.sources";
+    private const string SourcesLabel = UnpackedLayers.SourcesLabel;
     private const int MaxSources = 32;
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
@@ -93,14 +94,22 @@ public sealed class ContainerdLease : IAsyncDisposable
             UpdateMask = new() { Paths = { "labels." + SourcesLabel } },
         }, Options(cancellationToken));
 
+    public static ContentDescriptor ArchiveOf(Layer layer, long size) =>
+        new() { MediaType = ImageManifest.LayerType, Digest = layer.DiffId, Size = size };
+
     /// <param name="size">The size of the layer's archive, which must already have been written.</param>
     public async Task UnpackAsync(Layer layer, long size, Dictionary<string, string> labels, CancellationToken cancellationToken)
     {
         var (key, options) = (NewName(), Options(cancellationToken));
         var folder = await _snapshots.PrepareAsync(new() { Snapshotter = Snapshotter, Key = key, Parent = layer.Parent }, options);
-        var archive = new ContentDescriptor { MediaType = ImageManifest.LayerType, Digest = layer.DiffId, Size = size };
+        var archive = ArchiveOf(layer, size);
         await new Diff.DiffClient(_channel).ApplyAsync(new() { Diff = archive, Mounts = { folder.Mounts } }, options);
         var commit = new CommitSnapshotRequest { Snapshotter = Snapshotter, Key = key, Name = layer.Snapshot, Labels = { labels } };
+        if (UnpackedLayers.TopOf(folder.Mounts[0]) is var files && Directory.Exists(files))
+        {
+            Posix.SyncFileSystem(files); // before containerd records the layer as complete
+            commit.Labels[UnpackedLayers.SealLabel] = UnpackedLayers.SealOf(files);
+        }
         await IgnoreExistingAsync(_snapshots.CommitAsync(commit, options).ResponseAsync);
     }
 

@@ -2,9 +2,11 @@ using System.Net;
 using System.Text.Json;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Recovery;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
@@ -31,6 +33,11 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
 
     public LeasesInUse Leases { get; init; } = new();
 
+    public ImageRepair Repair { get; init; } = new(channel, time, NullLogger.Instance);
+
+    public Task<bool> EnsureIntactAsync(Cri.Image image, CancellationToken cancellationToken) =>
+        Repair.EnsureIntactAsync(image, cancellationToken);
+
     /// <summary>An image gets its names only after its access has been recorded.</summary>
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
 
@@ -43,6 +50,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
             var exactName = $"{repository.Name}@{digest}";
             using var turn = await _byImage.EnterAsync(exactName, cancellationToken);
             var known = await _runtime.ImageStatusAsync(exactName, cancellationToken);
+            if (known is not null && !await EnsureIntactAsync(known, cancellationToken)) known = null;
             string[] names = pull.Name.Digest is null ? [pull.Name.ToString(), exactName] : [exactName];
             var owner = pull.Pod.Namespace;
             if (known is null || names.Except([exactName, .. known.RepoTags]).Any())
@@ -85,8 +93,11 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         await using var lease = await ContainerdLease.BeginAsync(channel, Leases, time, waitForCleanup: true, cancellationToken);
         await lease.EndAbandonedAsync(cancellationToken);
         await WhileThereIsRoomAsync(owner, token => AddLayersAsync(owner, repository, manifest.Layers, lease, token), cancellationToken);
-        await _names.AddImageAsync(manifest.Id, await lease.WriteManifestAsync(manifest, cancellationToken),
-            ImageShares.Labels(owner, manifest.Cost));
+        var folder = (await Repair.LayersAsync(cancellationToken))?.Folder;
+        foreach (var blob in (string[])[manifest.Id, Digests.Of(manifest.ToJson())]) folder?.CheckBlob(blob);
+        var written = await lease.WriteManifestAsync(manifest, cancellationToken);
+        if (folder is not null) Posix.SyncFileSystem(folder.Snapshots);
+        await _names.AddImageAsync(manifest.Id, written, ImageShares.Labels(owner, manifest.Cost));
         return manifest.Id;
     }
 
@@ -111,9 +122,10 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     {
         var source = repository.IsAnonymous ? Public : Digests.Of(repository.Name);
         var sources = await lease.HoldAsync(layer, cancellationToken);
-        if (sources is not null && (sources.Contains(Public) || sources.Contains(source))) return;
+        var isIntact = sources is not null && await Repair.EnsureLayerAsync(layer.Snapshot, null, cancellationToken);
+        if (isIntact && sources!.Any(known => known == Public || known == source)) return;
         var archive = LayerDownload.ReadAsync(repository, layer, check, new DownloadTurn(_downloading, owner), cancellationToken);
-        if (sources is null)
+        if (!isIntact)
         {
             await shares.CountAsync(owner, check, async () =>
             {
@@ -122,7 +134,10 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
                     await ContainerdLease.BeginAsync(channel, Leases, time, waitForCleanup: false, cancellationToken);
                 var size = await download.WriteAsync(archive, [], cancellationToken);
                 await parentAdded.WaitAsync(cancellationToken);
-                await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);
+                var labels = ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files);
+                if (sources is null) await lease.UnpackAsync(layer, size, labels, cancellationToken);
+                else if (!await Repair.EnsureLayerAsync(layer.Snapshot, ContainerdLease.ArchiveOf(layer, size), cancellationToken))
+                    throw new IOException($"the node's copy of layer {layer.DiffId} is damaged");
             });
         }
         else

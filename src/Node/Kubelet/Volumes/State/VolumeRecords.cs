@@ -21,7 +21,7 @@ public sealed class VolumeRecords(KubeletPaths paths, ILogger log, Action? chang
         lock (_gate) return _records.GetValueOrDefault((podUid, name));
     }
 
-    /// <summary>Reads what an earlier kubelet left. Unreadable files are skipped and logged.</summary>
+    /// <summary>Reads what an earlier kubelet left. Unreadable files are skipped and logged, and damaged ones are removed.</summary>
     public void Load()
     {
         KubeletPaths.MakePrivate(paths.VolumeRecords);
@@ -35,6 +35,7 @@ public sealed class VolumeRecords(KubeletPaths paths, ILogger log, Action? chang
             catch (Exception e) when (e is JsonException or InvalidOperationException or IOException)
             {
                 log.VolumeRecordUnreadable(file, e.Message);
+                if (e is JsonException) File.Delete(file);
             }
         }
     }
