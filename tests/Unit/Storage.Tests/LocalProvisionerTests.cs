@@ -71,8 +71,8 @@ public sealed partial class LocalProvisionerTests : IAsyncLifetime
             if (type.Kind != "PersistentVolume") return;
 
             // The first attempt marks the folder, and the second one looks for the mark.
-            if (marker is null) File.WriteAllText(marker = $"{volume["spec"]!["local"]!["path"]}/marker", "");
-            else isKept.TrySetResult(File.Exists(marker));
+            if (marker is null) Directory.SetLastWriteTimeUtc(marker = $"{volume["spec"]!["local"]!["path"]}", DateTime.UnixEpoch);
+            else isKept.TrySetResult(Directory.GetLastWriteTimeUtc(marker) == DateTime.UnixEpoch);
             throw ApiErrors.Forbidden(type.GroupResource, "", "refused");
         };
         await StartAsync("n1");
