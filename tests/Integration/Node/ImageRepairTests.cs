@@ -62,6 +62,9 @@ public sealed class ImageRepairTests(PullingNode node) : IClassFixture<PullingNo
         await LoadAsync(Layers);
         await File.WriteAllBytesAsync(Unpacked, []);
         await File.WriteAllBytesAsync(Blob(Digests.Of(Layers[0])), Layers[0][..100_000]);
+        var manifest = (await node.CtrAsync("images", "ls", $"name==\"{Name}\"")).Split(' ')
+            .First(word => word.StartsWith("sha256:", StringComparison.Ordinal));
+        await File.WriteAllBytesAsync(Blob(manifest), []);
 
         await LoadAsync(Layers);
 

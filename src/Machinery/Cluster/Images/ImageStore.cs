@@ -29,6 +29,9 @@ internal sealed partial class ImageStore(string socket)
         }
     }
 
+    public bool HasLost(string digest) =>
+        digest.Split(':') is ["sha256", var name] && Directory.Exists(Root) && !File.Exists(Path.Combine(Blobs, name));
+
     /// <summary>Creates the folders of the last layers of an interrupted import, if an error says that they are lost. containerd removes
     /// those that belong to no layer.</summary>
     public bool RestoreLostFolders(string error)

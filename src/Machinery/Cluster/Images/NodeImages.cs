@@ -21,7 +21,8 @@ public static class NodeImages
         // REF TYPE DIGEST STATUS ... UNPACKED. The command fails if an image is damaged, but lists all.
         // An image that a kubelet has pulled under one of these names has the other type, and never has the archives of its layers.
         var check = await RunCtrAsync(socket, ["images", "check"], cancellationToken).ConfigureAwait(false);
-        var present = Rows(check.Output).Where(row => row is [_, _, _, "complete", .., "true"] or [_, PulledType, ..]).Select(row => row[0]);
+        var present = Rows(check.Output).Where(row => row is [_, _, _, "complete", .., "true"] or [_, PulledType, ..])
+            .Select(row => row[0]);
         var missing = archives.Where(archive => ImageArchive.NamesIn(archive).Except(present).Any()).ToList();
         foreach (var archive in missing) (await RunImportAsync(socket, [archive], cancellationToken).ConfigureAwait(false)).Require();
         await store.SyncAsync(cancellationToken).ConfigureAwait(false);
@@ -99,6 +100,10 @@ public static class NodeImages
     {
         var store = new ImageStore(socket);
         using var turn = await store.BeginImportAsync(cancellationToken).ConfigureAwait(false);
+        // An import does not write a manifest of which containerd has a record, even if the file is gone.
+        var blobs = await CtrAsync(socket, ["content", "ls", "-q"], cancellationToken).ConfigureAwait(false);
+        if (blobs.Select(row => row[0]).Where(store.HasLost).ToArray() is [_, ..] lost)
+            await CtrAsync(socket, ["content", "rm", .. lost], cancellationToken).ConfigureAwait(false);
         for (var attempt = 1; ; attempt++)
         {
             var result = await RunCtrAsync(socket, ["images", "import", .. arguments], cancellationToken).ConfigureAwait(false);
