@@ -26,7 +26,8 @@ public sealed partial class PortabilityTests
     };
 
     /// <summary>The types of Hosting that only nodes and <c>mk</c> use. Using one of them counts as such a call.</summary>
-    private static readonly string[] OnlyOnLinux = ["FolderCalls", "FolderRemoval", "IptablesPrograms", "MountTable", "Programs"];
+    private static readonly string[] OnlyOnLinux =
+        ["FolderCalls", "FolderRemoval", "IptablesPrograms", "MountTable", "Programs", "StateFiles"];
 
     /// <summary>The project <c>Cluster</c> runs clusters on Linux. The host takes only these parts of it.</summary>
     private static readonly string[] UsedOfCluster = ["Layout/", "Manifests/", "Pki/", "Simulated/Loopback", "ClusterPaths.cs"];

@@ -114,7 +114,8 @@ public sealed partial class MachinesTests
     {
         await _lab.MustRunAsync("m1", "sudo dpkg --install /srv/firewalld.deb && sudo systemctl start firewalld");
         await _lab.UntilAsync("m1", "sudo firewall-cmd --state");
-        var pod = await _lab.UntilAsync("m1", "kubectl get pods -l app=web -o jsonpath='{.items[0].status.podIP} {.items[0].status.hostIP}'");
+        var pod = await _lab.UntilAsync("m1",
+            "kubectl get pods -l app=web -o jsonpath='{.items[0].status.podIP} {.items[0].status.hostIP}'");
         var (address, machine) = (pod.Output.Split(' ')[0], pod.Output.Split(' ')[1]);
         await _lab.UntilOnRouterAsync($"ip route replace {address} via {machine} && curl -sS -m 5 {address}:8080", "Hello");
         await _lab.MustRunAsync("m1", "sudo systemctl stop firewalld && sudo dpkg --remove firewalld");

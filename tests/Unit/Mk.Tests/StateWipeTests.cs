@@ -46,7 +46,8 @@ public sealed class StateWipeTests : IDisposable
     private async Task WipeAsync(string? typed)
     {
         using var terminal = typed is null ? null : new StringReader(typed);
-        await new StateWipe(_paths, new Progress(_output, TimeProvider.System), TimeProvider.System) { Terminal = terminal, Error = _output }
+        var time = TimeProvider.System;
+        await new StateWipe(_paths, new Progress(_output, time), time) { Terminal = terminal, Error = _output }
             .RunAsync(TimeSpan.Zero, CancellationToken.None);
     }
 

@@ -66,7 +66,8 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
         }
     }
 
-    /// <summary>Every node has a provisioner, the control plane has DNS, and metrics can be anywhere. The gateway starts on demand.</summary>
+    /// <summary>Every node has a provisioner, the control plane has DNS, and metrics can be anywhere. The gateway starts on demand.
+    /// </summary>
     private IEnumerable<string> Absent(List<Pod> pods)
     {
         string[] names = cluster.Spec.Machine is { IsControlPlane: false } ? ["storage"] : ["dns", "metrics", "storage"];
@@ -106,8 +107,8 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
 
     private static ContainerStatus? ContainerOf(Pod pod) => pod.Status?.ContainerStatuses is [var first, ..] ? first : null;
 
-    private static bool IsCrashing(Pod pod) =>
-        pod.Restarts > 0 && ContainerOf(pod)?.State is { Waiting.Reason: "CrashLoopBackOff" or "RunContainerError" } or { Terminated: not null };
+    private static bool IsCrashing(Pod pod) => pod.Restarts > 0
+        && ContainerOf(pod)?.State is { Waiting.Reason: "CrashLoopBackOff" or "RunContainerError" } or { Terminated: not null };
 
     private static string Describe(Pod pod) => $"the pod {pod.Name} on {pod.Spec!.NodeName} is not ready"
         + (ContainerOf(pod)?.State?.Waiting is { } waiting ? $" ({waiting.Reason})" : "");

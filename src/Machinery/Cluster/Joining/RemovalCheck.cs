@@ -27,8 +27,8 @@ public static class RemovalCheck
         return Array.Find(answers, server => server is not null);
     }
 
-    /// <summary>A missing entry alone proves nothing, because the record may have been deleted and written again. A server that is not ready
-    /// may answer from an old cache.</summary>
+    /// <summary>A missing entry alone proves nothing, because the record may have been deleted and written again. A server that is not
+    /// ready may answer from an old cache.</summary>
     internal static async Task<bool> HasRemovedAsync(KubeClient admin, MachineSpec machine, CancellationToken limit)
     {
         try

@@ -36,7 +36,8 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
             .ToDictionary(g => Path.Combine(folder, g.Key, FileName), g => Header + string.Concat(g.Select(m => m.Entry)));
         var existing = Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
         foreach (var stale in existing.Select(f => Path.Combine(f, FileName)).Except(files.Keys).Where(IsOurs)) File.Delete(stale);
-        foreach (var (file, text) in files.Where(f => !IsUsers(f.Key)))
+        // An empty file is what a power cut has left of ours.
+        foreach (var (file, text) in files.Where(f => !IsUsers(f.Key) || RegularFiles.ReadEnd(f.Key) is ""))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
             RegularFiles.Replace(file, text);
@@ -58,8 +59,7 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
 
         """;
 
-    /// <summary>An empty file is what a power cut has left of ours.</summary>
-    private static bool IsUsers(string file) => new FileInfo(file) is { Exists: true, Length: > 0 } && !IsOurs(file);
+    private static bool IsUsers(string file) => File.Exists(file) && !IsOurs(file);
 
     private static bool IsOurs(string file) => RegularFiles.ReadEnd(file)?.StartsWith(Header, StringComparison.Ordinal) == true;
 

@@ -53,7 +53,8 @@ public static class MachineFolder
 
     /// <summary>The folder of the store's member, and what restores and recoveries have left beside it.</summary>
     public static IEnumerable<string> StoreData(ClusterPaths paths) => StateFiles.Names(paths.Store(1))
-        .Where(name => name.Split('.', '-')[0] is "member" or "recovered" or "recovering").Select(name => Path.Combine(paths.Store(1), name));
+        .Where(name => name.Split('.', '-')[0] is "member" or "recovered" or "recovering")
+        .Select(name => Path.Combine(paths.Store(1), name));
 
     /// <summary>Deletes what belongs to the cluster. <see cref="KeptData"/> stays, and so does whatever else the user keeps there.
     /// </summary>

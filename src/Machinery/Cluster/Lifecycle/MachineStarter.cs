@@ -63,8 +63,8 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         if (!_machine.HasPodNetwork) return;
         await using var client = _machine.IsControlPlane ? cluster.Connect() : cluster.ConnectAsNode();
         var addons = new AddonReadiness(cluster, client, MachineAddons.Image, time);
-        var missing = await progress.StepAsync("add-ons", () => addons.WaitAsync(cancellationToken), left => left.Count == 0 ? "ready" : null)
-            .ConfigureAwait(false);
+        var missing = await progress.StepAsync("add-ons", () => addons.WaitAsync(cancellationToken),
+            left => left.Count == 0 ? "ready" : null).ConfigureAwait(false);
         foreach (var text in missing) progress.Lacks("add-ons", text);
     }
 

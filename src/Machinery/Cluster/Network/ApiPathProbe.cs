@@ -1,15 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
 
 namespace MiniKube.Machinery.Cluster.Network;
 
 /// <summary>Tests whether the machine's firewall lets a node reach the ports of the API.</summary>
-internal static partial class ApiPathProbe
+internal static class ApiPathProbe
 {
-    private const int NetworkNamespace = 0x40000000;
-
     /// <summary>Both ends of the handshake are in the kernel, so a busy machine does not need longer.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -50,22 +46,6 @@ internal static partial class ApiPathProbe
         }
     }
 
-    /// <summary>A socket stays in the namespace in which it was created. The thread is there only for that call.</summary>
-    private static Socket SocketIn(string name)
-    {
-        using var own = File.OpenHandle("/proc/thread-self/ns/net");
-        using var other = File.OpenHandle("/run/netns/" + name);
-        if (Enter(other, NetworkNamespace) != 0) throw new IOException($"cannot enter {name}: {Marshal.GetLastPInvokeErrorMessage()}");
-        try
-        {
-            return new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        }
-        finally
-        {
-            _ = Enter(own, NetworkNamespace);
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "setns", SetLastError = true)]
-    private static partial int Enter(SafeFileHandle file, int type);
+    private static Socket SocketIn(string name) =>
+        NamespaceSockets.Open("/run/netns/" + name, AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 }

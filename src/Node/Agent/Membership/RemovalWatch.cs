@@ -30,8 +30,8 @@ internal sealed class RemovalWatch(LocalCluster cluster, TimeProvider time, ILog
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         var servers = ((string[])["apiserver", "store"]).Select(cluster.Process).Where(process => !process.IsStopped).ToList();
-        if (servers.Count == 0 || await RemovalCheck.FindServerAsync(cluster.Spec.Machine!, cluster.Paths, cancellationToken) is not { } other)
-            return;
+        if (servers.Count == 0) return;
+        if (await RemovalCheck.FindServerAsync(cluster.Spec.Machine!, cluster.Paths, cancellationToken) is not { } other) return;
         log.MachineRemoved(other.Host);
         foreach (var server in servers) await server.StopAsync(cancellationToken);
     }

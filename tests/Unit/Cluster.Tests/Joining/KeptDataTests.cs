@@ -121,7 +121,8 @@ public sealed class KeptDataTests : IDisposable
     public void A_machine_in_the_middle_of_a_change_names_the_way_on(MachineChange change, string advice)
     {
         UnfinishedChange.Begin(Paths, change);
-        Assert.Contains(advice, Assert.Throws<ClusterException>(() => UnfinishedChange.RequireNone(Paths)).Message, StringComparison.Ordinal);
+        Assert.Contains(advice, Assert.Throws<ClusterException>(() => UnfinishedChange.RequireNone(Paths)).Message,
+            StringComparison.Ordinal);
         MachineFolder.Clear(Paths);
         Assert.Equal(Kept, Files);
     }

@@ -64,7 +64,8 @@ public sealed class MachineKeysTests : IDisposable
         await certificates.EnsureAsync(CancellationToken.None);
         string[] shared = ["ca.crt", "ca.key", "etcd/ca.key", "sa.key", "sa.pub", "encryption.yaml"];
         var before = Array.ConvertAll(shared, _machine.Read);
-        var files = Directory.GetFiles(_machine.Paths.Pki, "*", SearchOption.AllDirectories).Concat(Directory.GetFiles(_machine.Paths.Conf));
+        var files = Directory.GetFiles(_machine.Paths.Pki, "*", SearchOption.AllDirectories)
+            .Concat(Directory.GetFiles(_machine.Paths.Conf));
 
         foreach (var file in files.Except([_machine.Paths.PkiFile(ClusterKeys.RecoveryKeyFile)]))
         {

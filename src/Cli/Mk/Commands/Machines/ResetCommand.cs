@@ -55,7 +55,8 @@ internal static class ResetCommand
     }
 
     /// <summary>A cluster that responds is told, because it may need this machine's vote in order to go on without it.</summary>
-    private static async Task<bool> TryWithdrawAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
+    private static async Task<bool> TryWithdrawAsync(Member member, Progress progress, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(WithdrawalTimeout);
@@ -69,7 +70,8 @@ internal static class ResetCommand
             or HttpRequestException or StatusException or OperationCanceledException or KubeConfigException
             or CryptographicException)
         {
-            progress.Line("!", "cluster", $"it could not be told: {(e is OperationCanceledException ? "no answer" : e.Message.Split(';')[0])}");
+            progress.Line("!", "cluster",
+                $"it could not be told: {(e is OperationCanceledException ? "no answer" : e.Message.Split(';')[0])}");
             return false;
         }
     }
