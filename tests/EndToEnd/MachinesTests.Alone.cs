@@ -89,11 +89,8 @@ public sealed partial class MachinesTests
         await _lab.UntilAsync("m1", "kubectl exec loaded -- /bin/busybox md5sum -c /payload.md5", "OK");
         await _lab.UntilAsync("m1", "kubectl delete pod loaded --now --ignore-not-found");
         await _lab.MustRunAsync("m1", "sudo mk image ls | grep loaded && sudo mk image rm loaded:1 && ! sudo mk image ls | grep loaded");
-        // Only this command reads the archives.
-        await _lab.MustRunAsync("m1", $"sudo mk up {Patiently}");
-        var empty = await _lab.MustRunAsync("m1",
-            $"sudo find {emptied} /var/lib/mk/nodes/node-1/cni-addresses -type f -empty ! -name lock ! -name 'last_*'");
-        Assert.Equal("", empty.Output);
+        await _lab.UntilAsync("m1",
+            $"! sudo find {emptied} /var/lib/mk/nodes/node-1/cni-addresses -type f -empty ! -name lock ! -name 'last_*' 2>&1 | grep .");
     }
 
     private async Task TheMachineMovesAsync(string[] diaries)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
@@ -8,13 +9,23 @@ using MiniKube.Machinery.Cluster.Pki;
 namespace MiniKube.Node.Agent;
 
 /// <summary>Renews the certificates that are due, and restores the firewall rules, routes and kernel settings that others have undone.
-/// Neither waits for the other, because a renewal can hang while the API is away.</summary>
+/// After a boot, it checks the cluster's own images. None of these waits for another,
+/// because a renewal can hang while the API is away.</summary>
 internal sealed class MachineUpkeep(ClusterPaths paths, KubeClient node, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(1), RepairInterval = TimeSpan.FromSeconds(15);
 
     public Task RunAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(KeepCertificatesAsync(cancellationToken), KeepRulesAsync(cancellationToken));
+        Task.WhenAll(KeepCertificatesAsync(cancellationToken), KeepRulesAsync(cancellationToken), KeepImagesAsync(cancellationToken));
+
+    private async Task KeepImagesAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await TryAsync("images", (_, stop) => new MachineImages(paths, time).CheckAfterBootAsync(stop), cancellationToken);
+            await Task.Delay(RenewalInterval, time, cancellationToken);
+        }
+    }
 
     private async Task KeepCertificatesAsync(CancellationToken cancellationToken)
     {

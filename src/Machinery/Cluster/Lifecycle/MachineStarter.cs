@@ -1,7 +1,6 @@
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Addons;
-using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
@@ -93,23 +92,9 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
             return started;
         }, started => started == 0 ? "all are running" : $"{started} started");
 
-    public Task ImportImagesAsync(CancellationToken cancellationToken) => progress.StepAsync("images", async () =>
-    {
-        var local = LocalImages.EnsureAsync(_paths.Images, cancellationToken);
-        var addons = await ProgramImage.OfAddonsAsync(_paths.Binaries, cancellationToken).ConfigureAwait(false);
-        var link = new FileInfo(MachineAddons.RuntimeLink(_paths));
-        if (link.LinkTarget != addons.DotnetRoot)
-        {
-            link.Delete();
-            link.CreateAsSymbolicLink(addons.DotnetRoot);
-        }
-
-        var socket = _paths.ContainerdSocket(1);
-        string[] archives = [addons.EnsureArchive(_paths.Images), await local.ConfigureAwait(false)];
-        var isNew = await NodeImages.ImportAsync(socket, archives, time, cancellationToken).ConfigureAwait(false);
-        await NodeImages.TagAsync(socket, addons.Name, MachineAddons.Image, cancellationToken).ConfigureAwait(false);
-        return isNew;
-    }, isNew => isNew ? "pause, busybox, the example's web server and the add-ons are available" : null);
+    public Task ImportImagesAsync(CancellationToken cancellationToken) =>
+        progress.StepAsync("images", () => new MachineImages(_paths, time).ImportAsync(cancellationToken),
+            isNew => isNew ? "pause, busybox, the example's web server and the add-ons are available" : null);
 
     public Task WaitForApiAsync(CancellationToken cancellationToken) =>
         progress.StepAsync("API", () => _readiness.WaitForApiAsync(cancellationToken), "responds through this machine's balancer");

@@ -50,7 +50,8 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
         catch (Exception e) when (e is RpcException or IOException or UnauthorizedAccessException or JsonException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            log.ImageNotChecked(NameOf(image), e.Message);
+            var name = NameOf(image);
+            log.ImageNotChecked(name, e.Message);
             return true;
         }
     }
