@@ -48,6 +48,8 @@ ended() { # name log unit
     systemctl stop --no-block "$3"
   else
     (umask 077; tail -c 16384 "$2" >"$records/$1.tail")
+    # Whoever may read the logs may know why a process has ended.
+    chown --reference="$state/logs" "$records/$1.tail"
     echo "${EXIT_CODE:-exited} ${EXIT_STATUS:-1}" >"$records/$1.new"
     mv "$records/$1.new" "$records/$1.failed"
   fi
