@@ -7,7 +7,8 @@ public sealed partial class MachinesTests
     /// <summary>All that a join changes on a machine, except for the data that it keeps and the empty tables of iptables.</summary>
     private const string MachineState = """
         sudo nft -s list ruleset 2>/dev/null | grep -vE '^\s*(table ip6? (filter|nat|raw|mangle) .|chain [A-Z]+ .|type .* accept;|.?)$'
-        ip -brief -4 address; ip route; ip netns; ls /etc/systemd/system | grep ^mk-
+        ip -brief -4 address | sed -E 's/@if[0-9]+ +/ /'
+        ip route; ip netns; ls /etc/systemd/system | grep ^mk-
         sudo find /var/lib/mk -mindepth 1 2>/dev/null | grep -vE '^/var/lib/mk/(volumes|backups|pki$|pki/recovery.key$)'
         ps -eo args= | grep -E 'mk|haproxy|containerd' | grep -v grep; true
         """;
