@@ -45,6 +45,16 @@ public sealed partial class MachineViewsTests
     public void Nothing_is_wrong_with_healthy_machines() => Assert.Empty(Find(Of(M1, M2, M3)));
 
     [Fact]
+    public void A_worker_without_an_API_says_where_it_looks_for_it()
+    {
+        var worker = new ClusterSpec().On(Spec(1).Machine! with { IsControlPlane = false });
+        var facts = new Facts { Now = DateTimeOffset.UnixEpoch, Spec = worker, ApiFailure = "reset", ControlPlane = "m2 (192.168.1.2)" };
+
+        var finding = Assert.Single(Find(facts), f => f.Title == "the API does not respond at m2 (192.168.1.2)");
+        Assert.Contains("repeat `mk join`", finding.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_dead_machine_is_one_finding() => Assert.Equal(
         "the machine m3 (192.168.1.3) does not respond: no response within 2s", Assert.Single(Find(Of(M1, M2, Dead))).Title);
 

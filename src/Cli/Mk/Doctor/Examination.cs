@@ -54,7 +54,7 @@ public static class Examination
         MachineIsFit,
         new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
         new("the limits on files and processes are high enough", "MachineLimitTooLow", MachineChecks.LimitsAreHighEnough),
-        new("all machines respond", "MachineDown", MachineSetChecks.AllRespond) { Applies = HasMachines },
+        new("all machines respond", "MachineDown", MachineSetChecks.AllRespond) { Applies = HasMachines, FindGap = UnseenControlPlane },
         new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges)
         { FindGap = f => f.ApiFailure.Length > 0 ? "the API does not respond" : null },
         new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy) { FindGap = SilentMachines },
@@ -101,10 +101,12 @@ public static class Examination
     [
         new("all machines run the same version", "MachineVersionSkew", MachineSetChecks.VersionsAgree)
         { Applies = HasSeveralMachines, FindGap = SilentMachines },
-        new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated),
-        new("the store has an odd number of members", "etcdEvenMembers", MachineSetChecks.MembersAreOdd) { Applies = HasMachines },
+        new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated) { FindGap = UnseenControlPlane },
+        new("the store has an odd number of members", "etcdEvenMembers", MachineSetChecks.MembersAreOdd)
+        { Applies = HasMachines, FindGap = UnseenControlPlane },
         new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby) { Applies = IsLocal },
-        new("a recent backup has passed a test restore", "etcdBackupNotProven", DataChecks.HasProvenBackup, f => !f.AreBackupsHidden),
+        new("a recent backup has passed a test restore", "etcdBackupNotProven", f => f.AreBackupsHidden ? [] : DataChecks.HasProvenBackup(f))
+        { FindGap = f => f.AreBackupsHidden ? "needs sudo, on the machine of the store's leader" : null },
         new("default service accounts are not administrators", "DefaultAccountIsAdmin", SecurityChecks.DefaultAccountsAreHarmless, HasApi),
         new("ConfigMaps contain no passwords", "PasswordInConfigMap", SecurityChecks.ConfigMapsHaveNoPasswords, HasApi),
         new("Secrets are encrypted", "SecretsNotEncrypted", SecurityChecks.SecretsAreEncrypted, HasApi),
@@ -149,6 +151,9 @@ public static class Examination
 
     private static string? SilentMachines(Facts facts) =>
         Advice.List(facts.Machines.Where(m => m.Failure.Length > 0).Select(m => m.Name)) is [_, ..] names ? $"unknown for {names}" : null;
+
+    private static string? UnseenControlPlane(Facts facts) =>
+        facts.IsWorker && !facts.Machines.Any(m => m.Machine.IsControlPlane) ? "only the control plane can tell" : null;
 
     private static string? StaleObjects(Facts facts) => facts.IsFrozen ? "no status can be updated now"
         : facts.Processes.FirstOrDefault(p => p is { Process.Kind: ProcessKind.Kubelet, IsHealthy: false }) is { } kubelet

@@ -49,6 +49,9 @@ public sealed record Facts
 
     public MachineFacts Machine { get; init; } = new();
 
+    /// <summary>The names and addresses at which a machine looks for the API.</summary>
+    internal string ControlPlane { get; init; } = "";
+
     /// <summary>An interrupted change of this machine other than a join.</summary>
     internal (string What, string Fix)? Unfinished { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
@@ -77,6 +78,7 @@ internal static class FactsReader
             CertificateFiles = certificates,
             Certificates = certificates.Where(c => c.Damaged is null).ToDictionary(c => c.Name, c => c.End),
             Machine = MachineReader.Read(cluster.Spec.Machine),
+            ControlPlane = Advice.List(ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})")),
             Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),
         };
     }

@@ -22,8 +22,11 @@ internal static partial class ControlPlaneChecks
     public static IEnumerable<Finding> ApiResponds(Facts facts)
     {
         if (facts.Objects is not null) yield break;
-        yield return new Finding(Severity.Error, $"the API does not respond: {facts.ApiFailure}",
-            "Pods and their traffic continue. Nothing can be read or changed.", "mk up");
+        const string Why = "Pods and their traffic continue. Nothing can be read or changed.";
+        yield return facts.IsWorker
+            ? new Finding(Severity.Error, $"the API does not respond at {facts.ControlPlane}", $"{Why} The error is: {facts.ApiFailure}",
+                "run `mk doctor` on the control plane; if that has moved to another address, repeat `mk join` here with the new one")
+            : new Finding(Severity.Error, $"the API does not respond: {facts.ApiFailure}", Why, "mk up");
     }
 
     /// <summary>In a large simulated cluster, the nodes that are dead share a finding, and so do those that are not ready.</summary>
