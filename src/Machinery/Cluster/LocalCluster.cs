@@ -59,7 +59,9 @@ public sealed class LocalCluster
     /// <exception cref="ClusterException">There is none.</exception>
     public static LocalCluster Open(ClusterPaths paths, TimeProvider time) =>
         new(ClusterSpec.Load(paths) ?? throw new ClusterException(
-            $"no cluster found in {paths.Root}; start one with `mk up`, or without root with `mk up --simulated`"), paths, time);
+            $"no cluster found in {paths.Root}; " + (Directory.Exists(paths.Backups) || Directory.Exists(paths.Volumes)
+                ? "to use the data that is kept there, run `mk join` or `mk init --restore`"
+                : "start one with `mk up`, or without root with `mk up --simulated`")), paths, time);
 
     /// <param name="name">On a machine of <c>mk init</c>, the machine's name can be left out: <c>store</c>.</param>
     /// <exception cref="ClusterException">There is no process of that name.</exception>

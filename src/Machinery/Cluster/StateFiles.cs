@@ -19,6 +19,11 @@ internal static class StateFiles
 
     public static bool IsLink(string path) => new FileInfo(Path.TrimEndingDirectorySeparator(path)).LinkTarget is not null;
 
+    /// <summary>Whether a folder below the state folder, or one between the two, is a mount point or a link.</summary>
+    public static bool IsOnOwnDisk(string folder, string root) => Path.GetRelativePath(root, folder) != "."
+        && (IsLink(folder) || MountTable.Read().Select(m => m.Point).Contains(Resolve(folder))
+            || IsOnOwnDisk(Path.GetDirectoryName(folder)!, root));
+
     /// <summary>The names in a folder; none if there is no such folder.</summary>
     public static string[] Names(string folder) => !Directory.Exists(folder) ? []
         : [.. new DirectoryInfo(folder).EnumerateFileSystemInfos().Select(e => e.Name).Where(name => name != LostAndFound).Order()];

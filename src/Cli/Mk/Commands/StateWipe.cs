@@ -60,7 +60,7 @@ internal sealed class StateWipe(ClusterPaths paths, Progress progress, TimeProvi
 
     private async Task ConfirmAsync(CancellationToken cancellationToken)
     {
-        if (_kept.Describe() is not [_, ..] lines) return;
+        if (_kept.DescribeDeletable() is not [_, ..] lines) return;
         await Error.WriteLineAsync($"This deletes {paths.Root} for good, with:{string.Concat(lines.Select(line => $"\n  {line}"))}");
         if (Terminal is null) return;
         await Error.WriteAsync("Delete them? [y/N] ");

@@ -33,11 +33,17 @@ public sealed class KeptData(ClusterPaths paths)
         .Where(volume => Path.GetFileName(volume).StartsWith("pvc-", StringComparison.Ordinal));
 
     /// <summary>One line for each volume, one for the backups, and one for the key. Empty if there is none of these.</summary>
-    public IReadOnlyList<string> Describe()
+    public IReadOnlyList<string> Describe() => Describe(_ => true);
+
+    /// <summary>The same, without what a wipe leaves because it is on a disk of its own.</summary>
+    public IReadOnlyList<string> DescribeDeletable() => Describe(folder => !StateFiles.IsOnOwnDisk(folder, paths.Root));
+
+    private List<string> Describe(Func<string, bool> includes)
     {
-        List<string> lines = [.. Volumes.Select(volume => $"the persistent volume {volume}")];
+        List<string> lines = [.. Volumes.Where(includes).Select(volume => $"the persistent volume {volume}")];
         var backups = Entries(paths.Backups).SelectMany(entry => Entries(entry).Append(entry)).Count(f => Path.GetExtension(f) == ".db");
-        if (backups > 0) lines.Add($"{backups} backup{(backups == 1 ? "" : "s")} of the store in {paths.Backups}");
+        if (backups > 0 && includes(paths.Backups))
+            lines.Add($"{backups} backup{(backups == 1 ? "" : "s")} of the store in {paths.Backups}");
         if (File.Exists(KeyFile)) lines.Add($"the recovery key {KeyFile}");
         return lines;
     }

@@ -63,7 +63,7 @@ public static class MachineFolder
     {
         if (!Directory.Exists(paths.Root)) return false;
         BeginClear(paths);
-        foreach (var path in OfCluster(paths).Append(Path.Combine(paths.Root, "systemd")))
+        foreach (var path in OfCluster(paths).Concat([Path.Combine(paths.Root, "systemd"), Path.Combine(paths.Root, "restored-revision")]))
             if (HasFiles(path) || !StateFiles.IsLink(path) || !Directory.Exists(path)) StateFiles.Remove(path);
         foreach (var name in LastEntries) File.Delete(Path.Combine(paths.Root, name));
         DurableFiles.SyncFolder(paths.Root);

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Cluster.Pki;
 
@@ -87,7 +88,8 @@ public static class ClusterKeys
     public static void WriteSealed(string file, byte[] box)
     {
         var temporary = $"{file}.{Environment.ProcessId}.tmp";
-        using (var stream = File.Create(temporary))
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write }.WithMode(FileModes.PrivateFile);
+        using (var stream = new FileStream(temporary, options))
         {
             stream.Write(box);
             DurableFiles.Flush(stream);

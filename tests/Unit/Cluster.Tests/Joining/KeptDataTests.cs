@@ -88,6 +88,7 @@ public sealed class KeptDataTests : IDisposable
 
         Assert.True(MachineFolder.Clear(Paths));
         Assert.Empty(Directory.GetFileSystemEntries(Paths.Store(1)));
+        Assert.DoesNotContain(new KeptData(Paths).DescribeDeletable(), line => line.Contains("pvc-1", StringComparison.Ordinal));
         new KeptData(Paths).Delete();
         Assert.True(File.Exists($"{Paths.Volumes}/m1/pvc-1/diary"));
     }

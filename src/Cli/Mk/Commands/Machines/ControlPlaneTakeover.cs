@@ -49,6 +49,6 @@ internal sealed class ControlPlaneTakeover(Member member, Progress progress, Tim
         await using var admin = member.Cluster.Connect();
         var nodes = await admin.Resource<Node>().ListAsync(null, null, cancellationToken);
         if (nodes.Items.Select(node => node.Name).Where(name => name != member.Machine.Name).ToList() is { Count: > 0 } workers)
-            progress.Line("!", "workers", $"run the join command below on {string.Join(", ", workers)}, to give them the new address");
+            progress.Line("!", "workers", $"to give {string.Join(", ", workers)} the new address, run the first join command below there");
     }
 }

@@ -162,9 +162,11 @@ internal sealed class InitCommand(TimeProvider time)
         await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
         await new MachineStarter(changed.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
         await WaitForApiAddressAsync(result, changed, progress, cancellationToken);
+        var needsRestarts = restarted > 0
+            || (record.Settings with { TlsSans = settings.TlsSans, ApiAddress = settings.ApiAddress }).ToJson() != settings.ToJson();
         return address != member.Machine.Address || (restarted == 0 && settings.ToJson() == record.Settings.ToJson())
             ? await JoinHints.OfInitAsync(changed, progress, time, cancellationToken)
-            : JoinHints.OfChange(changed, hasNewBucket: bucket is not null);
+            : JoinHints.OfChange(changed, hasNewBucket: bucket is not null, needsRestarts);
     }
 
     private Task WaitForApiAddressAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken) =>

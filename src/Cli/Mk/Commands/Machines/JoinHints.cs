@@ -51,10 +51,13 @@ internal static class JoinHints
             """;
     }
 
-    public static string OfChange(Member member, bool hasNewBucket) => $"\nThe settings are changed on {member.Machine.Name}. "
+    /// <param name="needsRestarts">False if only names or the address of the API have changed, which the agents follow.</param>
+    public static string OfChange(Member member, bool hasNewBucket, bool needsRestarts) =>
+        $"\nThe settings are changed on {member.Machine.Name}. "
         + Installation.Hint(hasNewBucket
             ? "Give the other machines of the control plane the same options, because the bucket's credentials stay on this one."
-            : "If there are other machines, run `mk upgrade` on each in turn. --tls-san and --api-address reach them without that.")
+            : needsRestarts ? "If there are other machines, run `mk upgrade` on each in turn."
+            : "The other machines follow by themselves. For other computers, `mk kubeconfig` prints a new file.")
         + (hasNewBucket ? Recovery(member) : "");
 
     public static async Task<string> OfJoinAsync(Member member, Progress progress, CancellationToken cancellationToken)

@@ -15,24 +15,38 @@ internal static class MachineRecovery
         if (!Environment.IsPrivilegedProcess) throw new CommandException("this command needs root; run: mk store recover --yes");
         using var _ = Member.Lock();
         var progress = new Progress(Console.Error, time);
-        // If an earlier attempt has ended before it changed the store, and the others are back, nothing is left to finish.
+        var isUnfinished = UnfinishedChange.Read(member.Paths) == MachineChange.Recover;
+        if (!isUnfinished && !MachineFolder.IsJoining(member.Paths)) UnfinishedChange.RequireNone(member.Paths);
+        var isAlone = await MachineStore.IsAloneAsync(member.Paths, cancellationToken) == true;
+        IReadOnlyList<string> removed = [];
+        if (!isAlone && await RecoverStoreAsync(member, cancellationToken) is not 0 and var code) return code;
+        if (!isAlone || isUnfinished || ControlPlaneList.Load(member.Paths).Machines.Count > 1)
+            removed = await TakeOverAsync(member, progress, time, cancellationToken);
+        else progress.Line("✓", "store", $"{member.Machine.StoreName} is the only member, so there is nothing to recover");
+        await member.Cluster.StartAsync(progress, cancellationToken);
+        await Console.Out.WriteLineAsync(await JoinHints.OfRecoveryAsync(member, removed, time, cancellationToken));
+        return 0;
+    }
+
+    private static async Task<int> RecoverStoreAsync(Member member, CancellationToken cancellationToken)
+    {
+        // An earlier attempt has not changed the store. If the others are back, nothing is left to finish.
         UnfinishedChange.End(member.Paths, MachineChange.Recover);
         await MachineStore.RequireOthersStoppedAsync(member.Cluster, cancellationToken);
         UnfinishedChange.Begin(member.Paths, MachineChange.Recover);
-        if (await MachineStore.IsAloneAsync(member.Paths, cancellationToken) != true)
-        {
-            await member.Cluster.Process("store").StopAsync(cancellationToken);
-            var result = await StoreProgram.CallAsync(["recover", $"--data-dir={member.Paths.Store(1)}", "--yes"], cancellationToken);
-            // The steps that mk-store prints are for members that are started by hand.
-            var report = result.Output.Split("Next steps:")[0]
-                .Replace("mk-store snapshot", $"{Installation.RootCommand} store snapshot", StringComparison.Ordinal);
-            if (await StoreProgram.PrintAsync(result with { Output = report }) is not 0 and var code)
-            {
-                UnfinishedChange.End(member.Paths, MachineChange.Recover);
-                return code;
-            }
-        }
+        await member.Cluster.Process("store").StopAsync(cancellationToken);
+        var result = await StoreProgram.CallAsync(["recover", $"--data-dir={member.Paths.Store(1)}", "--yes"], cancellationToken);
+        if (result.ExitCode != 0) UnfinishedChange.End(member.Paths, MachineChange.Recover);
+        // The steps that mk-store prints are for members that are started by hand.
+        var report = result.Output.Split("Next steps:")[0]
+            .Replace("mk-store snapshot", $"{Installation.RootCommand} store snapshot", StringComparison.Ordinal);
+        return await StoreProgram.PrintAsync(result with { Output = report });
+    }
 
+    private static async Task<IReadOnlyList<string>> TakeOverAsync(Member member, Progress progress, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        UnfinishedChange.Begin(member.Paths, MachineChange.Recover);
         // The survivor may be a machine whose join was interrupted after it had got its vote.
         MachineFolder.EndJoin(member.Paths);
         // If its address has changed too, the next step then advises the move.
@@ -40,8 +54,6 @@ internal static class MachineRecovery
         await new MachineStarter(member.Cluster, progress, time).PrepareAsync(cancellationToken);
         var removed = await new ControlPlaneTakeover(member, progress, time).RunAsync(cancellationToken);
         UnfinishedChange.End(member.Paths, MachineChange.Recover);
-        await member.Cluster.StartAsync(progress, cancellationToken);
-        await Console.Out.WriteLineAsync(await JoinHints.OfRecoveryAsync(member, removed, time, cancellationToken));
-        return 0;
+        return removed;
     }
 }

@@ -48,6 +48,8 @@ internal sealed class MachineRestore
         var keys = backup.Attachment ?? throw new CommandException($"the backup {backup.Name} comes without the cluster's keys; "
             + "only those that the store of a cluster of mk init takes itself have them");
         var key = result.GetValue(_key) is var given && File.Exists(given) ? await File.ReadAllTextAsync(given, cancellationToken) : given!;
+        if (key == given && !key.Trim().All(char.IsAsciiHexDigit))
+            throw new CommandException("--recovery-key is neither a key of 32 hexadecimal digits nor a file");
         try
         {
             UnfinishedChange.Begin(member.Paths, MachineChange.Restore);

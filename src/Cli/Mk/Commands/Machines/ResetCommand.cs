@@ -26,7 +26,9 @@ internal static class ResetCommand
             await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
             await Console.Out.WriteLineAsync(Member.Find(paths, time) is { } member
                 ? await RunAsync(member, progress, time, cancellationToken)
-                : $"This machine is in no cluster: {paths.Root} has none.");
+                : DefaultFolders.Current().Real is var usual && File.Exists(usual.SpecFile)
+                    ? throw new CommandException($"there is no cluster in {paths.Root}; that of this machine is in {usual.Root}")
+                    : $"There is no cluster in {paths.Root}, so nothing is left to reset.");
         });
         return command;
     }

@@ -42,7 +42,8 @@ internal static class SnapshotCommands
     {
         var file = new Argument<string>("FILE")
         {
-            Description = "a snapshot; or s3://BUCKET/PREFIX for the newest proven backup there, or with /NAME.db for that one",
+            Description = "a snapshot, or a name that `mk store backups` lists; "
+                + "or s3://BUCKET/PREFIX for the newest proven backup there, or with /NAME.db for that one",
         };
         var (state, options) = (StateOption.Create(), new BackupOptions());
         var command = new Command("restore", "Restore a snapshot into all members of the local cluster, which must be stopped")
@@ -56,6 +57,7 @@ internal static class SnapshotCommands
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
             MachineStore.RequireMember(cluster.Spec);
             var source = arguments.GetValue(file)!;
+            if (!File.Exists(source) && Path.Combine(cluster.Paths.Backups, source) is var listed && File.Exists(listed)) source = listed;
             using var fetched =
                 BackupOptions.IsBucket(source) ? await options.FetchAsync(arguments, source, cluster.Paths, cancellation) : null;
             await StoreSnapshot.RestoreAsync(cluster, fetched?.FilePath ?? Path.GetFullPath(source), cancellation);
