@@ -100,7 +100,7 @@ beside() { # side, command
 
 halt() { # side: kills all its processes at once
   local pid
-  if pid=$(pid_of "$1"); then kill -KILL "$pid"; fi
+  if pid=$(pid_of "$1"); then kill -KILL "$pid" 2>/dev/null || ! pid_of "$1" >/dev/null; fi
   while pid_of "$1" >/dev/null; do sleep 0.1; done
 }
 
