@@ -1,5 +1,5 @@
 # The cluster of `mk up` in containers. `docker compose up` (or docker-compose up) builds the image and starts everything; the console then prints
-# how to use the cluster. The flags of the processes are not here: `mk` starts them, as it does without containers. See docs/compose.md.
+# how to use the cluster. The flags of the processes are not here: `mk` starts them, as it does without containers. See docs/start/docker.md.
 x-container: &container
   image: mk:local
   pull_policy: never

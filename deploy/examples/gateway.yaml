@@ -1,4 +1,4 @@
-# The servers of web.yaml behind a Gateway. Install the definitions of Gateway API first: see docs/ingress.md.
+# The servers of web.yaml behind a Gateway. Install the definitions of Gateway API first: see docs/operate/ingress.md.
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
 metadata: {name: mk}

@@ -1,4 +1,4 @@
-# Runs the new pods of all tenants of tenant.yaml in gVisor, which you must install first. See docs/tenants.md.
+# Runs the new pods of all tenants of tenant.yaml in gVisor, which you must install first. See docs/secure/tenants.md.
 apiVersion: node.k8s.io/v1
 kind: RuntimeClass
 metadata: { name: gvisor }

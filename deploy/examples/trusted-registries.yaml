@@ -1,4 +1,4 @@
-# Pods outside kube-system can use only images whose names start with one of these prefixes. docs/images.md explains why.
+# Pods outside kube-system can use only images whose names start with one of these prefixes. docs/operate/images.md explains why.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: { name: trusted-registries }

@@ -41,7 +41,7 @@ public sealed partial class DocumentTests
     {
         var pages = Pages(new DirectoryInfo(Repository.Root)).ToDictionary(Repository.Relative, File.ReadAllText);
 
-        Assert.Contains("docs/security.md", pages.Keys);
+        Assert.Contains("docs/secure/model.md", pages.Keys);
         Assert.Empty(pages.Where(page => !GeneratedPage().IsMatch(page.Value))
             .Select(page => (File: page.Key, Words: Word().Count(page.Value)))
             .Where(page => page.Words > MaxWords)

@@ -3,12 +3,12 @@ using System.Text;
 
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>Generates docs/limits.md from the static <c>Limit</c> fields of all projects.</summary>
+/// <summary>Generates docs/reference/limits-against-abuse.md from the static <c>Limit</c> fields of all projects.</summary>
 public sealed class LimitsPageTests
 {
     private const string Introduction = """
         <!-- Generated from the Limit fields in the code. To update it: MK_WRITE_LIMITS=1 ./mk test architecture -->
-        # Limits
+        # Limits against abuse
 
         These are the limits that MiniKube adds to Kubernetes, so that one user, pod or node cannot take what the others need.
 
@@ -20,9 +20,9 @@ public sealed class LimitsPageTests
           The service accounts of a namespace count as one user.
         - In the API server, limits per user count a component's requests for custom resources and aggregated APIs separately,
           and the control plane's writes separately for each namespace.
-        - [`--protections=false`](security.md#test-clusters-without-the-protections) turns off most of those of the API server
+        - [`--protections=false`](../secure/model.md#test-clusters-without-the-protections) turns off most of those of the API server
           and the controller managers.
-        - The bounds of parsers, schemas and CEL are on [another page](api-limits.md).
+        - The bounds of parsers, schemas and CEL are on [another page](maximum-sizes.md).
 
         """;
 
@@ -39,7 +39,7 @@ public sealed class LimitsPageTests
     [Fact]
     public void The_page_is_what_the_code_declares()
     {
-        var (file, page) = (Path.Combine(Repository.Root, "docs", "limits.md"), Page());
+        var (file, page) = (Path.Combine(Repository.Root, "docs", "reference", "limits-against-abuse.md"), Page());
         if (Environment.GetEnvironmentVariable("MK_WRITE_LIMITS") is { Length: > 0 }) File.WriteAllText(file, page);
         Assert.Equal(page, File.ReadAllText(file));
     }

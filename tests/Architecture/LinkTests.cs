@@ -16,7 +16,7 @@ public sealed partial class LinkTests
     [InlineData("A pod's start", 22)]
     public void A_walk_has_few_files_and_none_of_them_is_a_protection(string title, int most)
     {
-        var sections = File.ReadAllText(Path.Combine(Repository.Root, "docs", "reading.md")).Split("\n## ");
+        var sections = File.ReadAllText(Path.Combine(Repository.Root, "docs", "learn", "reading-the-code.md")).Split("\n## ");
         var files = Targets(Assert.Single(sections, s => s.StartsWith(title + "\n", StringComparison.Ordinal))).Distinct().ToList();
 
         Assert.InRange(files.Count, 1, most);

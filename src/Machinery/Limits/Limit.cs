@@ -3,8 +3,8 @@ using System.Globalization;
 
 namespace MiniKube.Machinery.Limits;
 
-/// <summary>One limit that MiniKube adds to Kubernetes. Declare it in a static field beside the code that applies it: docs/limits.md is
-/// generated from those fields. Thread-safe.</summary>
+/// <summary>One limit that MiniKube adds to Kubernetes. Declare it in a static field beside the code that applies it:
+/// docs/reference/limits-against-abuse.md is generated from those fields. Thread-safe.</summary>
 public sealed class Limit
 {
     /// <summary>The meter that has a counter for each limit, under the limit's name.</summary>

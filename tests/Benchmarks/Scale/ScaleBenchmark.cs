@@ -6,7 +6,7 @@ using static MiniKube.Benchmarks.Scale.Results.Units;
 
 namespace MiniKube.Benchmarks.Scale;
 
-/// <summary><c>mk bench scale</c>: Kubernetes' own definition of its largest cluster. docs/scale.md has the method.</summary>
+/// <summary><c>mk bench scale</c>: Kubernetes' own definition of its largest cluster. docs/reference/scale.md has the method.</summary>
 internal static class ScaleBenchmark
 {
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP];

@@ -43,7 +43,7 @@ public sealed class Connection
             HelpName = "TIME"
         };
 
-    // These are rarely used, and would fill the help of every verb. docs/files.md lists them.
+    // These are rarely used, and would fill the help of every verb. docs/reference/manifests-and-kubeconfig.md lists them.
     private readonly Option<string?> _clusterName = new("--cluster") { Hidden = true };
     private readonly Option<string?> _userName = new("--user") { Hidden = true };
     private readonly Option<string?> _uid = new("--as-uid") { Hidden = true };

@@ -29,7 +29,8 @@ public sealed record MachinePort(string Protocol, int First, string Purpose, Por
     public override string ToString() => First == Last ? $"{First}/{Protocol}" : $"{First}-{Last}/{Protocol}";
 }
 
-/// <summary>The ports of a machine of <c>mk init</c> that other hosts connect to. docs/machine-network.md has the same table.</summary>
+/// <summary>The ports of a machine of <c>mk init</c> that other hosts connect to. docs/operate/machine-network.md has the same
+/// table.</summary>
 public static class MachinePorts
 {
     public const int ApiServer = ClusterNetwork.LoadBalancerPort;

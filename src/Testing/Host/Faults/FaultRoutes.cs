@@ -7,8 +7,8 @@ using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Faults;
 
-/// <summary>The routes below <c>/testing/faults</c>, which docs/faults.md lists. They come before the stages of faults, so a client that
-/// is cut off can still release its fault.</summary>
+/// <summary>The routes below <c>/testing/faults</c>, which docs/test/client-faults.md lists. They come before the stages of faults,
+/// so a client that is cut off can still release its fault.</summary>
 internal sealed class FaultRoutes(FaultSet faults, FaultReader reader)
 {
     /// <summary>How long <c>?fired=N</c> waits. This is less than the request timeouts of clients.</summary>

@@ -1,6 +1,7 @@
 namespace MiniKube.Testing.Host.Faults;
 
-/// <summary>The body of <c>POST /testing/faults</c>. The members are the flags of <c>mk fault add</c>; see docs/faults.md.</summary>
+/// <summary>The body of <c>POST /testing/faults</c>. The members are the flags of <c>mk fault add</c>; see
+/// docs/test/client-faults.md.</summary>
 internal sealed record FaultSpec(string Kind, string User)
 {
     public string? UserAgent { get; init; }

@@ -20,7 +20,7 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     public static readonly Limit Growth = new("store-growth-per-user", 0, "bytes")
     {
         Amount = "a share of the remaining space",
-        Rule = "What a user can add once objects use half of the store's quota: see Running out of space in backups.md. More"
+        Rule = "What a user can add once objects use half of the store's quota: see docs/operate/store-space.md. More"
             + " gets 403. Administrators are exempt.",
         InKubernetes = "All writes are accepted until the store is full, and then none.",
     };
