@@ -84,6 +84,9 @@ public sealed record ClusterSpec
     public SimulationSpec? Simulation { get; init; }
 
     [JsonIgnore]
+    public IClusterKind Kind => ClusterKinds.Of(this);
+
+    [JsonIgnore]
     public bool HasContainers => ContainerNetwork is not null;
 
     [JsonIgnore]

@@ -32,6 +32,8 @@ public sealed class LocalCluster
 
     public ClusterSpec Spec { get; }
 
+    public IClusterKind Kind => Spec.Kind;
+
     public ClusterPaths Paths { get; }
 
     /// <summary>How long <see cref="StartAsync"/> waits for each of the API, the nodes and the add-ons.</summary>
