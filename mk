@@ -97,10 +97,8 @@ run_tool() { # project folder, program, arguments
   run "$here/artifacts/bin/$program" "$@"
 }
 
-case "${1:-} ${2:-}" in "drill run" | "certs renew" | "token create") require_root "$@" ;; esac
-case "${1:-} ${2:-}" in "mystery start" | "mystery hint" | "mystery check" | "mystery reveal" | "mystery end" | "mystery verify") require_root "$@" ;; esac
+if grep -qxF -e "${1:-}" -e "${1:-} ${2:-}" "$here/deploy/bundle/root-commands.txt"; then require_root "$@"; fi
 case "${1:-}" in
-  up | down | init | join | leave | reset | upgrade | start | stop | kill | pause | resume | cut | heal | fill-disk | slow-disk | shutdown | ssh | chaos) require_root "$@" ;;
   test)
     require_dotnet
     run "$here/tests/run" "${@:2}"

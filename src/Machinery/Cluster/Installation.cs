@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Machinery.Cluster;
 
@@ -42,6 +43,10 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     /// <summary>The folders that sudo searches on every distribution.</summary>
     private static readonly string[] SystemFolders = ["/usr/bin", "/bin", "/usr/sbin", "/sbin"];
 
+    /// <summary>Generated from what the commands declare, because other programs than <c>mk</c> print hints too.</summary>
+    private static readonly string[] RootCommands =
+        [.. typeof(Invocation).Assembly.ReadText("root-commands.txt").Split('\n').Where(line => line is [not '#', ..])];
+
     public bool NeedsSudo { get; init; }
 
     /// <summary>The link through which the .NET tool was started. Its target has a much longer path.</summary>
@@ -70,8 +75,8 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
         Launcher = Environment.GetEnvironmentVariable("MK_LAUNCHER") is ['/', ..] launcher ? Path.GetFullPath(launcher) : null,
     };
 
-    public string Hint(string text) => CommandInText().Replace(text,
-        match => match.Groups["quoted"].Success ? match.Value : match.Groups["root"].Success ? RootCommand : Command);
+    public string Hint(string text) => CommandInText().Replace(text, match =>
+        match.Groups["quoted"].Success ? match.Value : NeedsRoot(text[(match.Index + "mk ".Length)..]) ? RootCommand : Command);
 
     private (string Root, string Examples)? Find(string up, string examples)
     {
@@ -99,7 +104,13 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     private string Relative(string path) =>
         Folder is not null && (path + "/").StartsWith(Folder + "/", StringComparison.Ordinal) ? Path.GetRelativePath(Folder, path) : path;
 
-    public static bool NeedsRoot(string command) => CommandInText().Match($"mk {command}").Groups["root"].Success;
+    public static bool NeedsRoot(string command) =>
+        RootCommands.Any(line => After(line, command) is { } next && !char.IsLetterOrDigit(next) && next != '_')
+        && !RootCommands.Any(line => line is ['!', .. var exception] && After(exception, command) is not (null or '='));
+
+    /// <summary>The character that follows the words, or a space at the end; null if the text does not start with them.</summary>
+    private static char? After(string words, string text) =>
+        !text.StartsWith(words, StringComparison.Ordinal) ? null : text.Length > words.Length ? text[words.Length] : ' ';
 
     public static string Quote(string word) =>
         PlainWord().IsMatch(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
@@ -119,9 +130,6 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     [GeneratedRegex(@"\A[\w./+@-]+\z")]
     private static partial Regex PlainWord();
 
-    /// <summary>The script <c>mk</c> of the source tree has the same list of the commands that always need root.</summary>
-    [GeneratedRegex(@"(?<quoted> (?:'[^']*'|\\')+|""[^""]*"")|(?<=^|`|[:;] |&& )mk(?= (?:(?<root>up(?! --simulated(?!=))|down|start"
-        + @"|stop|kill|pause|resume|cut|heal|fill-disk|slow-disk|shutdown|ssh|chaos|drill run|certs renew|init|join|leave|reset|upgrade"
-        + @"|token create|store recover --yes|mystery (?:start|hint|check|reveal|end|verify))\b|[a-z]))")]
+    [GeneratedRegex(@"(?<quoted> (?:'[^']*'|\\')+|""[^""]*"")|(?<=^|`|[:;] |&& )mk(?= [a-z])")]
     private static partial Regex CommandInText();
 }

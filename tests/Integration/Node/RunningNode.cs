@@ -4,7 +4,6 @@ using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
-using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk;
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Store.Tests.Backups;

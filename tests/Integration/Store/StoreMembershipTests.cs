@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Cli.Mk;
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk;
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Mk.Tests;

@@ -1,3 +1,4 @@
+using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 
 namespace MiniKube.Mk.Tests;

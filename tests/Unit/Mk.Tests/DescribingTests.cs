@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk;
+using MiniKube.Cli.Mk.Describing;
 using MiniKube.Cli.Mk.Printing;
-using MiniKube.Cli.Mk.Printing.Describing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 

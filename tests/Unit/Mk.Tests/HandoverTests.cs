@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Handover;
 

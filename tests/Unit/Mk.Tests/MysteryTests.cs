@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Mysteries;
 using MiniKube.Cli.Mk.Mysteries.Cases;
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 
@@ -142,7 +143,11 @@ public sealed class MysteryTests : IDisposable
     private async Task RefusedAsync(string command, string advice)
     {
         var parsed = CommandTree.Build(TimeProvider.System).Parse([.. command.Split(' '), "--state", _paths.Root]);
-        var error = await Assert.ThrowsAsync<CommandException>(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }));
+        var error = await Assert.ThrowsAsync<CommandException>(() =>
+        {
+            Admission.CheckCluster(parsed);
+            return parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false });
+        });
         Assert.Contains(advice, error.Message, StringComparison.Ordinal);
     }
 

@@ -1,4 +1,4 @@
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Mk.Tests;

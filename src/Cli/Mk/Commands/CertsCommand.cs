@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
@@ -19,6 +21,7 @@ public static class CertsCommand
     {
         var state = StateOption.Create();
         var command = new Command("check-expiration", "Show when each certificate expires") { state };
+        command.WorksEverywhere();
         command.SetAction(async (result, _) =>
         {
             var paths = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time).Paths;
@@ -45,6 +48,7 @@ public static class CertsCommand
         {
             validity, state,
         };
+        command.RequiresRoot().WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Handover;
+using MiniKube.Cli.Mk.Parsing;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -150,6 +151,3 @@ public static class CommandLine
 
     internal static IEnumerable<Option> AllOptions(Command command) => command.Options.Concat(command.Subcommands.SelectMany(AllOptions));
 }
-
-/// <summary>The command line is wrong; the message is complete, in kubectl's words.</summary>
-public sealed class CommandLineException(string message) : Exception(message);

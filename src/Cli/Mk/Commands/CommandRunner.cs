@@ -1,10 +1,12 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.ComponentModel;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
 using MiniKube.Cli.Mk.Commands.Completion;
 using MiniKube.Cli.Mk.Commands.Handover;
+using MiniKube.Cli.Mk.Help;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
@@ -67,31 +69,26 @@ public static class CommandRunner
     /// <summary>Not async, so that <see cref="Installation.OmitSudo"/> also applies to the errors that the caller prints.</summary>
     private static Task<int> InvokeAsync(RootCommand root, string[] args)
     {
-        // A word that begins with @ is text, not the name of a file with more words.
-        var parsed = root.Parse(CommandLine.Normalize(root, args), new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var parsed = Parse(root, args);
         var configuration = new InvocationConfiguration
         {
             EnableDefaultExceptionHandler = false,
             ProcessTerminationTimeout =
                 parsed.CommandResult.Command is RepairingCommand ? RepairingCommand.Limit : TimeSpan.FromSeconds(5),
         };
-        if (parsed.Errors is [var first, ..] && !args.Contains("--help") && !args.Contains("-h"))
-            throw new CommandLineException(Mistake(parsed, first));
-        RootCommands.Prepare(parsed, args);
+        Admission.Admit(parsed, args, Environment.IsPrivilegedProcess);
         return parsed.InvokeAsync(configuration);
     }
 
-    /// <summary>Describes a mistake in the command line. A group without a subcommand lists its subcommands.</summary>
-    private static string Mistake(ParseResult parsed, ParseError error)
+    /// <exception cref="CommandLineException">The command line has a mistake, and does not ask for help.</exception>
+    internal static ParseResult Parse(RootCommand root, string[] args)
     {
-        List<string> names = [];
-        for (SymbolResult? at = parsed.CommandResult; at is CommandResult command; at = command.Parent)
-            names.Insert(0, command.Command is RootCommand ? "mk" : command.Command.Name);
-        var name = string.Join(' ', names);
-        var message = error.Message.TrimEnd('.');
-        if (parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.CommandResult.Command.Action is null)
-            message = $"one of {string.Join(", ", parsed.CommandResult.Command.Subcommands.Select(c => c.Name))} is required";
-        return $"error: {(message.Length > 0 ? char.ToLowerInvariant(message[0]) + message[1..] : message)}\nSee '{name} -h' for help and examples";
+        if (args is [] && root is GroupedCommands groups) throw new CommandLineException(HelpPrinter.Overview(groups));
+        // A word that begins with @ is text, not the name of a file with more words.
+        var parsed = root.Parse(CommandLine.Normalize(root, args), new ParserConfiguration { ResponseFileTokenReplacer = null });
+        return parsed is { Errors: [var first, ..], Action: not HelpPrinter }
+            ? throw Words.Mistake(parsed, ParseErrors.Describe(parsed, first))
+            : parsed;
     }
 
     private static async Task<int> FailAsync(int exitCode, string text)

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
@@ -12,6 +14,7 @@ public static class ConsoleCommand
     {
         var state = StateOption.Create();
         var command = new Command("console", "Print the address of the console, a web page that shows the cluster") { state };
+        command.WorksEverywhere();
         command.SetAction(async (result, _) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);

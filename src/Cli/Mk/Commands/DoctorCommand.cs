@@ -1,5 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 
@@ -21,6 +23,7 @@ public static class DoctorCommand
         {
             output, spoil, state,
         };
+        command.WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
         {
             var paths = ClusterPaths.From(result.GetValue(state));

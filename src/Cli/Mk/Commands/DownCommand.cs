@@ -1,5 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Nodes;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Simulated;
 
@@ -18,6 +20,8 @@ public static class DownCommand
         var timeout = new TimeoutOption("each call to a node's container runtime", NodeSandboxes.DefaultTimeout);
         var state = StateOption.Create();
         var command = new Command("down", "Stop the cluster and keep its data for the next `mk up`") { wipe, timeout, state };
+        command.RequiresRoot().Requires(
+            new Need(ClusterFeatures.Teardown, "it runs in containers; stop it with `docker compose down`; -v also deletes its data"));
         command.SetAction(async (result, cancellationToken) =>
         {
             var paths = ClusterPaths.From(result.GetValue(state));

@@ -3,6 +3,8 @@ using System.Globalization;
 using MiniKube.Cli.Mk.Drills;
 using MiniKube.Cli.Mk.Drills.Report;
 using MiniKube.Cli.Mk.Drills.Scenarios;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
@@ -13,8 +15,16 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <summary><c>mk drill list</c>, <c>mk drill run</c> and <c>mk chaos</c>.</summary>
 public static class DrillCommand
 {
+    private static readonly Need[] AllProcesses =
+    [
+        new(ClusterFeatures.Faults, $"drills break separate processes, and measure real pods; {SharedNeeds.OtherFaults}"),
+        new(ClusterFeatures.Drills, "drills and chaos need a cluster of `mk up`, because they break and repair all its processes; "
+            + "use `mk kill`, `mk pause`, `mk cut` and the other faults"),
+    ];
+
     public static Command Build(TimeProvider time) =>
-        new("drill", "Break the cluster on purpose, under load, and measure how it recovers") { ListDrills(), Run(time) };
+        new Command("drill", "Break the cluster on purpose, under load, and measure how it recovers") { ListDrills(), Run(time) }
+            .Requires(AllProcesses);
 
     public static Command Chaos(TimeProvider time)
     {
@@ -29,6 +39,7 @@ public static class DrillCommand
         {
             seed, minutes,
         };
+        command.Requires(AllProcesses);
         minutes.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0 && double.TryParse(result.Tokens[0].Value, CultureInfo.InvariantCulture, out var value)
@@ -43,6 +54,7 @@ public static class DrillCommand
     {
         var output = JsonOption("output format: json, with the questions of the console's tours");
         var command = new Command("list", "List the drills") { output };
+        command.WorksEverywhere();
         command.SetAction((result, _) => Console.Out.WriteAsync(result.GetValue(output) is null
             ? TextTable.Format(["NAME", "WHAT HAPPENS"], DrillCatalogue.All.Select(d => new[] { d.Name, d.Title }))
             : DrillDocuments.List(DrillCatalogue.All) + "\n"));
@@ -75,6 +87,7 @@ public static class DrillCommand
         command.Options.Add(report);
         command.Options.Add(output);
         command.Options.Add(state);
+        command.RequiresRoot();
         command.SetAction(async (result, cancellationToken) =>
         {
             var reports = await RunAsync(choose(result), LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time),
@@ -91,12 +104,6 @@ public static class DrillCommand
     private static async Task<IReadOnlyList<DrillReport>> RunAsync(IReadOnlyList<Drill> drills, LocalCluster cluster, string? folder,
         bool isJson, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (cluster.Spec.Machine is not null)
-        {
-            throw new CommandException("drills and chaos need a cluster of `mk up`, because they break and repair all its processes; "
-                + "on a machine of `mk init` or `mk join`, use `mk kill`, `mk pause`, `mk cut` and the other faults");
-        }
-
         var (text, json) = isJson ? (TextWriter.Null, Console.Out) : (Console.Out, TextWriter.Null);
         Mysteries.MysteryRunner.RequireNone(cluster.Paths);
         using var alone = FileLock.TryTake(Path.Combine(cluster.Paths.Run, "drilling"))

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 
@@ -7,6 +9,8 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <summary><c>mk cut</c>, <c>fill-disk</c>, <c>slow-disk</c> and <c>heal</c>: faults that last until they are healed.</summary>
 public static class FaultCommands
 {
+    private static readonly Need OwnDisk = new(ClusterFeatures.Faults, $"its store has no disk of its own; {SharedNeeds.OtherFaults}");
+
     public static IEnumerable<Command> Build(TimeProvider time)
     {
         yield return Cut(time);
@@ -25,6 +29,9 @@ public static class FaultCommands
             HelpName = "OTHER",
         };
         var command = new Command("cut", "Cut processes off from all others: packets are dropped in both directions");
+        command.Requires(
+            new Need(ClusterFeatures.Faults,
+                $"its components are in one process, with no network between them; {SharedNeeds.OtherFaults}"));
         command.Options.Add(from);
         return Act(command, time, async (cluster, name, result, cancellationToken) =>
         {
@@ -46,6 +53,9 @@ public static class FaultCommands
         };
         var state = StateOption.Create();
         var command = new RepairingCommand("heal", "End the faults of processes: cuts, full disks and slow disks") { names, state };
+        command.RequiresRoot().Requires(
+            new Need(ClusterFeatures.Faults,
+                "it has no cuts or disk faults; use `mk start NODE` for a dead node, and `mk fault` for the faults of a client"));
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
@@ -65,7 +75,7 @@ public static class FaultCommands
 
     private static Command Build(string verb, string description, string outcome, TimeProvider time,
         Func<LocalCluster, string, CancellationToken, Task> act) =>
-            Act(new RepairingCommand(verb, description), time, async (cluster, name, _, cancellationToken) =>
+            Act(new RepairingCommand(verb, description).Requires(OwnDisk), time, async (cluster, name, _, cancellationToken) =>
             {
                 await act(cluster, name, cancellationToken);
                 return outcome;
@@ -82,6 +92,7 @@ public static class FaultCommands
         var state = StateOption.Create();
         command.Arguments.Add(names);
         command.Options.Add(state);
+        command.RequiresRoot();
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Images;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Observation.Machines;
@@ -32,7 +34,10 @@ public sealed partial class ImageCommand(TimeProvider time)
             image._sources, image._nodes, image._name, image._compose, image._state,
         };
         load.SetAction(image.RunAsync);
-        return new Command("image", "Manage the images of the nodes") { load, image.BuildList(), image.BuildRemove() };
+        var command = new Command("image", "Manage the images of the nodes") { load, image.BuildList(), image.BuildRemove() };
+        foreach (var subcommand in command.Subcommands) subcommand.RequiresRoot(onlyOn: ClusterFeatures.RealNodes);
+        return command.Requires(
+            new Need(ClusterFeatures.RealNodes, "its nodes pull no images, so pods can name any image without loading it"));
     }
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
@@ -81,8 +86,6 @@ public sealed partial class ImageCommand(TimeProvider time)
     private (LocalCluster Cluster, IReadOnlyList<int> Nodes) Open(ParseResult result, string verb)
     {
         var (paths, names) = (ClusterPaths.From(result.GetValue(_state)), NodeNames(result));
-        if (File.Exists(paths.SpecFile) && !Environment.IsPrivilegedProcess)
-            throw new CommandException("root privileges are required to reach the containerd of the nodes; run this command with sudo");
         var cluster = LocalCluster.Open(paths, time);
         OwnMachine.Require(cluster, $"image {verb} --nodes", names);
         return (cluster, names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Spec.NodeNumbers);

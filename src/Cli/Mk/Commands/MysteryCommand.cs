@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using MiniKube.Cli.Mk.Mysteries;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Client.Rest;
@@ -19,10 +21,13 @@ internal static class MysteryCommand
     private delegate Task<int> ClusterAction(ParseResult result, LocalCluster cluster, KubeClient client,
         CancellationToken cancellationToken);
 
-    public static Command Build(TimeProvider time) => new("mystery", "Break the cluster without being told how, and find the cause")
+    public static Command Build(TimeProvider time) => new Command("mystery", "Break the cluster without being told how, and find the cause")
     {
-        List(), Start(time), Status(), Hint(time), Check(time), Reveal(time), End(time), Verify(time),
-    };
+        List().WorksEverywhere(), Start(time), Status(), Hint(time), Check(time), Reveal(time), End(time), Verify(time),
+    }.Requires(
+        new Need(ClusterFeatures.RealNodes, "mysteries break separate processes and real pods; use a real cluster"),
+        new Need(ClusterFeatures.Mysteries,
+            "mysteries need a cluster of `mk up`, because they change the processes and files of all its nodes"));
 
     private static Command List() => Print(new Command("list", "List the mysteries"), (paths, isJson) =>
     {
@@ -160,16 +165,11 @@ internal static class MysteryCommand
     private static Command Act(Command command, TimeProvider time, ClusterAction act)
     {
         var state = StateOption.Create();
+        command.RequiresRoot();
         command.Options.Add(state);
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            if (cluster.Spec is { Machine: not null } or { HasContainers: true })
-            {
-                throw new CommandException("mysteries need a cluster of `mk up`, because they change the processes and files of all "
-                    + $"its nodes; this one runs {(cluster.Spec.HasContainers ? "in containers" : "on machines of `mk init`")}");
-            }
-
             using var alone = MysteryRunner.Lock(cluster.Paths);
             await using var client = cluster.Connect();
             return await act(result, cluster, client, cancellationToken);

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using MiniKube.Cli.Mk.Commands.Simulated;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
@@ -62,6 +64,7 @@ public static class ProcessCommands
         var code = new Argument<int>("CODE");
         var state = StateOption.Create();
         var command = new Command("ended", "Restart a process that ended by itself") { name, pid, code, state };
+        command.WorksEverywhere();
         command.Hidden = true;
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -104,6 +107,7 @@ public static class ProcessCommands
         };
         var state = StateOption.Create();
         var command = new Command(verb, description) { names, state };
+        command.RequiresRoot().WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);

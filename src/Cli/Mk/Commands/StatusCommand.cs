@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
@@ -25,6 +27,7 @@ public static class StatusCommand
         {
             watch, allNodes, state,
         };
+        command.WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Traces;
 using MiniKube.Machinery.Api.Catalogue;
@@ -32,6 +34,7 @@ internal sealed class TraceCommand(TimeProvider time)
         {
             trace._object, trace._ns, trace._all, trace._back, trace._output, trace._otlp, trace._state,
         };
+        command.Requires(SharedNeeds.Traces);
         command.SetAction(trace.RunAsync);
         return command;
     }

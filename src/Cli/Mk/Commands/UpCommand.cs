@@ -1,6 +1,8 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Simulated;
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
@@ -52,6 +54,7 @@ public sealed class UpCommand
             up._nodes, up._stores, up._apiServers, up._schedulers, up._managers, up._cloudManagers, up._layout, up._dualStack,
             up._proxyMode, up._tracing, up._console, up._containers,
         };
+        command.RequiresRoot().WorksEverywhere();
         foreach (var option in up._networks.All.Concat(up._simulated.All).Append(up._timeout).Append(up._state))
             command.Options.Add(option);
         command.SetAction((result, cancellationToken) => up.RunAsync(result, time, cancellationToken));
@@ -61,7 +64,7 @@ public sealed class UpCommand
     private async Task RunAsync(ParseResult result, TimeProvider time, CancellationToken cancellationToken)
     {
         var progress = new Progress(Console.Error, time);
-        var paths = SimulatedCommands.PathsOf(result, result.GetValue(_state));
+        var paths = ClusterChoice.PathsOf(result, result.GetValue(_state));
         var saved = ClusterSpec.Load(paths);
         if (IsSimulated(result, saved, paths))
         {
@@ -94,7 +97,7 @@ public sealed class UpCommand
     /// <exception cref="CommandException">The folder has the other kind of cluster than <c>--simulated</c> asks for.</exception>
     private static bool IsSimulated(ParseResult result, ClusterSpec? saved, ClusterPaths paths)
     {
-        var (asked, isSaved) = (SimulatedCommands.Asked(result), saved?.Simulation is not null);
+        var (asked, isSaved) = (ClusterChoice.Asked(result), saved?.Simulation is not null);
         return saved is null || asked is null || asked == isSaved ? asked ?? isSaved
             : throw new CommandException($"--simulated{(isSaved ? "=false" : "")} does not apply to {paths.Root}, "
                 + $"which has a {(isSaved ? "simulated" : "real")} cluster; choose another folder with --state");

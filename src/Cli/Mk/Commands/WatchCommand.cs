@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
@@ -27,13 +29,14 @@ public static class WatchCommand
         {
             output, summarize, state,
         };
+        command.WorksEverywhere();
         command.SetAction((result, cancellationToken) =>
         {
             var format = result.GetValue(output);
             if (format is not (null or "json")) throw new CommandException($"unknown output format \"{format}\"; the only one is json");
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            var verbs = result.RootCommandResult.Command.Subcommands.Select(c => c.Name).ToHashSet(StringComparer.Ordinal);
-            if (cluster.Spec.Simulation is not null) verbs.RemoveWhere(Simulated.SimulatedCommands.IsRefused);
+            var verbs = result.RootCommandResult.Command.Subcommands.Where(c => c.WorksIn(cluster.Kind)).Select(c => c.Name)
+                .ToHashSet(StringComparer.Ordinal);
             return WatchAsync(cluster, format, result.GetValue(summarize) ?? format is null, verbs, time, cancellationToken);
         });
         return command;

@@ -1,6 +1,6 @@
 using Etcdserverpb;
 using Grpc.Core;
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation.Machines;

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Cli.Mk.Images;
 
@@ -40,7 +41,8 @@ internal sealed record ComposeConsole(string Container)
     public Task<ToolResult> LoadAsync(PreparedArchive archive, IEnumerable<string> nodes, CancellationToken cancellationToken) =>
         Tool.RunAsync("sh",
             [
-                "-c", """exec docker exec -i "$@" <"$0" """, archive.File, Container, "mk", "image", "load", ImageSources.StandardInput,
+                "-c", typeof(ComposeConsole).Assembly.ReadText("docker-exec.sh"),
+                archive.File, Container, "mk", "image", "load", ImageSources.StandardInput,
                 .. archive.Alias is null ? (string[])[] : [$"--name={archive.Alias}"], .. nodes.Select(node => $"--nodes={node}"),
             ],
             cancellationToken: cancellationToken);

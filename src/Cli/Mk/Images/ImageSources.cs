@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Cli.Mk.Images;
 
@@ -127,7 +128,7 @@ internal sealed partial class ImageSources(Func<Stream> openInput) : IDisposable
 
     private async Task<string> UnpackAsync(string program, string file, CancellationToken cancellationToken)
     {
-        const string script = """if command -v "$0" >/dev/null; then "$0" -dc; else busybox "$0" -dc; fi <"$1" >"$2" """;
+        var script = typeof(ImageSources).Assembly.ReadText("unpack.sh");
         var unpacked = NewFile();
         var result = await Tool.RunAsync("sh", ["-c", script, program, file, unpacked], cancellationToken: cancellationToken);
         return result.ExitCode == 0 ? unpacked : throw new InvalidDataException($"{program} cannot unpack it: {result.Error.Trim()}");

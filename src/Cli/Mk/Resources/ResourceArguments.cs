@@ -1,4 +1,3 @@
-using MiniKube.Cli.Mk.Commands;
 using MiniKube.Machinery.Api.Catalogue;
 
 namespace MiniKube.Cli.Mk.Resources;

@@ -1,3 +1,4 @@
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
@@ -9,8 +10,6 @@ namespace MiniKube.Cli.Mk.Traces;
 /// <summary>The recorded steps of a local cluster. They are files in its state folder, so no process has to answer.</summary>
 internal sealed class ClusterTraces
 {
-    private const string OnlyLocal = "changes are recorded only in the clusters of `mk up` without --simulated, and of docker compose";
-
     private readonly TimeProvider _time;
 
     /// <exception cref="CommandException">The cluster records nothing.</exception>
@@ -18,7 +17,7 @@ internal sealed class ClusterTraces
     public ClusterTraces(ClusterPaths paths, TimeProvider time)
     {
         (Cluster, _time) = (LocalCluster.Open(paths, time), time);
-        if (Cluster.Spec is not { Machine: null, Simulation: null }) throw new CommandException(OnlyLocal);
+        SharedNeeds.Traces.Check("tracing", Cluster.Kind, paths);
         if (Cluster.Spec.Tracing == false || !Directory.Exists(paths.Traces))
             throw new CommandException("this cluster records no changes; run `mk down`, and then `mk up --tracing`");
     }

@@ -2,6 +2,8 @@ using System.CommandLine;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
 
@@ -22,18 +24,6 @@ public sealed class SimulatedCommandTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact]
-    public void Every_command_with_a_state_folder_has_a_row()
-    {
-        var names = WithState(CommandTree.Build(TimeProvider.System), "").ToList();
-        Assert.Contains("store members add", names);
-        Assert.All(names, name => Assert.NotEqual("", SimulatedCommands.ObstacleOf(name)));
-
-        static IEnumerable<string> WithState(Command command, string name) => command.Subcommands
-            .SelectMany(sub => WithState(sub, $"{name} {sub.Name}".Trim()))
-            .Concat(command.Options.Any(o => o.Name == "--state") ? [name] : []);
-    }
-
     [Theory]
     [InlineData("ssh", "node-1", "mk describe node")]
     [InlineData("image load", "web:1", "any image")]
@@ -45,11 +35,12 @@ public sealed class SimulatedCommandTests : IDisposable
     [InlineData("init", "", "this machine only")]
     public void What_cannot_work_is_refused_with_an_alternative(string name, string arguments, string alternative)
     {
-        var error = Assert.Throws<CommandException>(() => SimulatedCommands.Admit(Parse($"{name} {arguments}", _simulated), name));
+        var error = Assert.Throws<CommandException>(() => Admission.CheckCluster(Parse($"{name} {arguments}", _simulated)));
         Assert.StartsWith($"\"{name}\" does not work on the simulated cluster in {_simulated.Root}", error.Message,
             StringComparison.Ordinal);
         Assert.Contains(alternative, error.Message, StringComparison.Ordinal);
-        Assert.False(SimulatedCommands.Admit(Parse($"{name} {arguments}", _real), name));
+        Assert.True(Parse($"{name} {arguments}", _real).CommandResult.Command
+            .WorksIn(name == "init" ? ClusterKinds.Machine : ClusterKinds.Local));
     }
 
     [Theory]
@@ -59,7 +50,7 @@ public sealed class SimulatedCommandTests : IDisposable
     [InlineData("store members remove", "1 --endpoints=127.0.0.1:1", false)]
     [InlineData("store backups", "--backup-url=s3://bucket", false)]
     public void Other_commands_are_admitted(string name, string arguments, bool isSimulated) =>
-        Assert.Equal(isSimulated, SimulatedCommands.Admit(Parse($"{name} {arguments}", _simulated), name));
+        Assert.Equal(isSimulated ? ClusterKinds.Simulated : null, Admission.CheckCluster(Parse($"{name} {arguments}", _simulated)));
 
     [Theory]
     [InlineData("--stores=1", "--stores does not apply")]
@@ -99,7 +90,7 @@ public sealed class SimulatedCommandTests : IDisposable
         Assert.Equal(_simulated, (both with { Real = new ClusterPaths(_folder) }).Chosen);
         Assert.Equal(_folder, new DefaultFolders(new ClusterPaths(_folder), _real).Chosen.Root);
         var wipe = CommandTree.Build(TimeProvider.System).Parse("down --wipe");
-        Assert.Contains(_simulated.Root, Assert.Throws<CommandException>(() => SimulatedCommands.NameChoice(both, "down", wipe)).Message,
+        Assert.Contains(_simulated.Root, Assert.Throws<CommandException>(() => ClusterChoice.NameChoice(both, "down", wipe)).Message,
             StringComparison.Ordinal);
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
@@ -39,7 +40,7 @@ internal static class ClusterWords
         using var readable = line.IsAtArgument ? RegularFiles.OpenRead(paths.SpecFile) : null;
         if (readable is null || ClusterSpec.Load(paths) is not { } spec) return [];
         var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.NodeNumbers.Select(spec.NodeName));
-        if (spec.Simulation is not null && Simulated.SimulatedCommands.IsRefused(line.CommandName)) return [];
+        if (!line.Command.WorksIn(spec.Kind)) return [];
         if (spec.Simulation is not null)
             nodes = Enumerable.Range(1, line.CommandName is "pause" or "resume" ? 0 : spec.Nodes).Select(n => $"node-{n}");
         return line.CommandName switch

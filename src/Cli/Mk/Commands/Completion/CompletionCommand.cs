@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 
 namespace MiniKube.Cli.Mk.Commands.Completion;
 

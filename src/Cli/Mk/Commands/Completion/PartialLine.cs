@@ -12,6 +12,8 @@ internal sealed class PartialLine
 
     private PartialLine(RootCommand root) => _path = [root];
 
+    public Command Command => _path[^1];
+
     /// <summary>The names of the commands, such as <c>rollout undo</c>.</summary>
     public string CommandName => string.Join(' ', _path.Skip(1).Select(c => c.Name));
 

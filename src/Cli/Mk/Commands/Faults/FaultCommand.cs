@@ -1,8 +1,11 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands.Faults;
 
@@ -35,7 +38,12 @@ internal static class FaultCommand
     private static readonly string[] Kinds =
         ["lag", "rewind", "expire", "silence", "lose-response", "conflict", "throttle", "unavailable", "crash"];
 
-    public static Command Build() => new("fault", "Make things go wrong for one client of a simulated cluster") { Add(), List(), Clear() };
+    /// <summary>The cluster is chosen by a kubeconfig, so only the server's answer shows that this is not met.</summary>
+    private static readonly Need Simulation =
+        new(kind => !kind.Has(ClusterFeatures.RealNodes), "faults exist only in simulated ones; run: mk up --simulated");
+
+    public static Command Build() =>
+        new Command("fault", "Make things go wrong for one client of a simulated cluster") { Add(), List(), Clear() }.Requires(Simulation);
 
     /// <summary>For completion.</summary>
     public static async Task<IEnumerable<string>> IdsAsync(ApiSession session, CancellationToken cancellationToken) =>
@@ -144,8 +152,7 @@ internal static class FaultCommand
         }
         catch (StatusException e) when (e.Code == 404 && e.Status.Details?.Kind != "faults")
         {
-            throw new CommandException(
-                $"{session.Client.Server.Authority} is a real cluster, and faults exist only in simulated ones; run: mk up --simulated");
+            throw new CommandException($"{session.Client.Server.Authority} is a real cluster, and {Simulation.Advice}");
         }
     }
 }

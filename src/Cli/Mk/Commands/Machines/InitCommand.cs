@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Sockets;
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -40,6 +41,7 @@ internal sealed class InitCommand(TimeProvider time)
     {
         var init = new InitCommand(time);
         var command = new RepairingCommand("init", "Make this machine a cluster that others can join");
+        command.RequiresRoot().Requires(SharedNeeds.Machines);
         Option[] options =
         [
             .. init._machine.All, .. init._networks.OfMachines, init._podNetwork, init._pool, init._proxyMode, .. init._backups.All,

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -26,6 +27,7 @@ internal sealed class JoinCommand(TimeProvider time)
     {
         var join = new JoinCommand(time);
         var command = new RepairingCommand("join", "Add this machine to a cluster") { join._address, join._token, join._controlPlane };
+        command.RequiresRoot().Requires(SharedNeeds.Machines);
         foreach (var option in join._machine.All) command.Options.Add(option);
         command.SetAction(join.RunAsync);
         return command;

@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
@@ -25,6 +27,11 @@ internal static class KubeconfigCommand
         {
             server, state,
         };
+        command.Requires(new Need(kind => kind.Has(ClusterFeatures.Machines) || !kind.Has(ClusterFeatures.RealNodes),
+            "it is not meant to be reached from other computers; use the kubeconfig in its state folder")
+        {
+            MoreAdvice = paths => $", {paths.AdminKubeconfig}",
+        });
         command.SetAction(async (result, cancellationToken) =>
         {
             if (ClusterPaths.From(result.GetValue(state)) is var paths && SimulatedFolder.HasCluster(paths))

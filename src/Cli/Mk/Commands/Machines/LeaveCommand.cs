@@ -1,4 +1,7 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -28,6 +31,7 @@ internal sealed class LeaveCommand(TimeProvider time)
         {
             leave._name, leave._force, leave._timeout, leave._state,
         };
+        command.RequiresRoot().Requires(SharedNeeds.Machines);
         command.SetAction(leave.RunAsync);
         return command;
     }
@@ -66,7 +70,7 @@ internal sealed class LeaveCommand(TimeProvider time)
         }
 
         await member.StopAsync(progress, cancellationToken);
-        if (removal.WasRemoved) await Store.FinalBackup.SaveAsync(member.Paths, progress, cancellationToken);
+        if (removal.WasRemoved) await FinalBackup.SaveAsync(member.Paths, progress, cancellationToken);
         await member.ClearStoppedAsync(progress, cancellationToken);
         await Console.Out.WriteLineAsync($"{member.Machine.Name} has left the cluster.");
     }

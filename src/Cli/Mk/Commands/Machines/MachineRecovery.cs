@@ -1,4 +1,4 @@
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -12,7 +12,6 @@ internal static class MachineRecovery
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(Member member, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (!Environment.IsPrivilegedProcess) throw new CommandException("this command needs root; run: mk store recover --yes");
         using var _ = Member.Lock();
         var progress = new Progress(Console.Error, time);
         var isUnfinished = UnfinishedChange.Read(member.Paths) == MachineChange.Recover;

@@ -1,5 +1,5 @@
-using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Cli.Mk.Commands.Verbs;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Cli.Mk.Commands.Verbs;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -39,14 +40,12 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
 
     /// <returns>Null if the state folder has no cluster.</returns>
     /// <exception cref="CommandException">It has one of <c>mk up</c>.</exception>
-    public static Member? Find(ClusterPaths paths, TimeProvider time) => ClusterSpec.Load(paths) switch
+    public static Member? Find(ClusterPaths paths, TimeProvider time)
     {
-        null => null,
-        { Machine: null } => throw new CommandException($"{paths.Root} has a local cluster, which cannot span machines; "
-            + "this command is for the clusters of mk init. To make room for one, stop it with `mk down`, and move that folder away"
-            + (new KeptData(paths).HasFormerCluster ? $". Then move {paths.Volumes} back, which has this machine's earlier volumes" : "")),
-        var spec => new Member(new LocalCluster(spec, paths, time), time),
-    };
+        if (ClusterSpec.Load(paths) is not { } spec) return null;
+        SharedNeeds.Membership.Check("this command", spec.Kind, paths);
+        return new Member(new LocalCluster(spec, paths, time), time);
+    }
 
     /// <exception cref="CommandException">This machine is a worker.</exception>
     public Member RequireControlPlane() => Machine.IsControlPlane ? this : throw new CommandException(

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Security.Cryptography;
-using MiniKube.Cli.Mk.Commands.Store;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
@@ -19,6 +21,7 @@ internal static class ResetCommand
         var state = StateOption.Create();
         var command = new RepairingCommand("reset",
             "Clear this machine, even if its cluster does not respond; volumes, backups and the recovery key stay") { state };
+        command.RequiresRoot().Requires(SharedNeeds.Machines);
         command.SetAction(async (result, cancellationToken) =>
         {
             using var _ = Member.Lock();

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster.Joining;
@@ -12,7 +14,8 @@ internal static class TokenCommand
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(3650);
 
     public static Command Build(TimeProvider time) =>
-        new("token", "Manage the tokens with which machines join the cluster") { Create(time), List(time), Delete(time) };
+        new Command("token", "Manage the tokens with which machines join the cluster") { Create(time), List(time), Delete(time) }
+            .Requires(SharedNeeds.Machines);
 
     private static Command Create(TimeProvider time)
     {
@@ -29,6 +32,7 @@ internal static class TokenCommand
         var description = new Option<string?>("--description") { Description = "a note that mk token list shows", HelpName = "TEXT" };
         var printsCommand = new Option<bool>("--print-join-command") { Description = "print the whole command, not only the token" };
         var command = new Command("create", "Create a token, and print it") { controlPlane, lifetime, description, printsCommand };
+        command.RequiresRoot();
         return WithTokens(command, time, async (result, member, tokens, cancellationToken) =>
         {
             if (ShortDuration.TryParse(result.GetValue(lifetime)!) is not { TotalSeconds: >= 1 } span || span > MaxLifetime)

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -17,6 +19,10 @@ internal static class UpgradeCommand
         {
             timeout, state,
         };
+        command.RequiresRoot().Requires(
+            new Need(ClusterFeatures.Teardown, "its programs are part of an image; run `docker compose up --build`"),
+            new Need(ClusterFeatures.Machines,
+                "its processes are not replaced one by one; run `mk down`, and then `mk up` of the new version"));
         command.SetAction(async (result, cancellationToken) =>
         {
             using var _ = Member.Lock();
@@ -36,6 +42,7 @@ internal static class UpgradeCommand
     {
         var state = StateOption.Create();
         var command = new Command("prepare", "Prepare the files and the kernel for the processes of this machine") { state };
+        command.Requires(SharedNeeds.Machines);
         command.Hidden = true;
         command.SetAction((result, cancellationToken) =>
             new MachineStarter(Member.Open(result, state, time).Cluster, new Progress(Console.Error, time), time)

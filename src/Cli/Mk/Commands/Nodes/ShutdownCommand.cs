@@ -1,4 +1,6 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands.Nodes;
@@ -11,6 +13,8 @@ public static class ShutdownCommand
         var name = new Argument<string>("NODE") { Description = "a node, such as node-1" };
         var state = StateOption.Create();
         var command = new Command("shutdown", "Shut a node down gracefully: its pods end and are replaced at once") { name, state };
+        command.RequiresRoot().Requires(
+            new Need(ClusterFeatures.RealNodes, "its nodes have no kubelet to shut down; use `mk drain NODE`, or `mk kill NODE`"));
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var node = arguments.GetValue(name)!;

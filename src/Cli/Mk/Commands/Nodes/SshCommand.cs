@@ -1,7 +1,10 @@
 using System.CommandLine;
 using System.Diagnostics;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands.Nodes;
@@ -17,10 +20,7 @@ public static class SshCommand
     public static bool IsOnNode => Environment.GetEnvironmentVariable(NodeVariable) is not null;
 
     /// <summary>Runs in a new mount namespace, so the machine's <c>/etc</c> is not changed.</summary>
-    private const string Enter = """
-        mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc || exit
-        cd "$1"; shift; exec "$@"
-        """;
+    private static string Enter => typeof(SshCommand).Assembly.ReadText("enter-node.sh");
 
     public static Command Build(TimeProvider time)
     {
@@ -28,6 +28,10 @@ public static class SshCommand
         var words = new Argument<string[]>("COMMAND") { Description = "a shell command, after --; the default is an interactive shell" };
         var state = StateOption.Create();
         var command = new Command("ssh", "Open a shell on a node, or run `mk ssh NODE -- COMMAND` there") { name, words, state };
+        command.RequiresRoot().Requires(
+            new Need(ClusterFeatures.RealNodes,
+                "its nodes have no processes and no files; use `mk describe node NAME`, or `mk logs host`"),
+            new Need(ClusterFeatures.NodeShell, "each node is a container; use `docker compose exec NODE bash`"));
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
@@ -43,7 +47,6 @@ public static class SshCommand
     private static ProcessStartInfo Prepare(LocalCluster cluster, int node, string[] shell)
     {
         var (paths, name, ns) = (cluster.Paths, cluster.Spec.NodeName(node), ClusterNetwork.NodeNamespace(node));
-        if (cluster.Spec.HasContainers) throw new CommandException($"this node is a container; use `docker compose exec {name} bash`");
         var machine = cluster.Spec.Machine;
         if (machine is null && !File.Exists("/run/netns/" + ns))
             throw new CommandException("the cluster is not running; start it with `mk up`");

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;
@@ -7,7 +8,7 @@ namespace MiniKube.Cli.Mk.Commands.Simulated;
 /// </summary>
 internal sealed class SimulatedOptions
 {
-    public const string Flag = "--simulated";
+    public const string Flag = ClusterChoice.SimulatedFlag;
     private const string None = "none";
 
     private readonly Option<bool?> _simulated = new(Flag)

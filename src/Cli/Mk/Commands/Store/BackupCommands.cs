@@ -1,4 +1,7 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
@@ -6,6 +9,9 @@ namespace MiniKube.Cli.Mk.Commands.Store;
 /// <summary><c>mk store backups</c> and <c>mk store drill</c>: the scheduled backups, and the proof that they can be restored.</summary>
 internal static class BackupCommands
 {
+    private static readonly Need TakesBackups = new(ClusterFeatures.Backups,
+        "its store takes no backups; use `mk store snapshot save`, or copy the state folder after `mk down`");
+
     public static Command List(TimeProvider time)
     {
         var (state, folder, options) = (StateOption.Create(), FolderOption(), new BackupOptions());
@@ -13,6 +19,7 @@ internal static class BackupCommands
         {
             state, folder, OnDemandBackup.Build(time),
         };
+        command.Requires(TakesBackups);
         foreach (var option in options.Bucket) command.Options.Add(option);
         command.SetAction(async (arguments, cancellation) =>
         {
@@ -36,6 +43,7 @@ internal static class BackupCommands
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = new Command("drill", "Test a backup by restoring it into a temporary store") { backup, state, folder };
+        command.Requires(TakesBackups);
         command.SetAction((arguments, cancellation) =>
         {
             string[] named = arguments.GetValue(backup) is { } name ? [$"--backup={name}"] : [];

@@ -3,6 +3,7 @@ using System.Globalization;
 using Etcdserverpb;
 using Google.Protobuf;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.StoreAccess;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 

@@ -5,6 +5,7 @@ using System.Text.Unicode;
 using Etcdserverpb;
 using Google.Protobuf;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Grpc.Client;
 using Mvccpb;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.StoreAccess;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 

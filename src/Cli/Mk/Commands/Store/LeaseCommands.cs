@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Etcdserverpb;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Grpc.Client;
 
 namespace MiniKube.Cli.Mk.Commands.Store;

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Files;
 using V3electionpb;

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Etcdserverpb;
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.StoreAccess;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -26,6 +28,7 @@ internal static class MemberCommands
         command.Subcommands.Add(
             OnMember("update", "Update the peer URLs of a member", [urls],
                 (c, id, arguments, ct) => UpdateAsync(c, id, arguments.GetValue(urls)!, ct)));
+        foreach (var change in command.Subcommands) change.Requires(SharedNeeds.StoreMembers);
         return command;
     }
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Grpc.Core;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
 

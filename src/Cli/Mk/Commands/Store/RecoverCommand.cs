@@ -1,4 +1,7 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -26,6 +29,7 @@ internal static class RecoverCommand
         };
         var command = new Command("recover",
             "Start a new cluster from the best surviving member after a permanent loss of quorum") { folders, yes, state };
+        command.RequiresRoot(onlyOn: ClusterFeatures.Machines, onlyWith: yes).Requires(SharedNeeds.StoreMembers);
         command.SetAction(async (arguments, cancellation) =>
         {
             var given = arguments.GetValue(folders) ?? [];

@@ -1,4 +1,7 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
@@ -50,6 +53,9 @@ internal static class SnapshotCommands
         {
             file, state,
         };
+        command.Requires(
+            new Need(ClusterFeatures.StoreMembers,
+                "its store runs inside the host; to keep a state, copy the state folder after `mk down`"));
         foreach (var option in options.Server) command.Options.Add(option);
         command.SetAction(async (arguments, cancellation) =>
         {

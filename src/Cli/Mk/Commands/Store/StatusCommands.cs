@@ -2,6 +2,7 @@ using System.CommandLine;
 using Etcdserverpb;
 using Grpc.Core;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.StoreAccess;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Needs;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -7,7 +8,7 @@ namespace MiniKube.Cli.Mk.Commands.Store;
 /// </summary>
 public static class StoreCommands
 {
-    public static Command Build(TimeProvider time) => new("store", "Read, change, back up and restore the store")
+    public static Command Build(TimeProvider time) => new Command("store", "Read, change, back up and restore the store")
     {
         StatusCommands.Status(),
         MemberCommands.Build(),
@@ -32,5 +33,5 @@ public static class StoreCommands
         UpkeepCommands.MoveLeader(),
         CheckCommands.Hash(),
         CheckCommands.Check(time),
-    };
+    }.WorksEverywhere();
 }

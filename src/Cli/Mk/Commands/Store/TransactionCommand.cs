@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Etcdserverpb;
 using Google.Protobuf;
+using MiniKube.Cli.Mk.StoreAccess;
 using static Etcdserverpb.Compare.Types;
 
 namespace MiniKube.Cli.Mk.Commands.Store;

@@ -2,7 +2,9 @@ using System.CommandLine;
 using System.Globalization;
 using Etcdserverpb;
 using Grpc.Core;
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.StoreAccess;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -78,7 +80,8 @@ internal static class UpkeepCommands
     public static Command MoveLeader()
     {
         var to = new Argument<string>("MEMBER") { Description = "name or ID of the member" };
-        return StoreTarget.Bind(new Command("move-leader", "Transfer leadership to another member") { to },
+        return StoreTarget.Bind(
+            new Command("move-leader", "Transfer leadership to another member") { to }.Requires(SharedNeeds.StoreMembers),
             async (target, arguments, cancellation) =>
             {
                 using var any = await target.OpenAnyAsync(cancellation);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Authpb;
 using Etcdserverpb;
+using MiniKube.Cli.Mk.StoreAccess;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
@@ -48,6 +50,7 @@ public sealed class LogsCommand(TimeProvider time)
             logs._words, logs._follow, logs._previous, logs._container, logs._allContainers, logs._prefix, logs._tail, logs._since,
             logs._sinceTime, logs._limitBytes, logs._timestamps, logs._selector, logs._state,
         };
+        command.WorksEverywhere();
         new Connection().Verb(command, logs.PodAsync);
         var pods = command.Action!;
         command.SetAction(async (arguments, cancellation) =>

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Describing;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
-using MiniKube.Cli.Mk.Printing.Describing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;

@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Cli.Mk.Drills.Scenarios;
 
@@ -11,15 +12,7 @@ internal static class OutageDrill
     /// <summary>The server responds to <c>/start</c> with a text that is new at each start, and ends at a request to crash.</summary>
     private static readonly App Fragile = new("fragile")
     {
-        Script = """
-            cat /proc/sys/kernel/random/uuid > /www/start
-            mkfifo /tmp/crash
-            printf '#!/bin/sh\necho > /tmp/crash\n' > /www/cgi-bin/crash
-            chmod +x /www/cgi-bin/crash
-            httpd -p 8080 -h /www
-            cat /tmp/crash
-            exit 1
-            """,
+        Script = typeof(OutageDrill).Assembly.ReadText("fragile-server.sh"),
     };
 
     public static Drill Drill { get; } = Of(TimeSpan.FromMinutes(10));

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Cli.Mk.Mysteries.Cases;
 
@@ -46,7 +47,7 @@ internal sealed class FullStoreDisk() : Mystery("all-green", Grade.Hard, "Every 
     public override async Task RestoreMachineAsync(Scene scene)
     {
         (await scene.MkAsync("heal " + scene.Cast.Stores[0])).Require();
-        await Tool.RunAsync("sh", ["-c", """umount "$0.copy"; rmdir "$0.copy"; rm -f "$0.new" """, DataOf(scene) + ".disk"],
+        await Tool.RunAsync("sh", ["-c", typeof(FullStoreDisk).Assembly.ReadText("remove-unfinished-disk.sh"), DataOf(scene) + ".disk"],
             cancellationToken: scene.CancellationToken);
     }
 

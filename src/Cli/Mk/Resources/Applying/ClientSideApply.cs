@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;

@@ -1,4 +1,3 @@
-using MiniKube.Cli.Mk.Commands;
 using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Streams;

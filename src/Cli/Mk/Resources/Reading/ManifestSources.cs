@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
-using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Cli.Mk.Resources.Reading;

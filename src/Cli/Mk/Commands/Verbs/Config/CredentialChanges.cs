@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Parsing;
 using static MiniKube.Machinery.Client.KubeConfigs.KubeConfigDocument;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Config;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Parsing;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Commands.Verbs.Creating;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Running;

@@ -1,0 +1,126 @@
+using System.Globalization;
+using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Coordination;
+using MiniKube.Machinery.Api.Types.Core;
+using ResourceList = System.Collections.Generic.IReadOnlyDictionary<string, MiniKube.Machinery.Api.Quantities.Quantity>;
+
+namespace MiniKube.Cli.Mk.Describing;
+
+internal static class NodeDescription
+{
+    private static readonly string[] BasicResources = ["cpu", "memory", "ephemeral-storage"];
+
+    /// <param name="lease">The node's heartbeat Lease, if it has one.</param>
+    /// <param name="pods">The node's pods.</param>
+    public static TabbedText Of(Node node, Lease? lease, IReadOnlyList<Pod> pods, DateTimeOffset now)
+    {
+        var (spec, status) = (node.Spec, node.Status);
+        var roles = string.Join(',',
+            node.Labels.Sorted()
+                .Where(l => l.Key.StartsWith(WellKnownLabels.NodeRolePrefix, StringComparison.Ordinal))
+                .Select(l => l.Key[WellKnownLabels.NodeRolePrefix.Length..]));
+        var text = new TabbedText().Add(0, $"Name:\t{node.Name}").Add(0, $"Roles:\t{(roles.Length == 0 ? "<none>" : roles)}");
+        text.Labels(node.Labels)
+            .Annotations(node.Annotations)
+            .Add(0, $"CreationTimestamp:\t{Pieces.Moment(node.Metadata?.CreationTimestamp)}");
+        Taints(text, spec?.Taints);
+        text.Add(0, $"Unschedulable:\t{Pieces.Truth(spec?.Unschedulable)}");
+        text.Add(0, "Lease:").Add(1, $"HolderIdentity:\t{lease?.Spec?.HolderIdentity ?? "<unset>"}")
+            .Add(1, $"AcquireTime:\t{Pieces.Moment(lease?.Spec?.AcquireTime)}")
+            .Add(1, $"RenewTime:\t{Pieces.Moment(lease?.Spec?.RenewTime)}");
+        Conditions(text, status?.Conditions);
+        text.Add(0, "Addresses:");
+        foreach (var address in status?.Addresses ?? []) text.Add(1, $"{address.Type}:\t{address.Address}");
+        Amounts(text, "Capacity", status?.Capacity);
+        Amounts(text, "Allocatable", status?.Allocatable);
+        SystemInfo(text, status?.NodeInfo);
+        if (spec?.PodCIDR is { Length: > 0 } range) text.Add(0, $"PodCIDR:\t{range}");
+        if (spec?.PodCIDRs is { Count: > 0 } ranges) text.Add(0, $"PodCIDRs:\t{string.Join(',', ranges)}");
+        if (spec?.ProviderID is { Length: > 0 } instance) text.Add(0, $"ProviderID:\t{instance}");
+        Pods(text, [.. pods.Where(p => !p.IsTerminal)], status?.Allocatable, now);
+        return text;
+    }
+
+    private static void Taints(TabbedText text, IReadOnlyList<Taint>? taints)
+    {
+        var first = true;
+        foreach (var taint in (taints ?? []).OrderBy(t => $"{t.Effect},{t.Key}", StringComparer.Ordinal))
+        {
+            text.Add(0, $"{(first ? "Taints:" : "")}\t{taint.Key}{(taint.Value is { Length: > 0 } value ? "=" + value : "")}:{taint.Effect}");
+            first = false;
+        }
+
+        if (first) text.Add(0, "Taints:\t<none>");
+    }
+
+    private static void Conditions(TabbedText text, IReadOnlyList<NodeCondition>? conditions)
+    {
+        text.Add(0, "Conditions:")
+            .Add(1, "Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage")
+            .Add(1, "----\t------\t-----------------\t------------------\t------\t-------");
+        foreach (var c in conditions ?? [])
+            text.Add(1, $"{c.Type} \t{c.Status} \t{Pieces.Moment(c.LastHeartbeatTime)} \t{Pieces.Moment(c.LastTransitionTime)} \t{c.Reason} \t{c.Message}");
+    }
+
+    private static void Amounts(TabbedText text, string title, ResourceList? amounts)
+    {
+        text.Add(0, title + ":");
+        foreach (var (name, amount) in amounts.Sorted()) text.Add(1, $"{name}:\t{amount}");
+    }
+
+    private static void SystemInfo(TabbedText text, NodeSystemInfo? info) => text.Add(0, "System Info:")
+        .Add(1, $"Machine ID:\t{info?.MachineID}")
+        .Add(1, $"System UUID:\t{info?.SystemUUID}")
+        .Add(1, $"Boot ID:\t{info?.BootID}")
+        .Add(1, $"Kernel Version:\t{info?.KernelVersion}")
+        .Add(1, $"OS Image:\t{info?.OsImage}")
+        .Add(1, $"Operating System:\t{info?.OperatingSystem}")
+        .Add(1, $"Architecture:\t{info?.Architecture}")
+        .Add(1, $"Container Runtime Version:\t{info?.ContainerRuntimeVersion}")
+        .Add(1, $"Kubelet Version:\t{info?.KubeletVersion}")
+        .Add(1, $"Kube-Proxy Version:\t{info?.KubeProxyVersion}");
+
+    private static void Pods(TabbedText text, IReadOnlyList<Pod> pods, ResourceList? allocatable, DateTimeOffset now)
+    {
+        text.Add(0, $"Non-terminated Pods:\t({pods.Count} in total)")
+            .Add(1, "Namespace\tName\t\tCPU Requests\tCPU Limits\tMemory Requests\tMemory Limits\tAge")
+            .Add(1, "---------\t----\t\t------------\t----------\t---------------\t-------------\t---");
+        foreach (var pod in pods)
+        {
+            var age = pod.Metadata?.CreationTimestamp is { } created ? Age.Short(now - created.Value) : "<unknown>";
+            string Requested(string resource) => Share(Amount(Requests(pod), resource), resource, allocatable);
+            string Limited(string resource) => Share(Amount(Limits(pod), resource), resource, allocatable);
+            text.Add(1, $"{pod.Namespace}\t{pod.Name}\t\t{Requested("cpu")}\t{Limited("cpu")}\t{Requested("memory")}\t{Limited("memory")}\t{age}");
+        }
+
+        text.Add(0, "Allocated resources:").Add(1, "(Total limits may be over 100 percent, i.e., overcommitted.)")
+            .Add(1, "Resource\tRequests\tLimits").Add(1, "--------\t--------\t------");
+        foreach (var resource in BasicResources.Concat(
+            allocatable.Sorted().Select(a => a.Key).Where(name => !BasicResources.Contains(name) && name != "pods")))
+            text.Add(1, $"{resource}\t{Total(pods.Select(Requests), resource, allocatable)}\t{Total(pods.Select(Limits), resource, allocatable)}");
+    }
+
+    private static string Total(IEnumerable<ResourceList> ofPods, string resource, ResourceList? allocatable)
+    {
+        var sum = ofPods.Aggregate(Quantity.Zero, (total, amounts) => total + Amount(amounts, resource));
+        var hasShare = BasicResources.Contains(resource) || resource.StartsWith("hugepages", StringComparison.Ordinal);
+        return hasShare ? Share(sum, resource, allocatable) : sum.ToString();
+    }
+
+    private static ResourceList Requests(Pod pod) => PodResources.Requests(pod);
+
+    private static ResourceList Limits(Pod pod) => PodResources.SumOfLimits(pod);
+
+    private static Quantity Amount(ResourceList amounts, string resource) =>
+        amounts.TryGetValue(resource, out var amount) ? amount : Quantity.Zero;
+
+    private static string Share(Quantity amount, string resource, ResourceList? allocatable)
+    {
+        var whole = allocatable is not null && allocatable.TryGetValue(resource, out var all) ? all.MilliValue : 0;
+        var percent = whole == 0 ? 0 : (long)(100.0 * amount.MilliValue / whole);
+        return string.Create(CultureInfo.InvariantCulture, $"{amount} ({percent}%)");
+    }
+}

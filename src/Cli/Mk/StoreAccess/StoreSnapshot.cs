@@ -1,0 +1,114 @@
+using System.Security.Cryptography;
+using Etcdserverpb;
+using Grpc.Core;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Cli.Mk.StoreAccess;
+
+/// <summary>Snapshots of the store in the format of etcd: the state, followed by its SHA-256.</summary>
+public static class StoreSnapshot
+{
+    private const int DigestBytes = 32;
+
+    /// <summary>Saves a snapshot. The file gets its name only when it is complete and intact. Returns its size in bytes.</summary>
+    /// <exception cref="CommandException">The digest does not match.</exception>
+    public static async Task<long> SaveAsync(CallInvoker store, string file, CancellationToken cancellationToken)
+    {
+        var part = file + ".part";
+        File.Delete(part); // another user may have put a link there, or a file that they can read
+        await using (var output = new FileStream(part,
+            new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            }))
+        {
+            using var call = new Maintenance.MaintenanceClient(store).Snapshot(new SnapshotRequest(),
+                new CallOptions(cancellationToken: cancellationToken));
+            while (await call.ResponseStream.MoveNext(cancellationToken))
+                await output.WriteAsync(call.ResponseStream.Current.Blob.Memory, cancellationToken);
+            DurableFiles.Flush(output);
+        }
+
+        await RequireIntactAsync(part, cancellationToken);
+        File.Move(part, file, overwrite: true);
+        DurableFiles.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
+        return new FileInfo(file).Length;
+    }
+
+    /// <summary>Restores a snapshot into the data folder of every member. On a machine of <c>mk init</c>, its member becomes the only one.
+    /// </summary>
+    /// <exception cref="CommandException">A member is running, or the file is not an intact snapshot.</exception>
+    public static async Task RestoreAsync(LocalCluster cluster, string file, CancellationToken cancellationToken)
+    {
+        MachineStore.RequireMember(cluster.Spec);
+        await RequireIntactAsync(file, cancellationToken);
+        var stores = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store).ToList();
+        if (stores.Find(p => p.IsRunning) is { } running)
+            throw new CommandException(
+                $"{running.Name} is running; stop all stores first: mk stop {string.Join(' ', stores.Select(s => s.Name))}");
+        if (cluster.Spec.Machine is not null) await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
+        // A backup from before the last restore or recovery would otherwise repeat the revisions that followed it.
+        var record = Path.Combine(cluster.Paths.Root, "restored-revision");
+        var last = File.Exists(record) ? await File.ReadAllTextAsync(record, cancellationToken) : "0";
+        var present = cluster.Spec.Machine is null ? 0 : await MachineStore.RevisionAsync(cluster.Paths, cancellationToken);
+        if (present > 0 && !(long.TryParse(last, out var noted) && noted > present)) last = Numbers.Text(present);
+        SetAside(cluster);
+        var plan = ClusterLayout.Plan(cluster.Spec with { StoresGrowingFrom = null }, cluster.Paths);
+        foreach (var store in plan.Where(p => p.Kind == ProcessKind.Store))
+        {
+            var identity = cluster.Spec.Machine is null ? store.Arguments.Where(IsIdentity)
+                : OnlyMember(store.Name, cluster.Spec.Addresses.StorePeer(1), cluster.Paths.Store(1));
+            string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={last}", .. identity];
+            var report = (await Tool.RunAsync(store.FileName, arguments, cancellationToken: cancellationToken)).Require();
+            PemFiles.WritePublic(record, report.Split(' ')[^1].Trim()); // it ends with the new revision
+        }
+    }
+
+    /// <summary>The flags of a restore into a store with one member.</summary>
+    internal static string[] OnlyMember(string name, string peerUrl, string dataFolder) =>
+        [$"--name={name}", $"--data-dir={dataFolder}", $"--initial-cluster={name}={peerUrl}", $"--initial-advertise-peer-urls={peerUrl}"];
+
+    /// <summary>The flags that a restore has in common with a start.</summary>
+    private static bool IsIdentity(string flag) =>
+        new[] { "--name=", "--data-dir=", "--initial-" }.Any(f => flag.StartsWith(f, StringComparison.Ordinal));
+
+    /// <summary>Keeps the present data of each member under another name. It is never deleted automatically.</summary>
+    private static void SetAside(LocalCluster cluster)
+    {
+        for (var n = 1; n <= cluster.Spec.Stores; n++)
+        {
+            var data = Path.Combine(cluster.Paths.Store(n), "member");
+            Directory.CreateDirectory($"{data}.restoring"); // if the restore is interrupted, the member must not start empty
+            if (!Directory.Exists(data)) continue;
+            var place = 1;
+            while (Directory.Exists($"{data}.before-restore-{place}")) place++;
+            Directory.Move(data, $"{data}.before-restore-{place}");
+        }
+    }
+
+    private static async Task RequireIntactAsync(string file, CancellationToken cancellationToken)
+    {
+        await using var input = File.OpenRead(file);
+        var length = input.Length - DigestBytes;
+        if (length <= 0) throw new CommandException($"{file} is not a snapshot: it has only {input.Length} bytes");
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = new byte[1 << 20];
+        for (var left = length; left > 0;)
+        {
+            var read = await input.ReadAsync(buffer.AsMemory(0, (int)Math.Min(left, buffer.Length)), cancellationToken);
+            hash.AppendData(buffer, 0, read);
+            left -= read;
+        }
+
+        var expected = new byte[DigestBytes];
+        await input.ReadExactlyAsync(expected, cancellationToken);
+        if (!hash.GetHashAndReset().AsSpan().SequenceEqual(expected))
+            throw new CommandException($"{file} is damaged: the SHA-256 does not match");
+    }
+}

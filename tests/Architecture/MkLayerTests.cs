@@ -1,0 +1,42 @@
+namespace MiniKube.Architecture.Tests;
+
+/// <summary>Holds the layers of <c>mk</c>.</summary>
+public sealed class MkLayerTests() : LayerTests("src/Cli/Mk", Layers)
+{
+    private static readonly (string Folder, string[] MayUse)[] Layers =
+    [
+        ("Printing", []),
+        ("Parsing", []),
+        ("Needs", ["Parsing"]),
+        ("Help", ["Needs"]),
+        ("Images", []),
+        ("Resources", ["Printing", "Parsing"]),
+        ("StoreAccess", ["Parsing"]),
+        ("Describing", ["Printing", "Resources"]),
+        ("Traces", ["Printing", "Needs", "Resources"]),
+        ("Doctor", ["Printing", "StoreAccess"]),
+        ("Drills", ["Printing", "Resources"]),
+        ("Mysteries", ["Doctor", "Drills"]),
+        ("Commands",
+        [
+            "Printing", "Parsing", "Needs", "Help", "Images", "Resources", "StoreAccess", "Describing", "Traces", "Doctor", "Drills",
+            "Mysteries",
+        ]),
+    ];
+}
+
+/// <summary>Holds the layers among the families of commands.</summary>
+public sealed class MkCommandLayerTests() : LayerTests("src/Cli/Mk/Commands", Layers)
+{
+    private static readonly (string Folder, string[] MayUse)[] Layers =
+    [
+        ("Handover", []),
+        ("Verbs", []),
+        ("Nodes", []),
+        ("Faults", []),
+        ("Simulated", []),
+        ("Machines", ["Verbs", "Nodes"]),
+        ("Store", ["Machines"]),
+        ("Completion", ["Faults"]),
+    ];
+}
