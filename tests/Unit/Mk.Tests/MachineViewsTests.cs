@@ -48,7 +48,14 @@ public sealed partial class MachineViewsTests
     public void A_worker_without_an_API_says_where_it_looks_for_it()
     {
         var worker = new ClusterSpec().On(Spec(1).Machine! with { IsControlPlane = false });
-        var facts = new Facts { Now = DateTimeOffset.UnixEpoch, Spec = worker, ApiFailure = "reset", ControlPlane = "m2 (192.168.1.2)" };
+        var facts = new Facts
+        {
+            Now = DateTimeOffset.UnixEpoch,
+            Spec = worker,
+            Machines = [M1 with { Machine = M1.Machine with { IsControlPlane = false }, Processes = [] }],
+            ApiFailure = "reset",
+            ControlPlane = "m2 (192.168.1.2)",
+        };
 
         var finding = Assert.Single(Find(facts), f => f.Title == "the API does not respond at m2 (192.168.1.2)");
         Assert.Contains("repeat `mk join`", finding.Fix, StringComparison.Ordinal);
