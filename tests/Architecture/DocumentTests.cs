@@ -48,10 +48,13 @@ public sealed partial class DocumentTests
             .Select(page => $"{page.File}: {page.Words} words"));
     }
 
-    internal static IEnumerable<string> Pages(DirectoryInfo folder) => folder.EnumerateFiles("*.md").Select(file => file.FullName)
+    internal static IEnumerable<string> Pages(DirectoryInfo folder) => Files(folder, "*.md");
+
+    internal static IEnumerable<string> Files(DirectoryInfo folder, string pattern) => folder.EnumerateFiles(pattern)
+        .Select(file => file.FullName)
         .Concat(folder.EnumerateDirectories()
             .Where(child => child.LinkTarget is null && !child.Name.StartsWith('.') && !ForeignFolders.Contains(child.Name))
-            .SelectMany(Pages));
+            .SelectMany(child => Files(child, pattern)));
 
     [GeneratedRegex(@"\A<!--[^>]*\b[Gg]enerated\b")]
     private static partial Regex GeneratedPage();
