@@ -10,7 +10,7 @@ internal static class UpHints
           export KUBECONFIG=$PWD/.mk/admin.conf
           kubectl get nodes -o wide
           kubectl apply -f deploy/examples/web.yaml
-          docker compose exec console mk status      # all commands of mk work like this, also `mk get` and `mk apply`
+          docker compose exec console mk status      # most commands of mk work like this, also `mk get` and `mk apply`
         """;
 
     /// <param name="context">The cluster's context in the user's kubeconfig; null if it has none.</param>
