@@ -1,4 +1,8 @@
-using MiniKube.Machinery.Cluster.Kinds;
+using MiniKube.Machinery.Cluster.Kinds.Compose;
+using MiniKube.Machinery.Cluster.Kinds.Kubeadm;
+using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
+using MiniKube.Machinery.Cluster.Kinds.Simulated;
 
 namespace MiniKube.Machinery.Cluster;
 
@@ -20,12 +24,6 @@ public static class ClusterKinds
     /// <summary>Whether the kind has all of the features.</summary>
     public static bool Has(this IClusterKind kind, ClusterFeatures features) => kind.Features.HasFlag(features);
 
-    internal static IClusterKind Of(ClusterSpec spec) => spec switch
-    {
-        { Simulation: not null } => Simulated,
-        { Machine: not null } => Machine,
-        { HasContainers: true } => Compose,
-        { HasStaticPods: true } => Kubeadm,
-        _ => Local,
-    };
+    /// <summary>Every spec matches the first kind. If it matches several others, the last of them validates it.</summary>
+    internal static IClusterKind Of(ClusterSpec spec) => All.Last(kind => kind.Matches(spec));
 }

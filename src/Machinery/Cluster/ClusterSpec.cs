@@ -1,8 +1,8 @@
-using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster;
@@ -90,7 +90,7 @@ public sealed record ClusterSpec
     public bool HasContainers => ContainerNetwork is not null;
 
     [JsonIgnore]
-    public NodeNetwork Network => new(ContainerNetwork ?? NodeCidr[..NodeCidr.LastIndexOf('.')]);
+    public NodeNetwork Network => Topology.Network;
 
     /// <summary>The address of the Service <c>kubernetes</c>.</summary>
     [JsonIgnore]
@@ -107,12 +107,7 @@ public sealed record ClusterSpec
 
     /// <summary>All nodes, those of the control plane first.</summary>
     [JsonIgnore]
-    public IReadOnlyList<int> NodeNumbers =>
-    [
-        .. Enumerable.Range(1, HasStaticPods ? new[] { Stores, ApiServers, Schedulers, ControllerManagers }.Max() : 0)
-            .Select(ClusterNetwork.ControlPlaneNode),
-        .. Enumerable.Range(1, Nodes),
-    ];
+    public IReadOnlyList<int> NodeNumbers => Topology.NodeNumbers;
 
     [JsonIgnore]
     public string PodCidrs => DualStack ? $"{PodCidr},{ClusterNetwork.PodCidrV6}" : PodCidr;
@@ -120,9 +115,17 @@ public sealed record ClusterSpec
     [JsonIgnore]
     public string ServiceCidrs => DualStack ? $"{ServiceCidr},{ClusterNetwork.ServiceCidrV6}" : ServiceCidr;
 
-    public string NodeName(int node) => Machine?.Name ?? ClusterNetwork.NodeName(node);
+    /// <summary>Whether the control plane is elsewhere, so that this state folder has only the credentials of a node.</summary>
+    [JsonIgnore]
+    public bool IsWorker => Topology.IsWorker;
 
-    public string NodeIp(int node) => Machine?.Address ?? Network.NodeIp(node);
+    internal IClusterTopology Topology => Kind.TopologyOf(this);
+
+    internal IClusterPlan Plan => Kind.PlanOf(this);
+
+    public string NodeName(int node) => Topology.NodeName(node);
+
+    public string NodeIp(int node) => Topology.NodeIp(node);
 
     public IReadOnlyList<string> NodeIps(int node) => DualStack ? [NodeIp(node), NodeNetwork.V6(NodeIp(node))] : [NodeIp(node)];
 
@@ -144,32 +147,13 @@ public sealed record ClusterSpec
     }
 
     /// <exception cref="ClusterException">A value is out of range.</exception>
-    public void Validate()
-    {
-        if (Simulation is null ? Layout is not ("processes" or "kubeadm") : Layout != SimulationSpec.Layout)
-            throw new ClusterException($"the layout must be processes or kubeadm, not \"{Layout}\"");
-        if (ProxyMode is not ("iptables" or "nftables"))
-            throw new ClusterException($"the proxy mode must be iptables or nftables, not \"{ProxyMode}\"");
-        if (HasContainers && (HasStaticPods || DualStack || ProxyMode != "iptables"))
-            throw new ClusterException("the layout kubeadm, dual stack and nftables are not available in containers");
-        if (HasContainers && (Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Network.ControlPlane, out _)))
-            throw new ClusterException($"the network must be given as three numbers, such as 172.30.0, not \"{Network.Prefix}\"");
-        if (Machine is null && Stores is not (1 or 3 or 5))
-            throw new ClusterException(
-                $"the number of stores must be 1, 3 or 5, not {Stores}: an even number tolerates no more failures than one member fewer");
-        if (ConsolePort is < 0 or > ushort.MaxValue)
-            throw new ClusterException($"the port of the console must be between 0 and {ushort.MaxValue}, not {ConsolePort}");
-        if (Simulation is null) Require("nodes", Nodes, MaxNodes);
-        else Require("simulated nodes", Nodes, SimulationSpec.MaxNodes, least: 0);
-        var least = Machine is null ? 1 : 0;
-        Require("API servers", ApiServers, MaxReplicas, least);
-        Require("schedulers", Schedulers, MaxReplicas, least);
-        Require("controller managers", ControllerManagers, MaxReplicas, least);
-        Require("cloud controller managers", CloudControllerManagers, MaxReplicas, least: 0);
-        if (Simulation is null) ClusterRanges.Validate(this);
-        Machine?.Validate(this);
-        foreach (var mirror in RegistryMirrors ?? []) _ = RegistryMirror.Parse(mirror);
-    }
+    public void Validate() => Plan.Validate();
+
+    /// <summary>For code that runs only on a machine of <c>mk init</c> or <c>mk join</c>.</summary>
+    /// <exception cref="ArgumentException">This is the spec of another kind.</exception>
+    public MachineSpec RequireMachine() => Machine ?? throw new ArgumentException("The cluster was not made by `mk init`.");
+
+    internal IMembership Membership(ClusterPaths paths, TimeProvider time) => new JoinedMachine(this, paths, time);
 
     /// <summary>Null if no cluster was started from the state folder.</summary>
     /// <exception cref="ClusterException">This user may not read it.</exception>
@@ -193,12 +177,6 @@ public sealed record ClusterSpec
     /// <summary>Other programs may read it at any time.</summary>
     internal void Save(ClusterPaths paths) =>
         PemFiles.WritePrivate(paths.SpecFile, JsonSerializer.Serialize(this, ClusterJson.Default.ClusterSpec) + "\n");
-
-    private static void Require(string what, int number, int most, int least = 1)
-    {
-        if (number < least || number > most)
-            throw new ClusterException($"the number of {what} must be between {least} and {most}, not {number}");
-    }
 }
 
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

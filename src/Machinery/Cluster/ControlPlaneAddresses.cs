@@ -12,6 +12,8 @@ public sealed class ControlPlaneAddresses(ClusterSpec spec)
     public const int CloudControllerManagerPort = 10258;
     public const int SchedulerPort = 10259;
 
+    private readonly IClusterTopology _topology = spec.Topology;
+
     public static IReadOnlyList<int> StorePorts { get; } = [StoreClientPort, StorePeerPort, StoreMetricsPort];
 
     /// <summary>These serve metrics without asking for credentials.</summary>
@@ -20,22 +22,19 @@ public sealed class ControlPlaneAddresses(ClusterSpec spec)
     /// <summary>The port of the n-th process of a kind, if all are on one machine.</summary>
     public static int SharedPort(int usual, int n) => usual + (10 * (n - 1));
 
-    public string Host(int n) => spec.HasStaticPods ? spec.Network.NodeIp(ClusterNetwork.ControlPlaneNode(n)) : "127.0.0.1";
+    public string Host(int n) => _topology.Host(n);
 
     /// <param name="usual">The port of the first process of the kind.</param>
-    public int Port(int usual, int n) => spec.HasStaticPods ? usual : SharedPort(usual, n);
+    public int Port(int usual, int n) => _topology.Port(usual, n);
 
-    public string Store(int n) => $"https://{spec.Machine?.Address ?? Host(n)}:{spec.Simulation?.StorePort ?? Port(StoreClientPort, n)}";
+    public string Store(int n) => $"https://{_topology.Store(n).Host}:{_topology.Store(n).ClientPort}";
 
-    public string StorePeer(int n) =>
-        $"https://{spec.Machine?.Address ?? Host(n)}:{spec.Simulation?.StorePeerPort ?? Port(StorePeerPort, n)}";
+    public string StorePeer(int n) => $"https://{_topology.Store(n).Host}:{_topology.Store(n).PeerPort}";
 
     public string StoreMetrics(int n) => $"http://{Host(n)}:{Port(StoreMetricsPort, n)}";
 
     /// <summary>All members, separated by commas.</summary>
     public string Stores => string.Join(',', Enumerable.Range(1, spec.Stores).Select(Store));
 
-    public (string Host, int Port) ApiServer(int n) =>
-        spec.Machine is { } machine ? (machine.Address, ClusterNetwork.LoadBalancerPort)
-        : spec.HasStaticPods ? (Host(n), ClusterNetwork.LoadBalancerPort) : (spec.Network.ControlPlane, ClusterNetwork.ApiServerPort(n));
+    public (string Host, int Port) ApiServer(int n) => _topology.ApiServer(n);
 }

@@ -3,8 +3,8 @@ using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
-using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster;
@@ -19,13 +19,12 @@ public delegate Task<int> PodRemover(string runtimeSocket, CancellationToken can
 public sealed class LocalCluster
 {
     private static readonly TimeSpan LeaderLimit = TimeSpan.FromSeconds(2);
-    private readonly TimeProvider _time;
 
     /// <exception cref="ClusterException">The numbers of the spec are out of range.</exception>
     public LocalCluster(ClusterSpec spec, ClusterPaths paths, TimeProvider time)
     {
         spec.Validate();
-        (Spec, Paths, _time) = (spec, paths, time);
+        (Spec, Paths, Time) = (spec, paths, time);
         Faults = new ClusterFaults(this, time);
         Processes = [.. ClusterLayout.Plan(spec, paths).Select(p => new ClusterProcess(p, paths, time))];
     }
@@ -53,6 +52,12 @@ public sealed class LocalCluster
     /// <summary>Cut connections, full disks and slow disks.</summary>
     public ClusterFaults Faults { get; }
 
+    internal TimeProvider Time { get; }
+
+    internal INodeProvider Nodes => Kind.NodesOf(this);
+
+    internal IClusterMonitor Monitor => Kind.MonitorOf(this);
+
     /// <summary>Empty unless the cluster was started with <c>docker compose</c>.</summary>
     internal IEnumerable<ClusterContainer> Containers =>
         Processes.Select(p => p.Container).OfType<ClusterContainer>().DistinctBy(c => c.Name);
@@ -68,7 +73,7 @@ public sealed class LocalCluster
     /// <param name="name">On a machine of <c>mk init</c>, the machine's name can be left out: <c>store</c>.</param>
     /// <exception cref="ClusterException">There is no process of that name.</exception>
     public ClusterProcess Process(string name) =>
-        Processes.FirstOrDefault(p => p.Name == name || (Spec.Machine is { } machine && p.Name == $"{name}-{machine.Name}"))
+        Processes.FirstOrDefault(p => p.Name == name || p.Name == Spec.Topology.ProcessName(name))
         ?? throw new ClusterException(
             $"process \"{name}\" not found; the processes are {string.Join(", ", Processes.Select(p => p.Name))}");
 
@@ -84,7 +89,7 @@ public sealed class LocalCluster
     /// <exception cref="ClusterException">There is no node or process of that name.</exception>
     public IEnumerable<ClusterProcess> ProcessesOf(string name) =>
         NodeNumber(name) is > 0 and var node
-            ? Processes.Where(p => p.Spec.RunsOn == node || Spec.Machine is not null).OrderBy(p => p.Spec.StaticPod is not null)
+            ? Processes.Where(p => Spec.Topology.NodeOf(p.Spec) == node).OrderBy(p => p.Spec.StaticPod is not null)
             : [Process(name)];
 
     /// <summary>Kills all containers of a node with their shims, as a power failure does. Returns the number of pods.</summary>
@@ -114,21 +119,12 @@ public sealed class LocalCluster
     /// cluster is simulated.</summary>
     /// <exception cref="ClusterException">A step failed, or the cluster did not become ready.</exception>
     public Task StartAsync(Progress progress, CancellationToken cancellationToken) =>
-        Spec.Simulation is not null ? new SimulatedStarter(this, progress, _time).StartAsync(cancellationToken)
-        : Spec.Machine is null ? new ClusterStarter(this, progress, _time).RunAsync(cancellationToken)
-        : new MachineStarter(this, progress, _time).RunAsync(cancellationToken);
+        Kind.Lifecycle.StartAsync(this, progress, cancellationToken);
 
     /// <summary>The status of every process, in the order of <see cref="Processes"/>, and then of every simulated node.</summary>
     /// <param name="sample">How long to measure the CPU usage; zero to leave it out.</param>
-    public async Task<IReadOnlyList<ProcessStatus>> ReadStatusAsync(TimeSpan sample, CancellationToken cancellationToken)
-    {
-        using var reader = new StatusReader(this, _time);
-        var processes = await reader.ReadAsync(sample, cancellationToken).ConfigureAwait(false);
-        if (Spec.Simulation is null || !processes[0].IsHealthy) return processes;
-        await using var client = Connect();
-        var nodes = await new SimulatedNodes(client).ListAsync(cancellationToken).ConfigureAwait(false);
-        return [.. processes, .. nodes.Select(node => SimulatedNodes.StatusOf(node, hostResponds: true))];
-    }
+    public Task<IReadOnlyList<ProcessStatus>> ReadStatusAsync(TimeSpan sample, CancellationToken cancellationToken) =>
+        Monitor.ReadStatusAsync(sample, cancellationToken);
 
     /// <summary>The store member, scheduler or controller manager that leads. Null if there is none, or if nobody says so within two
     /// seconds.</summary>
@@ -144,6 +140,5 @@ public sealed class LocalCluster
     /// Stops every process, and removes everything outside the state folder: pods, mounts, cgroups and networks. The data stays.
     /// </summary>
     public Task StopAsync(PodRemover removePods, Progress progress, CancellationToken cancellationToken) =>
-        Spec.Simulation is not null ? new SimulatedStarter(this, progress, _time).StopAsync(cancellationToken)
-        : new ClusterStopper(this, removePods, progress).RunAsync(cancellationToken);
+        Kind.Lifecycle.StopAsync(this, removePods, progress, cancellationToken);
 }

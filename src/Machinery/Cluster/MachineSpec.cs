@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Machinery.Cluster;

@@ -5,7 +5,6 @@ using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -57,7 +56,7 @@ internal sealed class ClusterFollower
 
     private async Task AddNamesAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
-        if (ClusterSpec.Load(_paths) is not { Machine: { IsControlPlane: true } machine } spec || !names.Except(machine.TlsSans).Any())
+        if (ClusterSpec.Load(_paths) is not { IsWorker: false } spec || !names.Except(spec.RequireMachine().TlsSans).Any())
             return;
         await new MachineCertificates(spec, _paths, _time).AddNamesAsync(names, cancellationToken);
         _log.CertificatesRenewed();

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Images;
 
 namespace MiniKube.Cluster.Tests;
 

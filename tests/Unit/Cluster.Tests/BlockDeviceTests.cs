@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Processes.Disks;
 
 namespace MiniKube.Cluster.Tests;
 

@@ -1,7 +1,8 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Processes.Disks;
 
 namespace MiniKube.Cluster.Tests;
 
@@ -43,7 +44,7 @@ public sealed class FaultTests
     [InlineData("/database", "254:0")]
     [InlineData("/run/store-1", null)]
     public void The_disk_of_a_folder_is_that_of_the_innermost_mount(string folder, string? device) =>
-        Assert.Equal(device, DiskDevice.Find(folder, [new("/", "254:0"), new("/data", "8:17"), new("/run", "0:22")]));
+        Assert.Equal(device, BlockDevices.Find(folder, [new("/", "254:0"), new("/data", "8:17"), new("/run", "0:22")]));
 
     /// <summary>So that `mk heal kubelet-node-1` ends it.</summary>
     [Fact]

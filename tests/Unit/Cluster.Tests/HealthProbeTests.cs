@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cluster.Tests;
 

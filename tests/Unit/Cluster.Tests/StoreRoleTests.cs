@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cluster.Tests;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Processes.Disks;
 
 namespace MiniKube.Cluster.Tests;
 

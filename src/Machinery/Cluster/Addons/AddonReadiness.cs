@@ -50,9 +50,7 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     {
         try
         {
-            var options = cluster.Spec.Machine is { IsControlPlane: false } worker
-                ? new ListOptions { FieldSelector = $"spec.nodeName={worker.Name}" }
-                : null;
+            var options = cluster.Spec.IsWorker ? new ListOptions { FieldSelector = $"spec.nodeName={_nodes[0]}" } : null;
             var pods = (await client.Resource<Pod>().ListAsync(Namespace, options, cancellationToken).ConfigureAwait(false)).Items
                 .Where(pod => pod.IsActive && pod.Spec?.Containers is [var first, ..] && first.Image == image).ToList();
             foreach (var pod in pods.Where(IsOwn)) await RequireNoCrashesAsync(pod, cancellationToken).ConfigureAwait(false);
@@ -70,7 +68,7 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     /// </summary>
     private IEnumerable<string> Absent(List<Pod> pods)
     {
-        string[] names = cluster.Spec.Machine is { IsControlPlane: false } ? ["storage"] : ["dns", "metrics", "storage"];
+        string[] names = cluster.Spec.IsWorker ? ["storage"] : ["dns", "metrics", "storage"];
         return Addon.All.IntersectBy(names, addon => addon.Name)
             .Where(addon => !pods.Exists(pod =>
                 pod.Spec!.Containers![0].Command?[0] == addon.Program && pod.IsReady && (IsOwn(pod) || addon.Name == "metrics")))
@@ -93,7 +91,7 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     /// <summary>containerd has a folder for each container that runs, so a status from before a reboot does not count.</summary>
     private bool Works(Pod pod) => pod.IsReady && ContainerOf(pod) is { State.Running.StartedAt: { } start, ContainerID: { } id }
         && (pod.Spec!.Containers![0].ReadinessProbe is not null || (time.GetUtcNow() - start.Value).Duration() >= MinRunTime)
-        && (cluster.Spec.HasContainers || Directory.Exists(Path.Combine(cluster.Paths.Containers(NodeOf(pod)), id.Split('/')[^1])));
+        && !cluster.Nodes.HasEnded(NodeOf(pod), id.Split('/')[^1]);
 
     private string LogOf(Pod pod)
     {

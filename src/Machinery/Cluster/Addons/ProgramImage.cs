@@ -1,9 +1,6 @@
 using System.Formats.Tar;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
-using System.Text;
 using MiniKube.Machinery.Cluster.Images;
-using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Addons;
@@ -55,7 +52,7 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
             .. tools.Select(tool => Entry("app/" + Path.GetFileName(tool), tool)),
             .. own.Distinct().Order(StringComparer.Ordinal).Select(p => Entry("app/" + Path.GetFileName(p), p)),
         ];
-        return new ProgramImage($"{Library}{name}:{Digest(files)}", root, files);
+        return new ProgramImage($"{Library}{name}:{LayerDigest.Of(files)}", root, files);
     }
 
     /// <summary>Writes the archive of the image into a folder unless it is there and intact, and removes those of older images.</summary>
@@ -72,7 +69,7 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
             {
                 Environment =
                 [
-                    "PATH=/app:/bin", $"DOTNET_ROOT={MountedRoot}", .. RuntimeSettings.Agent.Select(s => $"{s.Key}={s.Value}"),
+                    "PATH=/app:/bin", $"DOTNET_ROOT={MountedRoot}", .. DotnetSettings.Agent.Select(s => $"{s.Key}={s.Value}"),
                 ],
             },
         ]);
@@ -94,17 +91,5 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
         var mode = File.GetUnixFileMode(file) | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
         if (mode.HasFlag(UnixFileMode.UserExecute)) mode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
         return new(path, TarEntryType.RegularFile, File.ReadAllBytes(file), Mode: mode);
-    }
-
-    internal static string Digest(IEnumerable<LayerEntry> files)
-    {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var file in files)
-        {
-            hash.AppendData(Encoding.UTF8.GetBytes($"{file.Path} {file.Content?.Length} {file.Mode}\n"));
-            hash.AppendData(file.Content ?? []);
-        }
-
-        return Convert.ToHexStringLower(hash.GetHashAndReset())[..12];
     }
 }

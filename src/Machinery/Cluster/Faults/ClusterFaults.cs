@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MiniKube.Machinery.Cluster.Processes;
-using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Cluster.Processes.Disks;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -19,6 +19,8 @@ public sealed class ClusterFaults
     private readonly NetworkCuts _cuts;
 
     internal ClusterFaults(LocalCluster cluster, TimeProvider time) => (_cluster, _time, _cuts) = (cluster, time, new NetworkCuts(cluster));
+
+    private IFaultProvider Provider => _cluster.Kind.FaultsOf(_cluster);
 
     private string RecordFile => Path.Combine(_cluster.Paths.Run, "faults.json");
 
@@ -42,8 +44,8 @@ public sealed class ClusterFaults
     /// <exception cref="ClusterException">There is no such process, or the cut is not possible.</exception>
     public async Task CutAsync(string name, string? from, CancellationToken cancellationToken)
     {
-        var cut = name == _cluster.Spec.Machine?.Name
-            ? await new MachineCuts(_cluster).PlanAsync(from, cancellationToken).ConfigureAwait(false)
+        var cut = _cluster.NodeNumber(name) > 0
+            ? await Provider.PlanNodeCutAsync(name, from, cancellationToken).ConfigureAwait(false)
             : new Fault(FaultKind.Cut, FullName(name), from is null ? null : FullName(from));
         _cuts.Require(cut);
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
@@ -104,7 +106,7 @@ public sealed class ClusterFaults
         if (!File.Exists(RecordFile)) return [];
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
         var before = Read();
-        var healed = before.Where(f => name is null || name == _cluster.Spec.Machine?.Name
+        var healed = before.Where(f => name is null || name == _cluster.Spec.Topology.MachineName
             || (process is null ? f.Affects(name) : f.AffectedName(process) is not null)).ToList();
         List<Fault> rest = [.. before.Except(healed)];
         await _cuts.ReplaceAsync(Cuts(before), Cuts(rest), cancellationToken).ConfigureAwait(false);
@@ -129,12 +131,10 @@ public sealed class ClusterFaults
     }
 
     /// <summary>A reboot of a machine ends all faults but a full disk, which has to be healed.</summary>
-    private bool StillLasts(Fault fault) => _cluster.Spec.Machine is null || fault.Kind == FaultKind.FullDisk || fault.Boot == BootId();
-
-    private static string BootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+    private bool StillLasts(Fault fault) => Provider.Boot is not { } boot || fault.Kind == FaultKind.FullDisk || fault.Boot == boot;
 
     /// <summary>On a machine, a process also has a short name.</summary>
-    private string FullName(string name) => _cluster.NodeNumber(name) > 0 ? name : _cluster.Process(name).Name;
+    internal string FullName(string name) => _cluster.NodeNumber(name) > 0 ? name : _cluster.Process(name).Name;
 
     private static List<Fault> Cuts(IEnumerable<Fault> faults) => [.. faults.Where(f => f.Kind == FaultKind.Cut)];
 
@@ -185,7 +185,7 @@ public sealed class ClusterFaults
         if (faults.Count == 0) File.Delete(RecordFile);
         else
         {
-            var boot = _cluster.Spec.Machine is null ? null : BootId();
+            var boot = Provider.Boot;
             Fault[] dated = [.. faults.Select(f => f with { Since = f.Since ?? _time.GetUtcNow(), Boot = boot })];
             // Other programs may read it at any time.
             PemFiles.WritePublic(RecordFile, JsonSerializer.Serialize(dated, ClusterJson.Default.FaultArray) + "\n");

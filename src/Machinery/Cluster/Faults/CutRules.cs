@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Faults;
 

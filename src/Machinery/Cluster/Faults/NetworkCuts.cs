@@ -1,10 +1,8 @@
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Faults;
 
-/// <summary>Cuts connections with iptables, and whole nodes by disabling their port of the switch. The switch of containers belongs to
-/// Docker, so such a node drops all packets itself.</summary>
+/// <summary>Cuts the connections of processes with iptables, and leaves whole nodes to the <see cref="IFaultProvider"/>.</summary>
 internal sealed class NetworkCuts(LocalCluster cluster)
 {
     private static readonly string[] Removal =
@@ -13,8 +11,7 @@ internal sealed class NetworkCuts(LocalCluster cluster)
         $"-F {CutRules.Sent}", $"-F {CutRules.Received}", $"-X {CutRules.Sent}", $"-X {CutRules.Received}",
     ];
 
-    private static readonly string[] Isolation =
-        [$"PREROUTING -t raw -i {ClusterContainer.Device} -j DROP", $"POSTROUTING -t mangle -o {ClusterContainer.Device} -j DROP"];
+    private readonly IFaultProvider _provider = cluster.Kind.FaultsOf(cluster);
 
     /// <exception cref="ClusterException">The cut is not possible.</exception>
     public void Require(Fault cut)
@@ -40,10 +37,7 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     /// <summary>Replaces the cuts of one moment by those of another.</summary>
     public async Task ReplaceAsync(IReadOnlyList<Fault> before, IReadOnlyList<Fault> after, CancellationToken cancellationToken)
     {
-        if (before.Concat(after).Any(f => f.IsMachine))
-            await new MachineCuts(cluster).ReplaceAsync([.. after.Where(f => f.IsMachine)], cancellationToken).ConfigureAwait(false);
-        foreach (var fault in before.Concat(after).Where(f => !f.IsMachine && cluster.NodeNumber(f.Target) > 0).Distinct())
-            await ConnectAsync(cluster.NodeNumber(fault.Target), !after.Contains(fault), cancellationToken).ConfigureAwait(false);
+        await _provider.ReplaceNodeCutsAsync(OfNodes(before), OfNodes(after), cancellationToken).ConfigureAwait(false);
         var (old, now) = (ByNetwork(before), ByNetwork(after));
         foreach (var network in old.Select(g => g.Key).Union(now.Select(g => g.Key)))
         {
@@ -52,23 +46,7 @@ internal sealed class NetworkCuts(LocalCluster cluster)
         }
     }
 
-    private async Task ConnectAsync(int node, bool isConnected, CancellationToken cancellationToken)
-    {
-        if (!cluster.Spec.HasContainers)
-        {
-            await BridgeNetwork.ConnectAsync(node, isConnected, cancellationToken).ConfigureAwait(false);
-            return;
-        }
-
-        var network = ClusterNetwork.NodeNamespace(node);
-        foreach (var rule in Isolation)
-        {
-            var exists = await InAsync(network, $"iptables -w -C {rule}", null, cancellationToken).ConfigureAwait(false) is { ExitCode: 0 };
-            if (exists != isConnected) continue;
-            var change = isConnected ? "-D" : "-I";
-            (await InAsync(network, $"iptables -w {change} {rule}", null, cancellationToken).ConfigureAwait(false))?.Require();
-        }
-    }
+    private List<Fault> OfNodes(IEnumerable<Fault> cuts) => [.. cuts.Where(f => cluster.NodeNumber(f.Target) > 0)];
 
     private ILookup<string, ProcessCut> ByNetwork(IEnumerable<Fault> cuts) => cuts
         .Where(f => cluster.NodeNumber(f.Target) == 0)
@@ -78,11 +56,7 @@ internal sealed class NetworkCuts(LocalCluster cluster)
 
     private async Task AddAsync(string network, IReadOnlyList<ProcessCut> cuts, CancellationToken cancellationToken)
     {
-        var device = cluster.Spec.Machine is not null ? null
-            : cluster.Spec.HasContainers ? ClusterContainer.Device
-            : network.Length == 0 ? BridgeNetwork.MachineDevice
-            : BridgeNetwork.NodeDevice;
-        var rules = CutRules.Text(cuts, device);
+        var rules = CutRules.Text(cuts, _provider.DeviceOf(network));
         (await InAsync(network, "iptables-restore -w --noflush", rules, cancellationToken).ConfigureAwait(false))?.Require();
     }
 
@@ -100,7 +74,7 @@ internal sealed class NetworkCuts(LocalCluster cluster)
 
     /// <param name="network">Empty for that of the control plane, which is this program's.</param>
     /// <returns>Null if the network has ended with its container.</returns>
-    private async Task<ToolResult?> InAsync(string network, string command, string? input, CancellationToken cancellationToken)
+    public async Task<ToolResult?> InAsync(string network, string command, string? input, CancellationToken cancellationToken)
     {
         string[]? namespaces = network.Length == 0 ? []
             : cluster.Processes.First(p => p.Spec.NetworkNamespace == network).Container is not { } node ? [$"--net=/run/netns/{network}"]

@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.Runtime.InteropServices;
 using System.Text;
-using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -18,13 +17,7 @@ public static class LocalImages
 
     private const string Marker = "docker.io/library/mk-local-images:";
 
-    private const string Page = """
-        #!/bin/sh
-        echo "Content-Type: text/plain"
-        echo
-        echo "$(cat /etc/web/greeting 2>/dev/null || echo Hello) from $(hostname), version $VERSION"
-
-        """;
+    private static readonly string Page = ShellScripts.Read("web-page.sh");
 
     private static readonly string[] Folders = ["bin/", "etc/", "root/", "home/", "usr/", "usr/bin/", "var/", "www/", "www/cgi-bin/"];
 
@@ -47,7 +40,7 @@ public static class LocalImages
             Web("1", system),
             Web("2", system),
         ];
-        var digest = ProgramImage.Digest(images.SelectMany(image => image.Layer));
+        var digest = LayerDigest.Of(images.SelectMany(image => image.Layer));
         if (ImageArchive.IsIntact(file) && MarkerOf(file) == Marker + digest) return file;
         ImageArchive.Write(file, [.. images, new ImageSpec([Marker + digest], [], [new LayerEntry(digest, TarEntryType.RegularFile, [])])]);
         return file;

@@ -1,6 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster.Lifecycle;
 
 namespace MiniKube.Machinery.Cluster.Joining;
 
@@ -14,7 +13,7 @@ public static class RemovalCheck
     /// <returns>An API server that is ready, and whose cluster has removed this machine; null if none says so.</returns>
     public static async Task<Uri?> FindServerAsync(MachineSpec machine, ClusterPaths paths, CancellationToken cancellationToken)
     {
-        if (!machine.IsControlPlane || MachineFolder.IsJoining(paths)) return null;
+        if (!machine.IsControlPlane || JoinMarker.Exists(paths)) return null;
         var answers = await Task.WhenAll(ControlPlaneList.Load(paths).Machines.Where(m => m.Name != machine.Name).Select(async other =>
         {
             var server = new Uri($"https://{other.Address}:{ClusterNetwork.LoadBalancerPort}");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -32,12 +31,5 @@ public static class CloudControllerManagerProcess
     }
 
     /// <summary>The addresses and machines of the cloud. It is read again when it changes.</summary>
-    public static string Config(ClusterSpec spec) => spec.Machine is { } machine
-        ? $"loadBalancerAddresses: [{string.Join(", ", machine.LoadBalancerPool)}]\n"
-        : string.Create(CultureInfo.InvariantCulture, $"""
-        # Written by `mk up`. A node that is not ready and not listed any more is deleted.
-        loadBalancerAddresses: [{spec.Network.LoadBalancerCidr}]
-        instances: [{string.Join(", ", spec.NodeNumbers.Select(n => $"{{name: {ClusterNetwork.NodeName(n)}}}"))}]
-
-        """);
+    public static string Config(ClusterSpec spec) => spec.Plan.CloudConfig;
 }

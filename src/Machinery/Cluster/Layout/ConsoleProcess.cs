@@ -23,8 +23,7 @@ public static class ConsoleProcess
             $"--mk={paths.Binary("mk")}",
             $"--state={paths.Root}",
             $"--logs-dir={paths.Logs}",
-            // Docker forwards a port of the machine's loopback address to this one. `deploy/compose/console` keeps nodes and pods out.
-            .. spec.HasContainers ? ["--bind-address=0.0.0.0"] : Array.Empty<string>(),
+            .. spec.Plan.ConsoleFlags,
         ],
     };
 

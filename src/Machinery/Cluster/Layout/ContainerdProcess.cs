@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -43,9 +42,9 @@ public static class ContainerdProcess
         runtime ??= GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Crun);
         var node = paths.Node(n);
         var handlers = new[] { runtime, GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Runc) }
-            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program, machine.Member?.HasSystemd == true))
+            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program, machine.HasSystemd))
             .Concat(machine.Shims.Select(shim => Handler(shim, GuardedRuntimes.RunscOptionsOf(n, paths))));
-        var hasOwnCni = machine.Member is { HasPodNetwork: false };
+        var hasOwnCni = machine.HasOwnCni;
         return $"""
             version = 2
             root = "{node}/containerd"

@@ -5,10 +5,6 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>The kubelet of a node, with the flags of the original.</summary>
 public static class KubeletProcess
 {
-    /// <summary>Docker's name server listens on a loopback address, which pods cannot reach, so <c>deploy/compose/node</c> writes this
-    /// file.</summary>
-    private const string ContainerNameServers = "/run/mk/resolv.conf";
-
     /// <summary>All nodes share the disk of this machine. That it is nearly full of other things must not end pods, as a share of it would.
     /// </summary>
     private const string EvictionThresholds =
@@ -57,15 +53,12 @@ public static class KubeletProcess
                 $"--healthz-bind-address={spec.NodeIp(n)}",
                 $"--cluster-dns={spec.ClusterDns}",
                 $"--cluster-domain={ClusterNetwork.ClusterDomain}",
-                $"--resolv-conf={NameServers(spec, paths)}",
+                $"--resolv-conf={spec.Plan.ResolvConf(paths)}",
                 $"--shutdown-grace-period={ShutdownGrace.TotalSeconds}s",
                 "--shutdown-grace-period-critical-pods=10s",
-                .. spec.HasStaticPods ? [$"--pod-manifest-path={paths.Manifests(n)}"] : Array.Empty<string>(),
+                .. spec.Plan.KubeletFlags(n, paths),
                 .. ClusterNetwork.IsControlPlaneNode(n) ? [ControlPlaneTaint] : Array.Empty<string>(),
             ],
         };
     }
-
-    private static string NameServers(ClusterSpec spec, ClusterPaths paths) =>
-        spec.HasContainers ? ContainerNameServers : spec.HasResolver ? ResolverProcess.PodConfigFile(paths) : "/etc/resolv.conf";
 }

@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 

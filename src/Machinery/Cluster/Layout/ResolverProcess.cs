@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -6,20 +7,18 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// 127.0.0.53. It follows changes of the machine's <c>/etc/resolv.conf</c>.</summary>
 internal static class ResolverProcess
 {
-    /// <summary>Port 53 of the machine's address is redirected to this one, because another server may listen on all addresses.</summary>
-    public const int Port = 10053;
-
     public static ProcessSpec Of(ClusterSpec spec, ClusterPaths paths) => new()
     {
         Name = "resolver",
         Kind = ProcessKind.Resolver,
         FileName = "dnsmasq",
-        Address = $"dns://{spec.Network.ControlPlane}:{Port}",
+        Address = $"dns://{spec.Network.ControlPlane}:{WayOut.ResolverPort}",
         LogFile = paths.Log("resolver"),
         Arguments =
         [
             "--keep-in-foreground", "--conf-file=/dev/null", "--pid-file=", "--log-facility=-", "--no-hosts", "--cache-size=0",
-            "--dns-forward-max=1000", "--bind-interfaces", $"--listen-address={spec.Network.ControlPlane}", $"--port={Port}",
+            "--dns-forward-max=1000", "--bind-interfaces", $"--listen-address={spec.Network.ControlPlane}",
+            $"--port={WayOut.ResolverPort}",
         ],
     };
 

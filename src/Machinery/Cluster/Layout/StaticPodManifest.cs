@@ -4,7 +4,6 @@ using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Addons;
-using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;

@@ -11,7 +11,7 @@ public static class StoreProcess
         var members = Enumerable.Range(1, spec.Stores)
             .Select(m => new StoreMember($"store-{m}", paths.Store(m), spec.Addresses.Store(m), spec.Addresses.StorePeer(m))
             {
-                ListensOnLoopback = spec.HasStaticPods,
+                ListensOnLoopback = spec.Topology.AlsoListensOnLoopback(ProcessKind.Store),
             })
             .ToList();
         var founders = spec.StoresGrowingFrom ?? spec.Stores;

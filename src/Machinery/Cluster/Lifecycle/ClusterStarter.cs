@@ -2,7 +2,6 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
@@ -32,8 +31,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (saved is not null)
             await progress.StepAsync("faults", () => new LocalCluster(saved, _paths, time).Faults.HealAsync(null, cancellationToken),
                 healed => healed.Count == 0 ? null : $"{healed.Count} healed").ConfigureAwait(false);
-        if (_spec.HasContainers) _containers.LinkNodes();
-        else await LocalMachine.PrepareAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
+        await cluster.Nodes.PrepareAsync(progress, cancellationToken).ConfigureAwait(false);
         if (saved is null) new KeptData(_paths).SetAside(null, progress);
         _paths.CreateFolders();
         FileModes.CreatePrivateFolder(_paths.Traces);
@@ -43,22 +41,12 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await StopServersWithoutKeyAsync(cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time, progress).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
-        if (!_spec.HasContainers) await CreateNodesAsync(cancellationToken).ConfigureAwait(false);
+        await cluster.Nodes.CreateAsync(progress, cancellationToken).ConfigureAwait(false);
         await new ConfigurationFiles(cluster, progress, StopGrace).WriteAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
         if (cluster.User is { } user) await user.ShareAsync(_paths, cancellationToken).ConfigureAwait(false);
         if (saved is not null) await StopOutdatedAsync(saved, cancellationToken).ConfigureAwait(false);
         await StartAsync(await images.ConfigureAwait(false), saved is null, cancellationToken).ConfigureAwait(false);
-    }
-
-    private async Task CreateNodesAsync(CancellationToken cancellationToken)
-    {
-        if (cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning && !NodeMounts.Exists(p.Spec.Node)))
-            throw new ClusterException("the nodes were started by an older version; run `mk down` first, which keeps the data");
-        var (network, isRunning) = (new NetworkSetup(_spec, progress), cluster.Processes.Any(p => p.IsRunning));
-        await progress.StepAsync("network", () => network.RunAsync(isRunning, cancellationToken), Created("namespace"))
-            .ConfigureAwait(false);
-        await NodeMounts.EnsureAsync(_spec, _paths, cancellationToken).ConfigureAwait(false);
     }
 
     /// <param name="ControlPlane">Null unless it consists of static pods.</param>
@@ -122,11 +110,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     /// <exception cref="ClusterException">The new plan cannot replace the saved one.</exception>
     internal void RequireChangeable(ClusterSpec saved)
     {
-        // The profile decides which containers there are, and the certificates contain their addresses.
-        if ((saved.HasContainers || _spec.HasContainers)
-            && saved with { ConsolePort = _spec.ConsolePort, RegistryMirrors = _spec.RegistryMirrors } != _spec)
-            throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
-                + "stop it with `docker compose down` and the old profile, which keeps its data, and start another with --project-name NAME");
+        saved.Plan.RequireCompatible(_spec);
+        _spec.Plan.RequireCompatible(saved);
         var fits = _spec.Stores == saved.Stores || (_spec.Stores > saved.Stores && _spec.StoresGrowingFrom is not null);
         var changed = !fits ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
             : saved.Layout != _spec.Layout ? $"the layout cannot be changed from {saved.Layout} to {_spec.Layout}"
@@ -152,7 +137,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private AddonInstaller Installer(KubeClient client, ProgramImage image) => new(client, image, _paths.Volumes, time)
     { ClusterDns = _spec.ClusterDns, HasLoadBalancers = _spec.CloudControllerManagers > 0, TimeLimit = cluster.Timeout };
 
-    private static Func<int, string?> Created(string what) => n => n == 0 ? "nothing to do" : $"{Count(n, what)} created";
+    internal static Func<int, string?> Created(string what) => n => n == 0 ? "nothing to do" : $"{Count(n, what)} created";
 
     private static string Count(int n, string what) => n == 1 ? $"1 {what}" : $"{n} {what}s";
 
@@ -202,8 +187,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     {
         var local = LocalImages.EnsureAsync(_paths.Images, cancellationToken);
         var addons = await ProgramImage.OfAddonsAsync(_paths.Binaries, cancellationToken).ConfigureAwait(false);
-        var programs = cluster.Processes.Where(p => p.Spec.StaticPod is not null).Select(p => p.Spec.FileName).Distinct();
-        var controlPlane = !_spec.HasStaticPods ? null
+        var programs = cluster.Processes.Where(p => p.Spec.StaticPod is not null).Select(p => p.Spec.FileName).Distinct().ToList();
+        var controlPlane = programs.Count == 0 ? null
             : await ProgramImage.OfControlPlaneAsync(programs, cancellationToken).ConfigureAwait(false);
         addons.EnsureArchive(_paths.Images);
         controlPlane?.EnsureArchive(_paths.Images);

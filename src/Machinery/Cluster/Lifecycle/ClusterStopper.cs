@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Cluster.Machine;
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
@@ -11,10 +10,8 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(8);
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task StopProcessesAsync(CancellationToken cancellationToken)
     {
-        if (cluster.Spec.HasContainers)
-            throw new ClusterException("this cluster runs in containers; stop it with `docker compose down`; -v also deletes its data");
         // An interrupted wipe may have deleted it.
         Directory.CreateDirectory(cluster.Paths.Run);
         await StepAsync("node agents", kind => kind is ProcessKind.Kubelet or ProcessKind.Proxy or ProcessKind.Agent, cancellationToken)
@@ -23,32 +20,25 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
         await StepAsync("control plane", kind => kind is not (ProcessKind.Containerd or ProcessKind.Store),
             cancellationToken).ConfigureAwait(false);
         await StepAsync("store, runtimes", _ => true, cancellationToken).ConfigureAwait(false);
-        if (cluster.Spec.Machine is { HasSystemd: true })
-            await new SystemdUnits(cluster.Paths).DisableAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <param name="removeNetwork">Is not called if the network of the machine belongs to another cluster.</param>
+    public async Task CleanUpAsync(Func<Task> removeNetwork, CancellationToken cancellationToken)
+    {
         await cluster.Faults.HealAsync(null, cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("leftovers", () => Task.FromResult(Leftovers.Clear(cluster.Paths)),
             cleared => cleared.ToString()).ConfigureAwait(false);
-        if (ClusterOwner.FindOther(cluster.Paths) is null) await RemoveSharedAsync(cancellationToken).ConfigureAwait(false);
+        if (ClusterOwner.FindOther(cluster.Paths) is null) await RemoveSharedAsync(removeNetwork, cancellationToken).ConfigureAwait(false);
         foreach (var process in cluster.Processes) process.Forget();
     }
 
     /// <summary>Removes what exists once per machine. If this cluster was already stopped, it may belong to another one by now.</summary>
-    private async Task RemoveSharedAsync(CancellationToken cancellationToken)
+    private static async Task RemoveSharedAsync(Func<Task> removeNetwork, CancellationToken cancellationToken)
     {
         await Leftovers.WaitForContainersAsync(cancellationToken).ConfigureAwait(false);
         await Leftovers.RemoveCgroupsAsync("/sys/fs/cgroup", cancellationToken).ConfigureAwait(false);
-        await (cluster.Spec.Machine is null ? RemoveNodesAsync(cancellationToken)
-            : progress.StepAsync("network", () => MachineKernel.ReleaseAsync(cluster, cancellationToken), "rules and routes removed"))
-            .ConfigureAwait(false);
+        await removeNetwork().ConfigureAwait(false);
         LocalMachine.Release();
-    }
-
-    private async Task RemoveNodesAsync(CancellationToken cancellationToken)
-    {
-        await NodeMounts.RemoveAsync(cancellationToken).ConfigureAwait(false);
-        await WayOut.CloseAsync(cluster.Spec, cancellationToken).ConfigureAwait(false);
-        await progress.StepAsync("network", () => BridgeNetwork.RemoveAsync(cancellationToken),
-            n => $"{n} namespaces removed").ConfigureAwait(false);
     }
 
     private Task<int> StepAsync(string name, Func<ProcessKind, bool> includes, CancellationToken cancellationToken) =>

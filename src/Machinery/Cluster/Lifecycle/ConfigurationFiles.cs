@@ -1,6 +1,4 @@
-using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
@@ -17,58 +15,31 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
 
     public async Task WriteAsync(CancellationToken cancellationToken)
     {
-        var balancer = _spec.Machine is null ? LoadBalancerProcess.Config(_spec)
-            : MachineBalancer.Config(ControlPlaneList.Load(_paths), _paths);
-        await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), balancer,
+        await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), _spec.Plan.BalancerConfig(_paths),
             p => p.Spec.Kind == ProcessKind.LoadBalancer, cancellationToken).ConfigureAwait(false);
         Update(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths));
         Update(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec));
         if (_spec.HasResolver)
             RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(_spec.Network.ControlPlane));
-        if (!_spec.HasContainers) RuntimeCopies.Ensure(_paths, Programs.Find);
-        var machine = _spec.HasContainers ? RuntimeMachine.Container : RuntimeMachine.Read() with { Member = _spec.Machine };
-        if (_spec.Machine is { HasPodNetwork: false }) OwnCni.Prepare(machine.CniFolder);
+        var machine = cluster.Nodes.PrepareRuntime();
         var shims = machine.Shims;
         if (shims.Count > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", shims.Select(s => s.Name))}");
         foreach (var n in _spec.NodeNumbers)
-        {
-            try
-            {
-                await WriteNodeAsync(n, machine, cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception e) when (_spec.HasContainers && ClusterContainer.IsVolumeError(e))
-            {
-                progress.Line("!", "configuration", $"{ClusterNetwork.NodeName(n)} was not updated: {e.Message}");
-            }
-        }
+            await cluster.Nodes.ConfigureAsync(n, mtu => WriteNodeAsync(n, machine, mtu, cancellationToken), progress)
+                .ConfigureAwait(false);
     }
 
-    private async Task WriteNodeAsync(int n, RuntimeMachine machine, CancellationToken cancellationToken)
+    private async Task WriteNodeAsync(int n, RuntimeMachine machine, int? mtu, CancellationToken cancellationToken)
     {
-        if (_spec.HasStaticPods) Directory.CreateDirectory(_paths.Manifests(n));
         Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
         GuardedRuntimes.Write(n, _paths);
         RegistryMirror.Write(ContainerdProcess.RegistryFolder(n, _paths), (_spec.RegistryMirrors ?? []).Select(RegistryMirror.Parse));
-        int? mtu = _spec.Machine is { } own ? PodMtu(own, Path.Combine(_paths.Node(n), "cni.template")) : null;
         RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"),
             mtu is null ? ContainerdProcess.CniTemplate(n, _paths) : ContainerdProcess.CniTemplate(n, _paths, mtu.Value));
         if (mtu is not null) MachineNetwork.UpdatePodMtu(ContainerdProcess.CniConfigFile(n, _paths), mtu.Value);
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, machine),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>At a boot, the address can come late. The pods then keep the MTU that they had.</summary>
-    private static int PodMtu(MachineSpec machine, string template)
-    {
-        try
-        {
-            return MachineNetwork.PodMtu(machine.Address);
-        }
-        catch (ClusterException)
-        {
-            return MachineNetwork.SavedPodMtu(template);
-        }
     }
 
     /// <summary>The file keeps its owner, and a full disk does not empty it.</summary>

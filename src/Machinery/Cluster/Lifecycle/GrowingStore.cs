@@ -1,6 +1,5 @@
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Processes;
-using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 

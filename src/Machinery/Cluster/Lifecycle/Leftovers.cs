@@ -26,7 +26,7 @@ internal static partial class Leftovers
 
     /// <summary>Waits a few seconds at most until the cgroups of all nodes are empty. Killed containers take a moment to end.</summary>
     public static Task WaitForContainersAsync(CancellationToken cancellationToken) => Tool.RunAsync("sh",
-        ["-c", "for try in $(seq 100); do grep -qsE ':/mk/[^/]+/kubepods' /proc/[0-9]*/cgroup || break; sleep 0.1; done"],
+        ["-c", ShellScripts.Inline("wait-for-containers.sh")],
         cancellationToken: cancellationToken);
 
     /// <param name="Shims">Shims that were still running after their containerd had ended.</param>

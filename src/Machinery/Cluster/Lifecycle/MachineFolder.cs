@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
@@ -7,7 +8,7 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 /// <summary>The state folder of a machine that joins or leaves.</summary>
 public static class MachineFolder
 {
-    private const string Marker = "joining";
+    private const string Marker = JoinMarker.FileName;
 
     /// <summary>These are deleted last, and in this order, so that an interrupted removal can be repeated.</summary>
     internal static readonly string[] LastEntries = ["cluster.json", Marker, UnfinishedChange.FileName];
@@ -22,7 +23,7 @@ public static class MachineFolder
     }
 
     /// <summary>Whether a join or a restore has begun, and has neither ended nor been undone.</summary>
-    public static bool IsJoining(ClusterPaths paths) => File.Exists(Path.Combine(paths.Root, Marker));
+    public static bool IsJoining(ClusterPaths paths) => JoinMarker.Exists(paths);
 
     public static void BeginJoin(ClusterPaths paths) => PemFiles.WritePublic(Path.Combine(paths.Root, Marker), "");
 

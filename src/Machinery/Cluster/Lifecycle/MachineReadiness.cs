@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -99,8 +99,7 @@ internal sealed class MachineReadiness(LocalCluster cluster, Progress progress, 
     private async Task<string> RemedyAsync(ClusterProcess failing, CancellationToken cancellationToken)
     {
         if (failing.Spec.Kind != ProcessKind.Store || !StoreDamage.IsIn(failing.ReadRecord()?.Failure ?? "")) return "";
-        var processes = cluster.Spec.Machine is null ? await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false)
-            : (await new SurveyReader(cluster, time).ReadAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Processes;
+        var processes = await cluster.Monitor.ReadWholeClusterAsync(cancellationToken).ConfigureAwait(false);
         return $"\nIts data is damaged or lost. Fix: {StoreDamage.Remedy(failing.Name, processes)}";
     }
 

@@ -15,7 +15,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         System.Text.Encoding.UTF8.GetBytes($$$$"""{"metadata": {"labels": {"{{{{MachineAddons.ControlPlaneLabel}}}}": ""}}}""");
 
     private readonly ClusterPaths _paths = cluster.Paths;
-    private readonly MachineSpec _machine = cluster.Spec.Machine ?? throw new ArgumentException("not a machine", nameof(cluster));
+    private readonly MachineSpec _machine = cluster.Spec.RequireMachine();
     private readonly MachineReadiness _readiness = new(cluster, progress, time);
 
     /// <summary>Starts whatever is not running, and returns when the node, its processes and its add-ons work.</summary>
@@ -69,14 +69,14 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
 
     /// <summary>Checks the machine, and installs the packages that it lacks. The state folder is not touched.</summary>
     /// <exception cref="ClusterException">It cannot be a node.</exception>
-    public Task PrepareAsync(CancellationToken cancellationToken) => LocalMachine.PrepareAsync(cluster, progress, cancellationToken);
+    public Task PrepareAsync(CancellationToken cancellationToken) => cluster.Nodes.PrepareAsync(progress, cancellationToken);
 
     /// <summary>Saves the spec, issues the certificates on the control plane, and writes all configuration files and units.</summary>
     public async Task ConfigureAsync(CancellationToken cancellationToken)
     {
         MachineFolder.Create(cluster);
         await new MachineFiles(cluster, progress, time).WriteAsync(cancellationToken).ConfigureAwait(false);
-        await MachineKernel.PrepareAsync(cluster, cancellationToken).ConfigureAwait(false);
+        await cluster.Nodes.CreateAsync(progress, cancellationToken).ConfigureAwait(false);
         if (cluster.Spec.ConsolePort != 0 && !File.Exists(_paths.ConsoleToken)) Hosting.Tls.PemFiles.WritePrivate(_paths.ConsoleToken, "");
         if (cluster.User is { } user) await user.ShareAsync(_paths, cancellationToken).ConfigureAwait(false);
         if (_machine.HasSystemd)

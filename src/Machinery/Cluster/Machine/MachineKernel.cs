@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -10,10 +11,7 @@ public static class MachineKernel
 
     /// <summary>Volumes that a pod mounts reach the node only below a shared mount. crun refuses to run if it sees controllers in both
     /// versions of cgroups, so the list of version 2 is hidden if it has any.</summary>
-    private const string Mounts = """
-        mount --make-shared "$(findmnt --first-only --noheadings --output TARGET --target "$1")" || exit
-        ! grep -qs . "$2" || mount --bind /dev/null "$2"
-        """;
+    private static readonly string Mounts = ShellScripts.Inline("prepare-mounts.sh");
 
     /// <summary>All that the processes need before they start after a reboot. It installs nothing.</summary>
     public static async Task PrepareBootAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
@@ -40,7 +38,7 @@ public static class MachineKernel
         var proxy = cluster.Process("proxy").Spec;
         await Tool.RunAsync(proxy.FileName, [.. proxy.Arguments, "--cleanup"], cancellationToken: cancellationToken).ConfigureAwait(false);
         await MachineFirewall.CloseAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
-        await Tool.RunAsync("sh", ["-c", """[ ! -c "$0" ] || umount "$0" """, UnifiedControllers], cancellationToken: cancellationToken)
-            .ConfigureAwait(false);
+        await Tool.RunAsync("sh", ["-c", ShellScripts.Inline("release-mounts.sh"), UnifiedControllers],
+            cancellationToken: cancellationToken).ConfigureAwait(false);
     }
 }

@@ -23,7 +23,7 @@ public static class MemberChecks
         List<MachineProblem> problems = [];
         if (!OwnAddresses().Contains(IPAddress.Parse(machine.Address)))
             problems.Add(new(true, $"this machine does not have the address {machine.Address}", "The other machines look for it there.",
-                ClusterSpec.Load(cluster.Paths)?.Machine?.Address != machine.Address ? "name one of its addresses with --address"
+                ClusterSpec.Load(cluster.Paths)?.NodeIp(1) != machine.Address ? "name one of its addresses with --address"
                     : AddressFix(machine, isAlone)));
         else if (isAlone && machine.ApiAddress is { } api
             && MachineNetwork.EthernetSubnet(machine.Address)?.Contains(IPAddress.Parse(api)) != true)

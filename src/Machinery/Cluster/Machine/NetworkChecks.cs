@@ -44,7 +44,7 @@ internal static class NetworkChecks
         from own in Endpoints(spec, process).Where(own => listeners.Any(l => Blocks(l, own))).DistinctBy(own => own.Port)
         select process.Kind == ProcessKind.Console
             ? new MachineProblem(false, $"port {own.Port} is in use", "The console cannot start.",
-                isJoin ? "repeat `mk join` with --console-port PORT" : $"mk {(spec.Machine is null ? "up" : "init")} --console-port PORT")
+                isJoin ? "repeat `mk join` with --console-port PORT" : $"{spec.Kind.SettingsCommand} --console-port PORT")
             : new MachineProblem(true, $"port {own.Port} is in use", $"{process.Name} needs it.",
                 $"stop the program that listens there; `ss -ltnp sport = :{own.Port}` names it");
 
@@ -85,7 +85,7 @@ internal static class NetworkChecks
                 yield return new(address, uri.Port);
         }
 
-        if (process.Kind == ProcessKind.LoadBalancer && spec.Machine is null)
+        if (process.Kind == ProcessKind.LoadBalancer && spec.Topology.AlsoListensOnLoopback(process.Kind))
             yield return new(IPAddress.Loopback, ClusterNetwork.LoadBalancerPort);
     }
 }

@@ -9,15 +9,12 @@ namespace MiniKube.Machinery.Cluster.Machine;
 /// alone, with a warning.</summary>
 public sealed class UserKubeconfig(SudoUser user, ClusterPaths paths, Progress progress)
 {
-    private const string Read = """[ ! -e "$1" ] || cat "$1" """;
+    private static readonly string Read = ShellScripts.Inline("read-kubeconfig.sh");
 
     /// <summary>Follows a link, and replaces the file atomically and durably.</summary>
-    private const string Write = """
-        umask 077; mkdir -p "${1%/*}"; file=$(readlink -f "$1")
-        cat >"$file.mk"; sync "$file.mk"; mv "$file.mk" "$file"; sync "${file%/*}" "${1%/*/*}" || true
-        """;
+    private static readonly string Write = ShellScripts.Inline("write-kubeconfig.sh");
 
-    private const string Delete = """if [ -L "$1" ]; then : >"$1"; else rm "$1"; rmdir "${1%/*}" 2>/dev/null || true; fi""";
+    private static readonly string Delete = ShellScripts.Inline("delete-kubeconfig.sh");
 
     private readonly string _file = Path.Combine(user.Home, ".kube", "config");
 

@@ -74,12 +74,11 @@ internal static class BridgeNetwork
             await IpAsync($"route replace {route}", cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Keeps nodes from sending with the addresses of others. Does nothing for a cluster in containers.</summary>
+    /// <summary>Keeps nodes from sending with the addresses of others.</summary>
     /// <returns>Null, or why it failed: the kernel may lack nftables for bridges.</returns>
     public static async Task<string?> FilterSourcesAsync(ClusterSpec spec, IReadOnlyCollection<Node> nodes,
         CancellationToken cancellationToken)
     {
-        if (spec.HasContainers) return null;
         var result = await RunAsync(BridgeScripts.SourceFilter(spec, nodes), cancellationToken).ConfigureAwait(false);
         return result.ExitCode == 0 ? null : result.Error.Split('\n')[0];
     }

@@ -13,12 +13,7 @@ internal static class BridgeScripts
 {
     private const string Bridge = "mk-br0", MachinePort = "up0";
 
-    public const string Switch = $"""
-        [ -e /run/netns/{BridgeNamespace} ] || ip netns add {BridgeNamespace}
-        ip -n {BridgeNamespace} link set lo up
-        ip -n {BridgeNamespace} link show {Bridge} >/dev/null 2>&1 || ip -n {BridgeNamespace} link add {Bridge} type bridge
-        ip -n {BridgeNamespace} link set {Bridge} up
-        """;
+    public static readonly string Switch = $"SWITCH={BridgeNamespace} BRIDGE={Bridge}; {ShellScripts.Inline("switch.sh")}";
 
     public static string Machine(ClusterSpec spec) => $"""
         {Device(spec, spec.Network.ControlPlane, MachineDevice, MachinePort)}

@@ -31,7 +31,7 @@ internal static class ClusterRanges
     ];
 
     /// <summary>A machine of <c>mk init</c> has no network of nodes: it uses its own address.</summary>
-    public static IEnumerable<ClusterRange> Of(ClusterSpec spec) => All.Skip(spec.Machine is null ? 0 : 1);
+    public static IEnumerable<ClusterRange> Of(ClusterSpec spec) => spec.Topology.Ranges;
 
     /// <exception cref="ClusterException">A network is not valid, is too small, or overlaps another.</exception>
     public static void Validate(ClusterSpec spec)

@@ -32,7 +32,7 @@ public static class MachineFirewall
     internal static string? Advice(string firewall, ClusterSpec spec)
     {
         if (firewall.Length == 0) return null;
-        var ports = MachinePorts.Of(MachineOf(spec).IsControlPlane, hasTunnel: false).Where(port => port.IsListener).ToList();
+        var ports = MachinePorts.Of(spec.RequireMachine().IsControlPlane, hasTunnel: false).Where(port => port.IsListener).ToList();
         var (all, forUsers) = (string.Join(',', ports.Select(p => p.First)), ports.FindAll(p => p.Clients == PortClients.Users));
         string[] commands = firewall switch
         {
@@ -59,13 +59,10 @@ public static class MachineFirewall
     /// <summary>The variables that the script needs.</summary>
     internal static (string Name, string Value)[] Variables(ClusterSpec spec, ClusterPaths paths) =>
     [
-        ("notes", Path.Combine(paths.Root, "firewall")), ("address", MachineOf(spec).Address), ("pods", spec.PodCidr),
+        ("notes", Path.Combine(paths.Root, "firewall")), ("address", spec.RequireMachine().Address), ("pods", spec.PodCidr),
         ("service_network", spec.ServiceCidr), ("pod_ports", $"{MachinePorts.ApiServer},{MachinePorts.Kubelet}"),
-        ("tunnel_port", MachineOf(spec).HasPodNetwork ? $"{MachinePorts.Vxlan}" : ""), ("settings", SettingFiles),
+        ("tunnel_port", spec.RequireMachine().HasPodNetwork ? $"{MachinePorts.Vxlan}" : ""), ("settings", SettingFiles),
     ];
-
-    private static MachineSpec MachineOf(ClusterSpec spec) =>
-        spec.Machine ?? throw new ArgumentException("The cluster was not made by `mk init`.", nameof(spec));
 
     private static async Task<string> RunAsync(string action, ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken)
     {

@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Cluster.Machine;
-
 namespace MiniKube.Machinery.Cluster.Network;
 
 /// <summary>Nodes share the machine's <c>/etc/resolv.conf</c>, but not its loopback device. Their queries to a server there are redirected
@@ -8,14 +6,8 @@ internal static class NodeNameServers
 {
     /// <summary>A script for <c>sh -e</c> in the network namespace of a node. The proxy's firewall keeps others from using
     /// <c>route_localnet</c>.</summary>
-    public static string Script(ClusterSpec spec, NameServers servers) => $$"""
-        add() { iptables -w -t nat -C "$@" 2>/dev/null || iptables -w -t nat -A "$@"; }
-        echo 1 >/proc/sys/net/ipv4/conf/{{BridgeNetwork.NodeDevice}}/route_localnet
-        for protocol in udp tcp; do
-          for server in {{string.Join(' ', servers.OnLoopback)}}; do
-            add OUTPUT -d $server -p $protocol --dport 53 -j DNAT --to-destination {{spec.Network.ControlPlane}}
-          done
-          add POSTROUTING -s 127.0.0.0/8 -d {{spec.Network.ControlPlane}} -p $protocol --dport 53 -j MASQUERADE
-        done
+    public static string Script(ClusterSpec spec, NameServers servers) => $"""
+        DEVICE={BridgeNetwork.NodeDevice} RESOLVER={spec.Network.ControlPlane} SERVERS='{string.Join(' ', servers.OnLoopback)}'
+        {ShellScripts.Inline("node-name-servers.sh")}
         """;
 }

@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Network;
@@ -6,6 +5,9 @@ namespace MiniKube.Machinery.Cluster.Network;
 /// <summary>The machine's side of the nodes' way to the API and to other networks. <c>way-out.sh</c> has the rules.</summary>
 internal static class WayOut
 {
+    /// <summary>Port 53 of the machine's address is redirected to this one, because another server may listen on all addresses.</summary>
+    public const int ResolverPort = 10053;
+
     public static string Script { get; } = FirewallScripts.Read("way-out.sh");
 
     /// <summary>Creates or repairs it. Call it when the <see cref="BridgeNetwork"/> exists.</summary>
@@ -23,7 +25,7 @@ internal static class WayOut
     [
         ("device", BridgeNetwork.MachineDevice), ("network", spec.NodeCidr), ("address", spec.Network.ControlPlane),
         ("api_ports", $"{ClusterNetwork.LoadBalancerPort}:{ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas)}"),
-        ("resolver_port", spec.HasResolver ? $"{ResolverProcess.Port}" : ""),
+        ("resolver_port", spec.HasResolver ? $"{ResolverPort}" : ""),
     ];
 
     private static async Task<string> RunAsync(string action, ClusterSpec spec, CancellationToken cancellationToken)

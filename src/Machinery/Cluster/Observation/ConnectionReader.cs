@@ -4,33 +4,12 @@ using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
 
-/// <summary>Finds out which processes have TCP connections to which others, from the kernel's tables in /proc. On a machine, a
-/// connection leads to an address with its port instead, because the processes of other machines are not known here.</summary>
-internal sealed class ConnectionReader
+/// <summary>Finds out which processes have TCP connections to which others, from the kernel's tables in /proc.</summary>
+internal sealed class ConnectionReader(LocalCluster cluster)
 {
     private const string Established = "01";
 
-    /// <summary>The processes by the port they listen on. Those of nodes have the same ports, so the address belongs to the key.</summary>
-    private readonly Dictionary<(string Address, int Port), string> _listeners = [];
-
-    private readonly HashSet<string> _nodes = [];
-
-    private readonly bool _isMachine;
-
-    public ConnectionReader(LocalCluster cluster)
-    {
-        _isMachine = cluster.Spec.Machine is not null;
-        if (_isMachine || cluster.Spec.Simulation is not null) return;
-        _nodes = [.. cluster.Spec.NodeNumbers.Select(cluster.Spec.Network.NodeIp)];
-        for (var n = 1; n <= cluster.Spec.Stores; n++) Listen(cluster.Spec.Addresses.StorePeer(n), $"store-{n}");
-        foreach (var process in cluster.Processes) Listen(process.Spec.Address, process.Name);
-
-        void Listen(string url, string name)
-        {
-            if (Uri.TryCreate(url, UriKind.Absolute, out var address) && address.Port > 0)
-                _listeners[Key(address.Host, address.Port)] = name;
-        }
-    }
+    private readonly IClusterMonitor _monitor = cluster.Monitor;
 
     public IReadOnlyList<Connection> Read(IEnumerable<ProcessStatus> processes) =>
     [
@@ -53,16 +32,11 @@ internal sealed class ConnectionReader
         var targets = new Dictionary<string, string>();
         foreach (var table in new[] { "tcp", "tcp6" })
             foreach (var (inode, address, port) in Entries($"/proc/{processes[0].Pid}/net/{table}"))
-                if (Target(address, port) is { } target) targets[inode] = target;
+                if (_monitor.ConnectionTarget(address, port) is { } target) targets[inode] = target;
         return processes
             .SelectMany(p => Sockets(p.Pid!.Value).Where(targets.ContainsKey).Select(s => (From: p.Process.Name, To: targets[s])))
             .Where(c => c.From != c.To);
     }
-
-    private string? Target(string address, int port) =>
-        !_isMachine ? _listeners.GetValueOrDefault(Key(address, port)) : KindAt(port) is null ? null : $"{address}:{port}";
-
-    private (string Address, int Port) Key(string address, int port) => (_nodes.Contains(address) ? address : "", port);
 
     private static IEnumerable<(string Inode, string Address, int Port)> Entries(string table)
     {

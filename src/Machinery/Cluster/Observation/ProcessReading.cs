@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using MiniKube.Machinery.Cluster.Processes;
-using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
 

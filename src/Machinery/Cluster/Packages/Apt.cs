@@ -11,7 +11,7 @@ internal static class Apt
     private const string Record = "/var/lib/apt/mk-unfinished";
 
     /// <summary>A power cut can leave lists empty, and apt would take them for up to date.</summary>
-    private const string Update = "find /var/lib/apt/lists -type f -empty ! -name lock -delete; apt-get update -qq";
+    private static readonly string Update = ShellScripts.Inline("apt-update.sh");
 
     /// <summary>Whether an installation has yet to be finished. Its programs may exist without working.</summary>
     public static bool WasInterrupted => File.Exists(Record);
@@ -44,11 +44,7 @@ internal static class Apt
         MachineProblem.Report([new(required.Length > 0, "packages could not be installed", said, fix)], progress);
     }
 
-    internal static string ReadScript()
-    {
-        using var reader = new StreamReader(typeof(Apt).Assembly.GetManifestResourceStream("apt-install.sh")!);
-        return reader.ReadToEnd();
-    }
+    internal static string ReadScript() => ShellScripts.Read("apt-install.sh");
 
     private static Task<ToolResult> RunAsync(string program, string[] arguments, CancellationToken cancellationToken) =>
         Tool.RunAsync(program, arguments, cancellationToken: cancellationToken);

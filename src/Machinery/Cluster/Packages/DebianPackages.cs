@@ -41,8 +41,8 @@ internal static class DebianPackages
     {
         "always" => program,
         "resolver" => spec.HasResolver ? program : null,
-        "systemd" => spec.Machine is { HasSystemd: true } ? program : null,
-        "kubeadm" => program with { IsRequired = spec.HasStaticPods },
+        "systemd" => spec.Plan.PackageConditions.Contains(condition) ? program : null,
+        "kubeadm" => program with { IsRequired = spec.Plan.PackageConditions.Contains(condition) },
         "optional" => program with { IsRequired = false },
         "tests" => null,
         _ => throw new InvalidDataException($"packages.txt: unknown condition \"{condition}\""),

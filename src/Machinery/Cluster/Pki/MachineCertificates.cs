@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -11,7 +10,8 @@ namespace MiniKube.Machinery.Cluster.Pki;
 /// also when they have expired while it was off. A worker asks the cluster.</summary>
 public sealed class MachineCertificates(ClusterSpec spec, ClusterPaths paths, TimeProvider time)
 {
-    private readonly MachineSpec _machine = spec.Machine ?? throw new ArgumentException("not a machine", nameof(spec));
+    private readonly MachineSpec _machine = spec.RequireMachine();
+    private readonly IMembership _membership = spec.Membership(paths, time);
 
     /// <summary>Whether a certificate has less than a third of its lifetime left. One that ends with its authority cannot be extended.
     /// </summary>
@@ -31,7 +31,7 @@ public sealed class MachineCertificates(ClusterSpec spec, ClusterPaths paths, Ti
         var (pki, plan) = (new ClusterPki(paths, time), PkiPlan.Local(spec));
         var issued = pki.Ensure(plan);
         if (IsDue() || !HasAllNames(plan)) issued = pki.Renew(plan);
-        var (file, settings) = (paths.PkiFile(ClusterKeys.SettingsFile), ClusterSettings.Of(spec, paths).ToJson());
+        var (file, settings) = (paths.PkiFile(ClusterKeys.SettingsFile), _membership.SharedSettings);
         if (RegularFiles.ReadEnd(file) != settings) PemFiles.WritePrivate(file, settings);
         ClusterKeys.EnsureSealed(paths);
         return issued;
@@ -54,7 +54,7 @@ public sealed class MachineCertificates(ClusterSpec spec, ClusterPaths paths, Ti
         if (_machine.IsControlPlane) return await EnsureAsync(cancellationToken).ConfigureAwait(false) > 0;
         if (IsWorkerIntact() && !IsDue()) return false;
         RequireClock();
-        await new NodeCredentials(_machine, paths, time).RenewAsync(node, cancellationToken).ConfigureAwait(false);
+        await _membership.RenewAsync(node, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
@@ -70,11 +70,11 @@ public sealed class MachineCertificates(ClusterSpec spec, ClusterPaths paths, Ti
         if (!PemEncoding.TryFind(RegularFiles.ReadEnd(paths.PkiFile("ca.crt")), out _))
             PemFiles.WritePublic(paths.PkiFile("ca.crt"), config.CertificateAuthority!.Read());
         RequireClock();
-        foreach (var server in ControlPlaneList.Load(paths).Machines.TakeWhile(_ => !IsWorkerIntact()))
+        foreach (var server in _membership.ReadControlPlaneAddresses().TakeWhile(_ => !IsWorkerIntact()))
         {
             await using var node =
-                KubeClient.FromConfig(config with { Server = new Uri($"https://{server.Address}:{ClusterNetwork.LoadBalancerPort}") });
-            await new NodeCredentials(_machine, paths, time).RenewAsync(node, cancellationToken)
+                KubeClient.FromConfig(config with { Server = new Uri($"https://{server}:{ClusterNetwork.LoadBalancerPort}") });
+            await _membership.RenewAsync(node, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

@@ -27,31 +27,7 @@ public sealed record PkiPlan
         ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", $"kubernetes.default.svc.{ClusterNetwork.ClusterDomain}"];
 
     /// <summary>The plan of a <see cref="LocalCluster"/>.</summary>
-    public static PkiPlan Local(ClusterSpec spec)
-    {
-        if (spec.Simulation is { } simulation)
-            return new PkiPlan { ServerUrl = simulation.Server, ApiServerNames = [], StoreNames = [], Nodes = [] };
-        if (spec.Machine is { } machine)
-            return new PkiPlan
-            {
-                ServerUrl = MachineSpec.ServerUrl,
-                KubernetesService = spec.KubernetesService,
-                ApiServerNames =
-                    [machine.Name, machine.Address, .. machine.TlsSans, .. machine.ApiAddress is { } api ? [api] : (string[])[]],
-                StoreNames = [machine.Name, machine.Address],
-                Nodes = [new PkiNode(machine.Name, [machine.Address])],
-            };
-        // Nodes of the control plane can be added later.
-        string[] hosts = [spec.Network.ControlPlane, .. Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(spec.Addresses.Host)];
-        return new PkiPlan
-        {
-            ServerUrl = spec.Network.ServerUrl,
-            KubernetesService = spec.KubernetesService,
-            ApiServerNames = hosts,
-            StoreNames = hosts,
-            Nodes = [.. spec.NodeNumbers.Select(n => new PkiNode(ClusterNetwork.NodeName(n), spec.NodeIps(n)))],
-        };
-    }
+    public static PkiPlan Local(ClusterSpec spec) => spec.Topology.Certificates;
 
     /// <summary>Separates DNS names from IP addresses.</summary>
     public static (IReadOnlyList<string> Dns, IReadOnlyList<IPAddress> Ips) Split(IEnumerable<string> names)

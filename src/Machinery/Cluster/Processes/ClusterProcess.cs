@@ -1,41 +1,13 @@
-using System.Globalization;
-using MiniKube.Machinery.Cluster.Faults;
-using MiniKube.Machinery.Cluster.Protections;
+using MiniKube.Machinery.Cluster.Processes.Disks;
+using MiniKube.Machinery.Cluster.Processes.Supervisors;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
-/// <summary>One process of a cluster: starts it, finds it, sends it signals. It is detached, in a session of its own, with a log file and a
-/// record of its pid in the state folder. The shell that started it waits for its end, and a subshell limits the size of its log. If it
-/// is a <see cref="StaticPod"/>, the kubelet does this instead, and if it has a <see cref="ProcessSpec.Unit"/>, systemd.</summary>
-public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimeProvider time)
+/// <summary>One process of a cluster: starts it, finds it, sends it signals. Its <see cref="ISupervisor"/> keeps it running
+/// after this program has ended.</summary>
+public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimeProvider time)
 {
-    /// <summary>
-    /// Starts the command, prints its pid, and waits. Unless the process was stopped on purpose, <see cref="CrashRestart"/> decides what
-    /// follows; if that fails, it is tried again for as long as the process has a record. Users and pods can make a process log a lot, so
-    /// its log is emptied at 64 MiB, and the last 8 MiB are kept.
-    /// </summary>
-    private static readonly string Keeper = $$"""
-        log=$1 stopped=$2 mk=$3 state=$4 name=$5 record=$6; shift 6
-        "$@" >>"$log" 2>&1 </dev/null &
-        pid=$!; echo $pid
-        exec >>"$log" 2>&1 </dev/null
-        trim() {
-          trap 'kill $!; exit' TERM
-          while [ -e /proc/$pid ]; do
-            [ "$(stat -c %s "$log")" -lt {{ProcessLimits.Log.Max}} ] || { tail -c 8M "$log" >"$log.1"; : >"$log"; }
-            sleep 10 & wait $!
-          done
-        }
-        trim &
-        wait $pid; code=$?
-        kill $! 2>/dev/null
-        delay=1
-        until [ -e "$stopped" ] || "$mk" ended "$name" $pid $code --state "$state" || [ ! -e "$record" ]; do
-          sleep $delay; delay=$((delay < 15 ? delay * 2 : 30))
-        done
-        """;
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private readonly ProcessFinder _finder = new();
 
@@ -57,11 +29,21 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     /// <summary>Null if the cluster has no containers.</summary>
     internal ClusterContainer? Container { get; } = spec.Container is { } name ? new ClusterContainer(name, paths, time) : null;
 
+    internal SystemdHost Systemd { get; init; } = new();
+
+    private ISupervisor Supervisor => field ??= this switch
+    {
+        { Spec.StaticPod: { } pod } => new StaticPodSupervisor(this, pod, paths, time),
+        { Spec.Unit: not null } => new SystemdSupervisor(this, new ProcessUnit(Spec, paths, Systemd, time)),
+        { Container: { } container } => new ContainerSupervisor(this, container, paths, time),
+        _ => new ShellSupervisor(this, paths, time),
+    };
+
     private string RunFolder => (Container?.Paths ?? paths).Run;
 
-    private string RecordFile => Path.Combine(RunFolder, Name + ".json");
+    internal string RecordFile => Path.Combine(RunFolder, Name + ".json");
 
-    private string StoppedFile => Path.Combine(RunFolder, Name + ".stopped");
+    internal string StoppedFile => Path.Combine(RunFolder, Name + ".stopped");
 
     private string PausedFile => Path.Combine(RunFolder, Name + ".paused");
 
@@ -84,9 +66,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     }
 
     /// <summary>What is recorded of its last start; null if it was never started.</summary>
-    public ProcessRecord? ReadRecord() => _staticPod?.Find() is { } running ? running
-        : Unit is { } unit ? unit.ReadRecord()
-        : Container is null ? ProcessRecord.Load(RecordFile) : Container.Load(RecordFile);
+    public ProcessRecord? ReadRecord() => Supervisor.ReadRecord();
 
     /// <summary>Starts the process unless it is running. Returns whether it was started.</summary>
     /// <exception cref="ClusterException">The program could not be started.</exception>
@@ -95,17 +75,15 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         using (await LockAsync(cancellationToken).ConfigureAwait(false))
         {
             File.Delete(StoppedFile);
-            if (IsRunning && (Spec.StaticPod is null || File.Exists(Spec.StaticPod.Manifest(paths)))) return false;
-            if (Container is not { IsHere: false })
+            if (IsRunning && !Supervisor.IsWithdrawn) return false;
+            if (!Supervisor.DelegatesStart)
             {
-                await (Spec.StaticPod is { } pod ? PlaceAsync(pod, cancellationToken)
-                    : Unit is { } unit ? StartUnitAsync(unit, cancellationToken)
-                    : LaunchAsync(null, cancellationToken)).ConfigureAwait(false);
+                await Supervisor.StartAsync(cancellationToken).ConfigureAwait(false);
                 return true;
             }
         }
 
-        await Container.StartAsync(Name, cancellationToken).ConfigureAwait(false);
+        await Supervisor.StartAsync(cancellationToken).ConfigureAwait(false);
         return true;
     }
 
@@ -119,9 +97,12 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     public Task<bool> StopAsync(CancellationToken cancellationToken) => StopAsync(TimeSpan.FromSeconds(10), cancellationToken);
 
     /// <summary>The same with another signal than SIGTERM.</summary>
-    public async Task<bool> StopAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
+    public Task<bool> StopAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken) =>
+        Supervisor.StopAsync(grace, signal, cancellationToken);
+
+    /// <summary>Stops a process whose supervisor needs no more than <see cref="PreventRestart"/>.</summary>
+    internal async Task<bool> EndWithoutRestartAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
     {
-        if (Unit is { } unit) return await StopUnitAsync(unit, grace, signal, cancellationToken).ConfigureAwait(false);
         if (ReadRecord() is not null)
         {
             PreventRestart();
@@ -132,7 +113,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         return await EndAsync(grace, signal, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<bool> EndAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
+    internal async Task<bool> EndAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
     {
         if (!Send(signal)) return false;
         if (Find() is { IsPaused: true } paused) Signal.Continue.Send(paused.Pid);
@@ -199,7 +180,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     {
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
         if (IsStopped || ReadRecord()?.Pid != failed.Pid) return false;
-        await LaunchAsync(failed, cancellationToken).ConfigureAwait(false);
+        await Supervisor.RestartAsync(failed, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
@@ -209,66 +190,25 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     internal void Forget()
     {
         File.Delete(RecordFile);
-        Unit?.Forget();
+        Supervisor.Forget();
     }
 
-    private void PreventRestart()
+    internal void PreventRestart()
     {
         RegularFiles.Replace(StoppedFile, "");
-        if (Spec.StaticPod is { } pod) Withdraw(pod);
+        Supervisor.Withdraw();
     }
 
     private static DateTimeOffset? WrittenAt(string file) => new FileInfo(file) is { Exists: true } found ? found.LastWriteTimeUtc : null;
 
-    private async Task LaunchAsync(ProcessRecord? failed, CancellationToken cancellationToken)
+    /// <exception cref="ClusterException">The process would start without its data.</exception>
+    internal void RequireData()
     {
-        // Not cancelled after this: a process without a record could not be found again.
-        cancellationToken.ThrowIfCancellationRequested();
-        RequireData();
-        Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
-        var scope = Spec.IsUnprivileged ? [] : LoginScope.Leave(Path.Exists);
-        List<string> command = ["--fork", .. scope, "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile,
-            paths.Binary("mk"), paths.Root, Name, RecordFile];
-        if (Spec is { NetworkNamespace: { } ns, Container: null })
-            command.AddRange(["nsenter", .. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(Spec.RunsOn)]);
-        if (Environment.IsPrivilegedProcess && !Spec.IsUnprivileged) command.AddRange(["setpriv", "--groups", TrafficGroup.Of(Spec)]);
-        var environment = Spec.Environment.Select(e => (e.Key, e.Value));
-        var started = await Tool.RunAsync("setsid", [.. command, Spec.FileName, .. Spec.Arguments], environment: environment,
-            cancellationToken: CancellationToken.None).ConfigureAwait(false);
-        var pid = int.Parse(started.Require().Trim(), CultureInfo.InvariantCulture);
-        var stat = ProcessStat.Read(pid);
-        try
-        {
-            Register(pid, stat, failed);
-        }
-        catch when (stat is not null)
-        {
-            // Without a record it could not be stopped, and the next attempt would start a second one.
-            Signal.Kill.Send(pid);
-            throw;
-        }
-
-        if (stat is null && failed is null) throw new ClusterException($"{Name} ended immediately after its start; see {Spec.LogFile}");
-    }
-
-    private void Register(int pid, ProcessStat? stat, ProcessRecord? failed)
-    {
-        NodeCgroup.Join(Spec, pid);
-        if (!Spec.IsUnprivileged) DiskThrottle.Join(Name, pid);
-        new ProcessRecord
-        {
-            Pid = pid,
-            StartTicks = stat?.StartTicks ?? 0,
-            BootId = ProcessFinder.BootId,
-            PidNamespace = Container is null ? null : ProcessFinder.OwnNamespace,
-            StartedAt = time.GetUtcNow(),
-            Restarts = ReadRecord() is { } before ? before.Restarts + 1 : 0,
-            Failure = failed?.Failure,
-            Pause = failed?.Pause ?? TimeSpan.Zero,
-        }.Save(RecordFile);
+        if (!SmallDisk.Of(this, paths).HasContents)
+            throw new ClusterException($"the data of {Name} is on a disk that is not mounted any more; get it back with `mk heal {Name}`");
     }
 
     /// <summary>Only one program at a time may start the process, or two that find it dead would both start it.</summary>
-    private Task<IDisposable> LockAsync(CancellationToken cancellationToken) =>
+    internal Task<IDisposable> LockAsync(CancellationToken cancellationToken) =>
         FileLock.TakeAsync(Path.Combine(RunFolder, Name + ".starting"), time, cancellationToken);
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -40,7 +39,7 @@ public sealed class CrashRestart(ClusterProcess process, TimeProvider time)
     /// <param name="end">The exit code or the signal, in words.</param>
     internal static string Reason(string end, string logFile)
     {
-        if (end == Killed || LogTail.LastMessage(logFile) is not { Length: > 0 } message) return end;
+        if (end == Killed || ProcessLog.LastMessage(logFile) is not { Length: > 0 } message) return end;
         return $"{end}: {(message.Length <= LongestReason ? message : message[..LongestReason] + "…")}";
     }
 }

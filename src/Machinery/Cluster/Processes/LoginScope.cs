@@ -3,7 +3,7 @@ namespace MiniKube.Machinery.Cluster.Processes;
 /// <summary>With systemd, a process stays in the cgroup of the login or terminal that has started it, and is killed with that.</summary>
 internal static class LoginScope
 {
-    private const string Script = """{ mkdir -p "$0" && echo $$ >"$0/cgroup.procs"; } 2>/dev/null; exec "$@" """;
+    private static readonly string Script = ShellScripts.Inline("in-cgroup.sh");
 
     /// <summary>The words that run the command after them in a cgroup of the cluster; none without systemd.</summary>
     /// <param name="exists">Whether there is a file or a folder.</param>

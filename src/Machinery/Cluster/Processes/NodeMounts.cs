@@ -15,25 +15,9 @@ public static class NodeMounts
     /// <para>crun refuses to run if it sees controllers in both versions of cgroups, so the list of version 2 is hidden. The tree must
     /// stay: without it, all containers would share a cgroup with the cluster's processes, and could mount it and kill them.</para>
     /// </summary>
-    private const string Create = """
-        folder=$1 state=$2; shift 2
-        mkdir -p "$folder" && { mountpoint -q "$folder" || mount --bind --make-private "$folder" "$folder"; } &&
-          mount --make-shared "$(findmnt --first-only --noheadings --output TARGET --target "$state")" || exit
-        prepare='list=/sys/fs/cgroup/unified/cgroup.controllers; [ ! -e $list ] || mount --bind /dev/null $list && mount --make-rshared /'
-        for name; do
-          mountpoint -q "$folder/$name" && continue
-          touch "$folder/$name"
-          for cpu in $(seq 0 $(($(nproc --all) - 1))); do
-            taskset -c $cpu unshare --mount="$folder/$name" --propagation=slave sh -c "$prepare" && continue 2
-          done
-          exit 1
-        done
-        """;
+    private static readonly string Create = ShellScripts.Inline("create-node-mounts.sh");
 
-    private const string Remove = """
-        ! mountpoint -q "$1" || umount --lazy "$1" || exit
-        rm -rf "$1"
-        """;
+    private static readonly string Remove = ShellScripts.Inline("remove-node-mounts.sh");
 
     /// <summary>Creates the namespaces that are missing.</summary>
     public static Task EnsureAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
@@ -51,7 +35,7 @@ public static class NodeMounts
     /// <summary>Runs the command that follows with the node's name as host name, and keeps the pid. Pods with <c>hostNetwork</c> inherit
     /// the name from containerd. The UTS namespace holds no other state, so each process can have a new one.</summary>
     public static string[] WithHostName(int node) =>
-        ["unshare", "--uts", "sh", "-c", "echo \"$0\" >/proc/sys/kernel/hostname && exec \"$@\"", ClusterNetwork.NodeName(node)];
+        ["unshare", "--uts", "sh", "-c", ShellScripts.Inline("with-host-name.sh"), ClusterNetwork.NodeName(node)];
 
     private static async Task RunAsync(string script, string[] arguments, CancellationToken cancellationToken) =>
         (await Tool.RunAsync("sh", ["-c", script, "mounts", .. arguments], cancellationToken: cancellationToken).ConfigureAwait(false))

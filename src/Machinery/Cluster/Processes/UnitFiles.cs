@@ -1,5 +1,4 @@
 using System.Globalization;
-using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Protections;
 
 namespace MiniKube.Machinery.Cluster.Processes;

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Limits;
-using static MiniKube.Machinery.Cluster.Layout.GuardedRuntimes;
+using static MiniKube.Machinery.Cluster.Protections.RuntimeNames;
 
 namespace MiniKube.Machinery.Cluster.Protections;
 

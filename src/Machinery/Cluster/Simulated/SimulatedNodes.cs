@@ -3,7 +3,6 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -58,7 +57,7 @@ public sealed class SimulatedNodes(KubeClient client)
             Address = "",
             LogFile = "",
         },
-        State = !hostResponds ? MachineProcesses.Unknown : IsDead(node) ? "stopped" : "running",
+        State = !hostResponds ? ProcessStatus.UnknownState : IsDead(node) ? "stopped" : "running",
         Role = node.IsReady ? "Ready" : "NotReady",
         Reason = !hostResponds ? "the host does not respond"
             : IsDead(node) ? $"dead; start it with `mk start {node.Name}`"

@@ -1,26 +1,16 @@
-using System.Text.RegularExpressions;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Status;
 
 /// <summary>Reads the end of a log file, and follows it.</summary>
-public static partial class LogTail
+public static class LogTail
 {
-    /// <summary>The last lines, indented.</summary>
-    public static string Of(string file, int lines) =>
-        RegularFiles.ReadEnd(RegularFiles.FollowOnce(file)) is { } end
-            ? string.Join('\n', end.TrimEnd('\n').Split('\n').TakeLast(lines).Select(l => "  " + Plain(l)))
-            : $"  ({file} does not exist)";
+    /// <inheritdoc cref="ProcessLog.Tail"/>
+    public static string Of(string file, int lines) => ProcessLog.Tail(file, lines);
 
-    /// <summary>
-    /// The last message without klog's header, or null if there is none. Indented lines belong to the message above them.
-    /// </summary>
-    public static string? LastMessage(string file)
-    {
-        var last = RegularFiles.ReadEnd(RegularFiles.FollowOnce(file))?.Split('\n')
-            .LastOrDefault(l => l.Length > 0 && !char.IsWhiteSpace(l[0]));
-        return last is null ? null : KlogHeader().Replace(last, "");
-    }
+    /// <inheritdoc cref="ProcessLog.LastMessage"/>
+    public static string? LastMessage(string file) => ProcessLog.LastMessage(file);
 
     /// <param name="lines">How many of the last lines to copy; null copies all.</param>
     /// <param name="follow">Continue with the lines that are added, until cancelled.</param>
@@ -34,7 +24,7 @@ public static partial class LogTail
         {
             if (lines is not { } most)
             {
-                await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
+                await output.WriteLineAsync(ProcessLog.Plain(line)).ConfigureAwait(false);
                 continue;
             }
 
@@ -42,22 +32,13 @@ public static partial class LogTail
             if (kept.Count > most) kept.Dequeue();
         }
 
-        foreach (var line in kept) await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
+        foreach (var line in kept) await output.WriteLineAsync(ProcessLog.Plain(line)).ConfigureAwait(false);
         while (follow)
         {
             if (reader.BaseStream.Length < reader.BaseStream.Position) reader.BaseStream.Position = 0; // the log has been emptied
             while (await reader.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
-                await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
+                await output.WriteLineAsync(ProcessLog.Plain(line)).ConfigureAwait(false);
             await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancellationToken).ConfigureAwait(false);
         }
     }
-
-    /// <summary>Without the time and the stream that a container runtime writes before each line.</summary>
-    private static string Plain(string line) => RuntimeHeader().Replace(line, "");
-
-    [GeneratedRegex(@"^\d{4}-\S+ std(out|err) [FP] ")]
-    private static partial Regex RuntimeHeader();
-
-    [GeneratedRegex(@"^[IWEF]\d{4} \S+ +\d+ \S+\] ")]
-    private static partial Regex KlogHeader();
 }

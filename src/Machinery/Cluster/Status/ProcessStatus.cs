@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Cluster.Status;
 /// <summary>The status of one process at one moment.</summary>
 public sealed record ProcessStatus
 {
+    /// <summary>The state of a process that cannot be observed at the moment.</summary>
+    internal const string UnknownState = "unknown";
+
     public required ProcessSpec Process { get; init; }
 
     /// <summary>The name of its machine; empty unless the cluster consists of machines.</summary>

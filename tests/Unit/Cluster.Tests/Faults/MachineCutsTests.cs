@@ -1,7 +1,9 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Processes.Disks;
 
 namespace MiniKube.Cluster.Tests.Faults;
 

@@ -1,10 +1,10 @@
 using System.Formats.Tar;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Protections;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Cluster.Tests.Machine;

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using MiniKube.Cluster.Tests.Processes;
-using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;

@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -14,7 +14,7 @@ internal static class MachineProcesses
     public const string Unreachable = "unreachable";
 
     /// <summary>The state of a process that nobody reports on, but that seems to run.</summary>
-    public const string Unknown = "unknown";
+    public const string Unknown = ProcessStatus.UnknownState;
 
     private const int KubeletPort = 10250;
     private const int MaxText = 500;

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Cluster.Observation.Machines;
 
 /// <summary>Keeps the latest status of every machine. Each has a loop of its own, so one that hangs delays no other.</summary>
 /// <param name="cluster">A machine.</param>
-internal sealed class MachineWatch(LocalCluster cluster, TimeProvider time)
+internal sealed class MachineWatch(LocalCluster cluster, TimeProvider time) : IViewSource
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -28,6 +28,13 @@ internal sealed class MachineWatch(LocalCluster cluster, TimeProvider time)
         .Add("nodes", stop => _known.FollowAsync(ready => _ready = ready, NullLoggerFactory.Instance, time, stop))
         .Add("agents", FollowAllAsync)
         .RunAsync(cancellationToken);
+
+    public ClusterView Extend(ClusterView own) => Read(own.Processes, own.Connections) is not [_, ..] machines ? own : own with
+    {
+        Processes = [.. machines.SelectMany(m => m.Processes)],
+        Connections = MachineProcesses.Connections(machines),
+        Machines = machines,
+    };
 
     /// <param name="own">The processes of this machine.</param>
     /// <param name="connections">Theirs.</param>

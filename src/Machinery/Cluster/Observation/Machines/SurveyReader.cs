@@ -1,5 +1,5 @@
 using System.Net;
-using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation.Machines;
@@ -71,7 +71,7 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
             return new MachineStatus(machine)
             {
                 IsLocal = true,
-                IsJoining = MachineFolder.IsJoining(cluster.Paths),
+                IsJoining = JoinMarker.Exists(cluster.Paths),
                 Processes = processes,
                 Version = cluster.Spec.Machine.Version,
             };

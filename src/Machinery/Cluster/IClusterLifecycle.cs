@@ -1,0 +1,20 @@
+using MiniKube.Machinery.Cluster.Machine;
+
+namespace MiniKube.Machinery.Cluster;
+
+/// <summary>How a kind of cluster is fitted to this machine, started and stopped.</summary>
+internal interface IClusterLifecycle
+{
+    /// <inheritdoc cref="LocalMachine.AdaptAsync"/>
+    Task<ClusterSpec> AdaptAsync(ClusterSpec spec, IReadOnlyCollection<string>? givenNetworks,
+        CancellationToken cancellationToken);
+
+    /// <summary>What keeps this machine from running the cluster. Changes nothing.</summary>
+    Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="LocalCluster.StartAsync"/>
+    Task StartAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="LocalCluster.StopAsync"/>
+    Task StopAsync(LocalCluster cluster, PodRemover removePods, Progress progress, CancellationToken cancellationToken);
+}

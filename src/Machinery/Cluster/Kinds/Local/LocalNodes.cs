@@ -1,0 +1,30 @@
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Kinds.Local;
+
+/// <summary>Each node is a network namespace on a bridge, and a mount namespace.</summary>
+internal class LocalNodes(LocalCluster cluster) : HostNodes(cluster)
+{
+    public override async Task<IEnumerable<MachineProblem>> CheckNetworkAsync(CancellationToken cancellationToken) =>
+        NetworkChecks.Overlaps(Cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
+            isNew: !File.Exists(Cluster.Paths.SpecFile));
+
+    public override async Task CreateAsync(Progress progress, CancellationToken cancellationToken)
+    {
+        if (Cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning && !NodeMounts.Exists(p.Spec.Node)))
+            throw new ClusterException("the nodes were started by an older version; run `mk down` first, which keeps the data");
+        var (network, isRunning) = (new NetworkSetup(Cluster.Spec, progress), Cluster.Processes.Any(p => p.IsRunning));
+        await progress.StepAsync("network", () => network.RunAsync(isRunning, cancellationToken), ClusterStarter.Created("namespace"))
+            .ConfigureAwait(false);
+        await NodeMounts.EnsureAsync(Cluster.Spec, Cluster.Paths, cancellationToken).ConfigureAwait(false);
+    }
+
+    public override Task ConfigureAsync(int node, Func<int?, Task> write, Progress progress) => write(null);
+
+    public override Task<string?> FilterSourcesAsync(IReadOnlyCollection<Node> nodes, CancellationToken cancellationToken) =>
+        BridgeNetwork.FilterSourcesAsync(Cluster.Spec, nodes, cancellationToken);
+}

@@ -1,0 +1,20 @@
+using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Kinds.Simulated;
+
+/// <summary>The host and the console. Nodes cost little and have no networks, so there can be many more of them, or none.</summary>
+internal sealed class SimulatedPlan(ClusterSpec spec, SimulationSpec simulation) : LocalPlan(spec)
+{
+    public override void Validate()
+    {
+        SpecChecks.Layout(Spec, SimulationSpec.Layout);
+        SpecChecks.Settings(Spec);
+        SpecChecks.Stores(Spec.Stores);
+        SpecChecks.Count("simulated nodes", Spec.Nodes, 0, SimulationSpec.MaxNodes);
+        SpecChecks.Replicas(Spec, least: 1);
+    }
+
+    public override IEnumerable<ProcessSpec> Processes(ClusterPaths paths) => SimulatedLayout.Processes(simulation, Spec, paths);
+}

@@ -1,0 +1,21 @@
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Packages;
+
+namespace MiniKube.Machinery.Cluster.Layout;
+
+/// <summary>What the configuration of containerd needs to know about the machine that it runs on.</summary>
+/// <param name="Shims">Further runtime handlers.</param>
+internal sealed record RuntimeMachine(string CniFolder, bool MayLowerOomScores, IReadOnlyList<RuntimeShim> Shims)
+{
+    /// <summary>Whether systemd manages the cgroups of containers.</summary>
+    public bool HasSystemd { get; init; }
+
+    /// <summary>Whether the user installs the CNI plugin.</summary>
+    public bool HasOwnCni { get; init; }
+
+    /// <summary>A node of <c>docker compose</c>, which may lack CAP_SYS_RESOURCE.</summary>
+    public static RuntimeMachine Container { get; } = new("/usr/lib/cni", MayLowerOomScores: false, []);
+
+    public static RuntimeMachine Read() => new(DebianPackages.CniFolder(File.Exists) ?? Container.CniFolder,
+        KernelChecks.OfMachine.MayLowerOomScores, RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? ""));
+}
