@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Node.Kubelet.Files;
 
@@ -7,8 +8,9 @@ namespace MiniKube.Node.Kubelet.Files;
 internal static class NodeScript
 {
     /// <exception cref="IOException">A command failed.</exception>
-    public static async Task RunAsync(string script, params string[] arguments)
+    public static async Task RunAsync(string file, params string[] arguments)
     {
+        var script = typeof(NodeScript).Assembly.ReadText(file);
         try
         {
             var start = new ProcessStartInfo("sh", ["-ec", script, "sh", .. arguments]) { RedirectStandardError = true };

@@ -34,12 +34,6 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
     /// <summary>A file on ext4 must be smaller than 16 TiB.</summary>
     private const long LargestLimit = 8L << 40;
 
-    /// <summary>This need not be atomic: a container that was created but not started is always replaced.</summary>
-    private const string MoveLayer = """
-        cd "$1"; mkdir -p "$2"
-        cp -a fs work "$2"; rm -r fs work; ln -s "$2/fs" "$2/work" .
-        """;
-
     private readonly Lock _gate = new();
     private Task<string?>? _probe;
 
@@ -98,7 +92,7 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
     {
         if (!Directory.Exists(paths.PodDisk(pod.Uid))) return;
         if (await findLayer(id, cancellationToken) is { } upper)
-            await NodeScript.RunAsync(MoveLayer, Path.GetDirectoryName(upper)!, paths.Layer(pod.Uid, container));
+            await NodeScript.RunAsync("move-layer.sh", Path.GetDirectoryName(upper)!, paths.Layer(pod.Uid, container));
         else Warn(pod, "the runtime does not use containerd's overlayfs snapshotter");
     }
 
