@@ -12,7 +12,6 @@ using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
-using MiniKube.Node.Proxy.Policies;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Proxy.Tests;

@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Iptables;
-using MiniKube.Node.Proxy.Policies;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Proxy.Tests;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Networking;
+using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.Policies;

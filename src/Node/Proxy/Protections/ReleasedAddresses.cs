@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Policies;
 
@@ -11,20 +12,7 @@ public sealed class ReleasedAddresses(string nodeName, ICommandRunner commands, 
 {
     private const int MaxWaiting = 10_000;
 
-    /// <summary>Reads addresses, and prints the arguments of <c>conntrack</c> that delete their flows: at most four lines for each,
-    /// however large the table is. TCP needs no deletion, because each SYN is checked.</summary>
-    private const string Search = """
-        { cat; conntrack -L; } | awk '
-            NF == 1 { released["src=" $1] = 1 }
-            $1 != "tcp" {
-                side = "--orig-src "
-                for (i = 3; i <= NF; i++) if ($i ~ /^src=/) {
-                    if ($i in released) found[($1 == "udp" ? "-D -p udp " : "-D ") side substr($i, 5)] = 1
-                    side = "--reply-src "
-                }
-            }
-            END { for (deletion in found) print deletion }'
-        """;
+    private static readonly string Search = typeof(ReleasedAddresses).Assembly.ReadText("find-flows.sh");
 
     private readonly FlowRemoval _flows = new(commands, time, log);
     private readonly WorkQueue<string> _searches = new(time);

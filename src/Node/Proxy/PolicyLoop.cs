@@ -9,10 +9,11 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.PodNetwork;
+using MiniKube.Node.Proxy.Policies;
 using MiniKube.Node.Proxy.Protections;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
-namespace MiniKube.Node.Proxy.Policies;
+namespace MiniKube.Node.Proxy;
 
 /// <summary>Writes the rules of network policies, apart from those of Services: neither waits for the other. Pods and namespaces are
 /// watched from the first policy on, so that a cluster without policies does not pay for them.</summary>
