@@ -22,6 +22,7 @@ public sealed class MkLayerTests() : LayerTests("src/Cli/Mk", Layers)
             "Printing", "Parsing", "Needs", "Help", "Images", "Resources", "StoreAccess", "Describing", "Traces", "Doctor", "Drills",
             "Mysteries",
         ]),
+        ("Kinds", ["StoreAccess", "Doctor", "Mysteries", "Commands"]),
     ];
 }
 

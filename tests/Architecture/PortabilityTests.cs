@@ -30,7 +30,11 @@ public sealed partial class PortabilityTests
         ["FolderCalls", "FolderRemoval", "IptablesPrograms", "MountTable", "Programs", "StateFiles"];
 
     /// <summary>The project <c>Cluster</c> runs clusters on Linux. The host takes only these parts of it.</summary>
-    private static readonly string[] UsedOfCluster = ["Layout/", "Manifests/", "Pki/", "Simulated/Loopback", "ClusterPaths.cs"];
+    private static readonly string[] UsedOfCluster =
+    [
+        "Layout/", "Manifests/", "Pki/", "Simulated/Loopback", "ClusterPaths.cs", "Processes/DotnetSettings", "Kinds/Local/LocalPlan",
+        "Kinds/Local/LocalTopology", "Kinds/Simulated/SimulatedPlan", "Kinds/Simulated/SimulatedTopology",
+    ];
 
     /// <summary>The files whose calls the host does not reach when it serves the library, and what the calls are for.</summary>
     private static readonly Dictionary<string, string> NotReached = new()

@@ -35,4 +35,10 @@ public enum ClusterFeatures
 
     /// <summary><c>mk</c> can stop the whole cluster, because no other program owns it.</summary>
     Teardown = 1 << 9,
+
+    /// <summary>The API server can make the requests of one client fail.</summary>
+    ClientFaults = 1 << 10,
+
+    /// <summary>It hands out kubeconfigs for use outside its state folder.</summary>
+    KubeconfigExport = 1 << 11,
 }

@@ -1,7 +1,7 @@
 namespace MiniKube.Machinery.Cluster;
 
 /// <summary>One way to run a cluster. It has no state, and there is one instance of each: see <see cref="ClusterKinds"/>. All that
-/// differs between kinds is in one of its six parts, so other code never asks which kind it has.</summary>
+/// differs between kinds is in one of its six parts, so other code need not ask which kind it has.</summary>
 public interface IClusterKind
 {
     /// <summary>One word in lower case, such as <c>compose</c>.</summary>

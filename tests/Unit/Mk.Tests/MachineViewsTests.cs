@@ -115,7 +115,8 @@ public sealed partial class MachineViewsTests
         paths.CreateFolders();
         File.WriteAllText(Path.Combine(paths.Conf, "machines.json"),
             """[{"name": "m2", "address": "192.168.1.2", "isControlPlane": true}]""");
-        var thrown = Record.Exception(() => OwnMachine.Require(new LocalCluster(Spec(1), paths, TimeProvider.System), "kill", name));
+        var cluster = new LocalCluster(Spec(1), paths, TimeProvider.System);
+        var thrown = Record.Exception(() => cluster.Kind.Targets().RequireOwn(cluster, "kill", name));
         Directory.Delete(paths.Root, recursive: true);
         Assert.Equal(error, thrown is null ? null : Assert.IsType<CommandException>(thrown).Message);
     }
@@ -157,6 +158,7 @@ public sealed partial class MachineViewsTests
     private static Facts Of(params MachineStatus[] machines) => new()
     {
         Now = DateTimeOffset.UnixEpoch,
+        Spec = Spec(1),
         Machines = machines,
         Processes = [.. machines.SelectMany(m => m.Processes)],
         AreBackupsHidden = true,

@@ -6,7 +6,6 @@ using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -55,17 +54,15 @@ public static class CertsCommand
             var period = ShortDuration.Parse(result.GetValue(validity)!);
             if (period <= TimeSpan.Zero) throw new CommandException("--validity must be more than 0");
             var progress = new Progress(Console.Error, time);
-            if (cluster.Spec.Machine is { IsControlPlane: false } worker)
+            if (cluster.Spec.IsWorker)
             {
-                await RenewWorkerAsync(cluster, worker, period, time, cancellationToken);
+                await RenewWorkerAsync(cluster, cluster.Spec.RequireMachine(), period, time, cancellationToken);
                 return;
             }
 
             var pki = new ClusterPki(cluster.Paths, time, progress) { Validity = period };
             var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
-            if (cluster.Spec.Simulation is not null) await Simulated.SimulatedContext.AddAsync(cluster.Paths, progress, cancellationToken);
-            else if (await SudoUser.FindAsync(cancellationToken) is { } user)
-                await new UserKubeconfig(user, cluster.Paths, progress).AddAsync(cancellationToken);
+            await cluster.Kind.Commands().RenewContextAsync(cluster.Paths, progress, cancellationToken);
             await Console.Out.WriteLineAsync($"{renewed} certificates renewed");
             if (pki.HasSkippedNode) throw new CommandException("some nodes still have their old certificates");
         });

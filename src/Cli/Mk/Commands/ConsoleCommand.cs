@@ -18,7 +18,7 @@ public static class ConsoleCommand
         command.SetAction(async (result, _) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            if (cluster.Spec.Machine is { IsControlPlane: false })
+            if (cluster.Spec.IsWorker)
                 throw new CommandException("a worker has no console; each machine of the control plane has one");
             if (cluster.Spec.ConsolePort == 0)
                 throw new CommandException("the cluster has no console; add it with `mk up --console-port 8080`");

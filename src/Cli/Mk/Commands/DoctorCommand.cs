@@ -34,7 +34,7 @@ public static class DoctorCommand
                 ? Examination.Of(await FactsReader.ReadAsync(LocalCluster.Open(paths, time), time, cancellationToken))
                 : await ExamineMachineAsync(paths, time, cancellationToken);
             await Console.Out.WriteAsync(result.GetValue(output) is null ? Diagnosis.Text(findings) : Diagnosis.Metrics(findings));
-            if (result.GetValue(output) is null && ClusterSpec.Load(paths)?.Machine is { IsControlPlane: false })
+            if (result.GetValue(output) is null && ClusterSpec.Load(paths) is { IsWorker: true })
                 await Console.Out.WriteLineAsync("\nA worker may not read the cluster's objects. Check those on the control plane.");
             if (!hasCluster)
                 throw new CommandException($"no cluster found in {paths.Root}, so only this machine was checked; start one with `mk up`");

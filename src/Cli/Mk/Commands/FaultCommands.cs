@@ -2,7 +2,6 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -36,9 +35,7 @@ public static class FaultCommands
         return Act(command, time, async (cluster, name, result, cancellationToken) =>
         {
             var other = result.GetValue(from);
-            if (cluster.Spec.Machine is { } own && other is not null && new KnownMachines(cluster).OwnerOf(other) is { } far
-                && (name != own.Name || other != far.Name))
-                throw new CommandException($"only a whole machine can be cut off from another one: mk cut {own.Name} --from {far.Name}");
+            if (other is not null) cluster.Kind.Targets().RequireSeparable(cluster, name, other);
             await cluster.Faults.CutAsync(name, other, cancellationToken);
             return $"cut off from {other ?? "all others"}";
         });
@@ -59,7 +56,7 @@ public static class FaultCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            OwnMachine.Require(cluster, "heal", result.GetValue(names) ?? []);
+            cluster.Kind.Targets().RequireOwn(cluster, "heal", result.GetValue(names) ?? []);
             string?[] given = result.GetValue(names) is { Length: > 0 } some ? some : (string?[])[null];
             foreach (var name in given)
             {
@@ -96,7 +93,7 @@ public static class FaultCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            OwnMachine.Require(cluster, command.Name, result.GetValue(names)!);
+            cluster.Kind.Targets().RequireOwn(cluster, command.Name, result.GetValue(names)!);
             foreach (var name in result.GetValue(names)!)
                 await Console.Out.WriteLineAsync($"{name}: {await act(cluster, name, result, cancellationToken)}");
             return 0;

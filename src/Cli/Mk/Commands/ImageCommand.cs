@@ -4,7 +4,6 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -65,7 +64,7 @@ public sealed partial class ImageCommand(TimeProvider time)
         if (await FindConsoleAsync(result, cancellationToken) is { } console)
             return async archive => await ShowAsync(await console.LoadAsync(archive, names, cancellationToken));
         var (cluster, nodes) = Open(result, "load IMAGE");
-        if (cluster.Spec.Machine is not null && names.Length == 0 && new KnownMachines(cluster).Read().Count > 1)
+        if (names.Length == 0 && cluster.Kind.Targets().HasNodesElsewhere(cluster))
             await Console.Error.WriteLineAsync("Warning: only this machine gets the image; repeat the command on the others that need it");
         return archive => LoadAsync(cluster, nodes, archive, cancellationToken);
     }
@@ -87,7 +86,7 @@ public sealed partial class ImageCommand(TimeProvider time)
     {
         var (paths, names) = (ClusterPaths.From(result.GetValue(_state)), NodeNames(result));
         var cluster = LocalCluster.Open(paths, time);
-        OwnMachine.Require(cluster, $"image {verb} --nodes", names);
+        cluster.Kind.Targets().RequireOwn(cluster, $"image {verb} --nodes", names);
         return (cluster, names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Spec.NodeNumbers);
     }
 

@@ -85,13 +85,6 @@ public static class ProcessCommands
         return command;
     }
 
-    /// <summary>A machine stands for those of its processes that the command can do something with. They are stopped in reverse order, so
-    /// that none loses what it depends on.</summary>
-    private static IEnumerable<ClusterProcess> Chosen(LocalCluster cluster, string verb, string name) =>
-        name != cluster.Spec.Machine?.Name || verb == "start"
-            ? cluster.ProcessesOf(name)
-            : cluster.ProcessesOf(name).Reverse().Where(p => p.IsRunning || (verb == "stop" && p.ReadRecord()?.Failure is not null));
-
     private static Task<string> Sent(ClusterProcess process, bool wasRunning, string outcome) =>
         wasRunning ? Task.FromResult(outcome) : throw NotRunning(process);
 
@@ -111,11 +104,12 @@ public static class ProcessCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            OwnMachine.Require(cluster, verb, result.GetValue(names)!);
-            var simulated = SimulatedNodeCommands.Among(cluster, result.GetValue(names)!);
+            var targets = cluster.Kind.Targets();
+            targets.RequireOwn(cluster, verb, result.GetValue(names)!);
+            var simulated = targets.NodesWithoutProcesses(cluster, result.GetValue(names)!);
             await SimulatedNodeCommands.RunAsync(cluster, verb, killsContainers?.Invoke(result) == false, simulated, cancellationToken);
             var real = result.GetValue(names)!.Where(name => !simulated.Contains(name)).ToList();
-            foreach (var process in real.SelectMany(name => Chosen(cluster, verb, name)).ToList())
+            foreach (var process in real.SelectMany(name => targets.ProcessesOf(cluster, verb, name)).ToList())
                 await Console.Out.WriteLineAsync($"{process.Name} {await act(process, result, cancellationToken)}");
             foreach (var node in real.Where(n => killsContainers?.Invoke(result) == true && cluster.NodeNumber(n) > 0))
                 await Console.Out.WriteLineAsync($"{node} lost {cluster.KillContainers(node)} pods");

@@ -1,9 +1,5 @@
-using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -39,23 +35,11 @@ internal sealed class StateWipe(ClusterPaths paths, Progress progress, TimeProvi
 
     private async Task DeleteClusterAsync(LocalCluster cluster, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var machine = cluster.Spec.Machine;
-        if (machine is not null || _kept.HasFormerCluster) await ConfirmAsync(cancellationToken);
+        var kind = cluster.Kind.Commands();
+        if (kind.ConfirmsWipe || _kept.HasFormerCluster) await ConfirmAsync(cancellationToken);
         await DownCommand.StopAsync(cluster, timeout, progress, cancellationToken);
-        if (cluster.Spec.Simulation is not null) await SimulatedContext.RemoveAsync(paths, progress, cancellationToken);
-        else if (await SudoUser.FindAsync(cancellationToken) is { } user)
-            await new UserKubeconfig(user, paths, progress).RemoveAsync(cancellationToken);
-        if (machine is not null) await ForgetMachineAsync(machine, cancellationToken);
+        await kind.ForgetAsync(cluster, progress, cancellationToken);
         paths.Delete();
-    }
-
-    private async Task ForgetMachineAsync(MachineSpec machine, CancellationToken cancellationToken)
-    {
-        if (machine.HasSystemd) await new SystemdUnits(paths).RemoveAsync(cancellationToken);
-        if (ControlPlaneList.Load(paths).Machines.Any(m => m.Name != machine.Name))
-            progress.Line("!", "cluster",
-                $"if it goes on, remove this machine from it: run `sudo mk leave {machine.Name}` on its control plane");
-        MachineFolder.BeginClear(paths);
     }
 
     private async Task ConfirmAsync(CancellationToken cancellationToken)

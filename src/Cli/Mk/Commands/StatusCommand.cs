@@ -31,31 +31,18 @@ public static class StatusCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var kind = cluster.Kind.Commands();
             while (result.GetValue(watch))
             {
-                var (table, _) = await ReadAsync(cluster, Interval, result.GetValue(allNodes), time, cancellationToken);
+                var (table, _) = await kind.ReadStatusAsync(cluster, Interval, result.GetValue(allNodes), time, cancellationToken);
                 await StandardOutput.WriteAsync(Encoding.UTF8.GetBytes(TerminalText.Screen(table, time.GetUtcNow())), cancellationToken);
             }
 
-            var (text, isHealthy) = await ReadAsync(cluster, Sample, result.GetValue(allNodes), time, cancellationToken);
+            var (text, isHealthy) = await kind.ReadStatusAsync(cluster, Sample, result.GetValue(allNodes), time, cancellationToken);
             await Console.Out.WriteAsync(text);
             return isHealthy ? 0 : 1;
         });
         return command;
-    }
-
-    private static async Task<(string Text, bool IsHealthy)> ReadAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
-        TimeProvider time, CancellationToken cancellationToken)
-    {
-        if (cluster.Spec.Simulation is null)
-        {
-            var facts = await FactsReader.ReadForStatusAsync(cluster, sample, time, cancellationToken);
-            return Describe(facts, Mysteries.MysteryState.IsUnsolved(cluster.Paths));
-        }
-
-        var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
-        return (StatusTable.Full(processes) + Simulated.SimulatedTables.Text(cluster.Paths, processes, allNodes),
-            processes.All(p => p.IsHealthy));
     }
 
     /// <param name="hidesReasons">During a mystery, which a finding would give away.</param>

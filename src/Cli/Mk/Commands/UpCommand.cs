@@ -6,7 +6,6 @@ using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
-using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -89,7 +88,7 @@ public sealed class UpCommand
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
         await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
         await Console.Out.WriteLineAsync($"\nThe cluster {UpHints.Verdict(progress)} "
-            + UpHints.Text(cluster, context, program => Programs.Find(program) is not null));
+            + cluster.Kind.Commands().NextSteps(cluster, context));
         if (ConsoleProcess.Url(cluster.Spec, paths) is { } url)
             await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");
     }
@@ -126,17 +125,10 @@ public sealed class UpCommand
         await Machines.UpgradeCommand.StartAsync(new Machines.Member(cluster, time), progress, cancellationToken);
     }
 
-    /// <summary>In the layout of kubeadm, the node of each new store also gets the other processes of the control plane.</summary>
     private ClusterSpec Defaults(ParseResult result, ClusterSpec? saved)
     {
         var spec = Apply(result, saved ?? new ClusterSpec());
-        if (!spec.HasStaticPods || spec.Stores <= saved?.Stores) return spec;
-        return spec with
-        {
-            ApiServers = Math.Max(spec.Stores, saved?.ApiServers ?? 0),
-            Schedulers = Math.Max(spec.Stores, saved?.Schedulers ?? 0),
-            ControllerManagers = Math.Max(spec.Stores, saved?.ControllerManagers ?? 0),
-        };
+        return spec.Kind.Commands().WithDefaults(spec, saved);
     }
 
     private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => _networks.Apply(result, spec) with

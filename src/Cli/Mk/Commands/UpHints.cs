@@ -5,7 +5,7 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <summary>The commands that <c>mk up</c> suggests when the cluster is ready.</summary>
 internal static class UpHints
 {
-    private const string InContainers = """
+    public const string InContainers = """
         To use it, in the folder of docker-compose.yml:
           export KUBECONFIG=$PWD/.mk/admin.conf
           kubectl get nodes -o wide
@@ -17,7 +17,6 @@ internal static class UpHints
     /// <param name="isInstalled">Whether the machine has a program.</param>
     public static string Text(LocalCluster cluster, (string Name, bool IsCurrent)? context, Func<string, bool> isInstalled)
     {
-        if (cluster.Spec.HasContainers) return InContainers;
         var (mk, root, paths) = (Installation.Command, Installation.RootCommand, cluster.Paths);
         var kubectl = isInstalled("kubectl") ? "kubectl" : mk;
         var state = paths.Root == ClusterPaths.DefaultRoot ? "" : $" --state {Installation.Quote(paths.Root)}";

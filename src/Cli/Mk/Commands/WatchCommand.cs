@@ -46,13 +46,13 @@ public static class WatchCommand
         CancellationToken cancellationToken)
     {
         // A worker may not read pods.
-        await using var client = cluster.Spec.Machine is { IsControlPlane: false } ? null : cluster.Connect();
+        await using var client = cluster.Spec.IsWorker ? null : cluster.Connect();
         var objects = client is null ? null : new WatchedObjects(client, time) { Summarizes = summarizes };
-        var screen = new WatchScreen(objects,
-            cluster.Spec.HasContainers ? ViewDocument.InContainer : cluster.Spec is { Machine: null, Simulation: null } ? "./" : "");
+        var kind = cluster.Kind.Commands();
+        var screen = new WatchScreen(objects, kind.HintPrefix);
         Func<ClusterView, string> show = format is null
             ? screen.Next
-            : v => ViewDocument.Of(v, verbs, cluster.Spec.HasContainers) + "\n";
+            : v => ViewDocument.Of(v, verbs, kind.Shell) + "\n";
         var observer = new ClusterObserver(cluster, time) { Summarizes = summarizes };
         var loops = new LoopGroup(time).Add("views", stop => PrintAsync(observer, show, stop));
         if (format is null && objects is not null) loops.Add("objects", objects.RunAsync);

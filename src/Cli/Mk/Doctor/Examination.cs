@@ -10,15 +10,6 @@ public static class Examination
     public static Check MachineIsFit { get; } =
         new("this machine can run the cluster", "MachineNotFit", MachineChecks.IsFit) { Layer = Layer.Processes };
 
-    /// <summary>The checks of a simulated cluster, which has no redundancy, backups or containers, and needs nothing of the machine.
-    /// </summary>
-    private static readonly string[] OfSimulation =
-    [
-        "ControlPlaneFrozen", "TargetDown", "WebhookUnreachable", "PodNotRunning", "PodStuckTerminating", "NamespaceStuckTerminating",
-        "KubeClientCertificateExpiration", "DefaultAccountIsAdmin", "PasswordInConfigMap", "ClockOutsideCertificates",
-        "CertificateDamaged",
-    ];
-
     /// <summary>The checks of <c>mk status</c>: the causes that its tables do not show.</summary>
     private static readonly string[] OfStatus =
     [
@@ -124,7 +115,7 @@ public static class Examination
     ];
 
     public static IReadOnlyList<CheckResult> Of(Facts facts) =>
-        Run(Checks.Where(c => !facts.IsSimulated || OfSimulation.Contains(c.Alert)), facts);
+        Run(Checks.Where(c => facts.Kind.Includes(c.Alert)), facts);
 
     /// <summary>What does not work now, without the symptoms.</summary>
     internal static List<Finding> ForStatus(Facts facts) =>

@@ -9,7 +9,6 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
-using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -23,8 +22,6 @@ public sealed record Facts
 
     /// <summary>Empty unless the cluster consists of machines. <see cref="Processes"/> then has those of all of them.</summary>
     public IReadOnlyList<MachineStatus> Machines { get; init; } = [];
-
-    public bool IsSimulated => Processes.Any(p => p.Process.Kind == ProcessKind.Host);
 
     /// <summary>Whether this machine is a worker, which may read only the Nodes of the API.</summary>
     public bool IsWorker => Machines.Any(m => m is { IsLocal: true, Machine.IsControlPlane: false });
@@ -62,6 +59,8 @@ public sealed record Facts
     public string ApiFailure { get; init; } = "";
 
     internal ClusterSpec Spec { get; init; } = new();
+
+    internal IKindDoctor Kind => Spec.Kind.Doctor();
 
     internal bool IsFrozen => Problems.OfApi(Processes).Any(p => p.IsOutage);
 

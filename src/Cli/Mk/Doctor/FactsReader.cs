@@ -6,7 +6,6 @@ using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -21,14 +20,12 @@ internal static class FactsReader
 
     public static async Task<Facts> ReadAsync(LocalCluster cluster, TimeProvider time, CancellationToken cancellationToken)
     {
-        var machine = cluster.Spec.Simulation is null ? LocalMachine.InspectAsync(cluster, cancellationToken) : null;
+        var machine = LocalMachine.InspectAsync(cluster, cancellationToken);
         var facts = await ObserveAsync(cluster, TimeSpan.Zero, isBrief: false, time, cancellationToken);
         var podNetwork = TestPodNetworkAsync(cluster, facts.Machines, time, cancellationToken);
-        var canTry = facts is { IsSimulated: false, IsFrozen: false, Objects: not null };
+        var canTry = facts.Kind.CanTry(facts);
         var metrics = canTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
-        // Each machine has its own folder of backups, and only the leader writes to its one.
-        var seesBackups = Environment.IsPrivilegedProcess && (cluster.Spec.Machine is null
-            || facts.Processes.Any(p => p is { Process.Kind: ProcessKind.Store, IsLeader: true, IsRemote: false }));
+        var seesBackups = Environment.IsPrivilegedProcess && facts.Kind.HasNewestBackups(facts);
         return facts with
         {
             Trials = canTry ? await new TrialReader(cluster, facts, isBrief: false, time).ReadAsync(cancellationToken) : null,
@@ -38,7 +35,7 @@ internal static class FactsReader
             ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
             UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
             AreBackupsHidden = !seesBackups,
-            Machine = facts.Machine with { Problems = machine is null ? [] : await machine },
+            Machine = facts.Machine with { Problems = await machine },
         };
     }
 
@@ -60,7 +57,7 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = ObjectReader.ReadAsync(cluster, isBrief, deadline.Token);
-        var survey = cluster.Spec.Machine is null ? null : await new MembershipReader(cluster, time).SurveyAsync(sample, cancellationToken);
+        var survey = await cluster.Kind.Doctor().SurveyAsync(cluster, sample, time, cancellationToken);
         var processes = survey?.Processes ?? await cluster.ReadStatusAsync(sample, cancellationToken);
         var isHurried = Problems.OfApi(processes).Any(p => p.IsOutage) || (isBrief && processes.Any(p => !p.IsHealthy));
         if (isHurried) deadline.CancelAfter(LimitIfFrozen);
@@ -73,11 +70,11 @@ internal static class FactsReader
             Processes = processes,
             Machines = survey?.Machines ?? [],
             Objects = objects,
-            Api = cluster.Spec.Machine is { IsControlPlane: false } ? null : objects,
+            Api = cluster.Spec.IsWorker ? null : objects,
             ApiFailure = failure ?? (isHurried ? survey?.ApiFailure ?? "" : $"no response within {Limit.TotalSeconds:0}s"),
             CertificateFiles = certificates,
             Certificates = certificates.Where(c => c.Damaged is null).ToDictionary(c => c.Name, c => c.End),
-            Machine = MachineReader.Read(cluster.Spec.Machine),
+            Machine = cluster.Kind.Doctor().ReadMachine(cluster.Spec),
             ControlPlane = Advice.List(ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})")),
             Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),
         };

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net.NetworkInformation;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -11,20 +10,20 @@ internal static class MachineReader
 {
     private static readonly string[] Sysctls = ["fs.inotify.max_user_instances", "fs.inotify.max_user_watches", "kernel.pid_max"];
 
-    /// <param name="member">Null unless the cluster consists of machines.</param>
-    public static MachineFacts Read(MachineSpec? member)
+    /// <param name="includesOpenFiles">Whether the processes inherit their limit of open files from this one.</param>
+    public static MachineFacts Read(bool includesOpenFiles)
     {
         var limits = Sysctls.Where(s => File.Exists(FileOf(s))).ToDictionary(s => s, s => Number(File.ReadAllText(FileOf(s))));
-        // The units of systemd set their own limit.
-        if (member is not { HasSystemd: true }) limits["nofile"] = OpenFiles(File.ReadLines("/proc/self/limits"));
+        if (includesOpenFiles) limits["nofile"] = OpenFiles(File.ReadLines("/proc/self/limits"));
         return new MachineFacts
         {
             MissingKernelFeatures = [.. MissingFeatures()],
             Limits = limits,
-            LacksItsAddress = member is not null && !NetworkInterface.GetAllNetworkInterfaces()
-                .SelectMany(device => device.GetIPProperties().UnicastAddresses).Any(a => a.Address.ToString() == member.Address),
         };
     }
+
+    public static bool HasAddress(string address) => NetworkInterface.GetAllNetworkInterfaces()
+        .SelectMany(device => device.GetIPProperties().UnicastAddresses).Any(a => a.Address.ToString() == address);
 
     /// <summary>The limits of the control plane's processes, by name.</summary>
     public static Dictionary<string, CpuLimit> CpuLimits(IEnumerable<ProcessStatus> processes) => processes

@@ -34,7 +34,7 @@ internal sealed class ObjectReader(KubeClient client, string? scope, Cancellatio
     {
         try
         {
-            var worker = cluster.Spec.Machine is { IsControlPlane: false } machine ? machine.Name : null;
+            var worker = cluster.Spec.IsWorker ? cluster.Spec.NodeName(1) : null;
             await using var client =
                 worker is null ? cluster.Connect() : KubeClient.FromKubeConfig(cluster.Paths.Kubeconfig($"proxy-{worker}"));
             var scope = isBrief ? AddonPods.Namespace : null;

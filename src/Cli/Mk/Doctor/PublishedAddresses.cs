@@ -36,7 +36,7 @@ internal static class PublishedAddresses
     {
         if (facts.Objects is not { } api) return [];
         var balancers = OfLoadBalancers(api).ToList();
-        PublishedAddress[] ofApi = facts.Spec.Machine?.ApiAddress is { } shared
+        PublishedAddress[] ofApi = facts.Kind.SharedApiAddress(facts.Spec) is { } shared
             ? [new("the API", shared, ClusterNetwork.LoadBalancerPort) { IsOurs = true }]
             : [];
         return

@@ -25,11 +25,9 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
 
     public async Task<IReadOnlyList<TrialResult>> ReadAsync(CancellationToken cancellationToken)
     {
-        var nodes = Task.WhenAll(cluster.Spec.Machine is null
-            ? cluster.Spec.NodeNumbers.Select(node => OnNodeAsync(node, cancellationToken))
-            : facts.Machines.Select(machine => OnMachineAsync(machine, cancellationToken)));
+        var nodes = Task.WhenAll(facts.Kind.TryOnNodes(this, facts, cancellationToken));
         var here = await _runner.RunAsync(_published, null, cancellationToken);
-        return [.. Results(cluster.Spec.Machine?.Name ?? "this machine", _published, here), .. (await nodes).SelectMany(node => node)];
+        return [.. Results(facts.Kind.OwnName(facts.Spec), _published, here), .. (await nodes).SelectMany(node => node)];
     }
 
     /// <summary>Names and Services are tried in the network of an add-on's pod, or in that of the node if no such pod runs there.</summary>
@@ -43,7 +41,7 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
         return [.. trials.Distinct()];
     }
 
-    private async Task<List<TrialResult>> OnNodeAsync(int number, CancellationToken cancellationToken)
+    public async Task<List<TrialResult>> OnNodeAsync(int number, CancellationToken cancellationToken)
     {
         var node = cluster.Spec.NodeName(number);
         List<Trial> trials = [.. Plan(facts, node), .. _published];
@@ -53,7 +51,7 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
             : Results(node, trials, [], "the kubelet is not running");
     }
 
-    private async Task<List<TrialResult>> OnMachineAsync(MachineStatus machine, CancellationToken cancellationToken)
+    public async Task<List<TrialResult>> OnMachineAsync(MachineStatus machine, CancellationToken cancellationToken)
     {
         var hostPorts = facts.Objects!.Pods.Where(p => !isBrief && Checks.AddressChecks.RedirectsPorts(p, machine.Name))
             .SelectMany(Backends.HostPorts).Distinct().Select(port => new Trial(TrialKind.FreePort, machine.Machine.Address, port));

@@ -36,5 +36,5 @@ internal static class MysteryCatalogue
 
     /// <summary>What a cluster lacks for a mystery; null if nothing.</summary>
     public static string? Needs(Mystery mystery, ClusterSpec spec) =>
-        spec is { Machine: null, Simulation: null, HasContainers: false } ? mystery.Needs(spec) : "a real cluster of `mk up`";
+        spec.Kind.Has(ClusterFeatures.Mysteries) ? mystery.Needs(spec) : "a real cluster of `mk up`";
 }

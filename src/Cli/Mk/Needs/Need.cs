@@ -5,17 +5,13 @@ using MiniKube.Machinery.Cluster;
 namespace MiniKube.Cli.Mk.Needs;
 
 /// <summary>Something that a command needs, and that not every kind of cluster has.</summary>
-/// <param name="IsMetBy">Whether a kind has it.</param>
 /// <param name="Advice">Why the command cannot work on a cluster without it, and what to do instead.</param>
-internal sealed record Need(Func<IClusterKind, bool> IsMetBy, string Advice)
+internal sealed record Need(ClusterFeatures Features, string Advice)
 {
-    public Need(ClusterFeatures features, string advice)
-        : this(kind => kind.Has(features), advice)
-    {
-    }
-
     /// <summary>Continues the advice with what depends on the contents of the state folder.</summary>
     public Func<ClusterPaths, string>? MoreAdvice { get; init; }
+
+    public bool IsMetBy(IClusterKind kind) => kind.Has(Features);
 
     /// <param name="subject">What has the need, such as a command in quotes.</param>
     /// <exception cref="CommandException">The kind does not meet it.</exception>

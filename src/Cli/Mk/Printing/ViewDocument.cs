@@ -11,19 +11,16 @@ namespace MiniKube.Cli.Mk.Printing;
 /// <summary>The JSON documents of <c>mk watch -o json</c>.</summary>
 internal static class ViewDocument
 {
-    /// <summary>What a user of <c>docker compose</c> types before <c>mk</c>.</summary>
-    public const string InContainer = "docker compose exec console ";
-
     /// <summary>The commands that break or repair a process. Those that this program does not have are left out.</summary>
     private static readonly string[] Verbs = ["kill", "pause", "resume", "stop", "start", "cut", "fill-disk", "slow-disk", "heal"];
 
     /// <param name="commands">The names of all commands.</param>
-    /// <param name="hasContainers">Whether the cluster is that of <c>docker compose</c>, where <c>mk</c> runs in a container.</param>
+    /// <param name="shell">What a user types to get to where <c>mk</c> runs.</param>
     /// <returns>One line without its end.</returns>
-    public static string Of(ClusterView view, IReadOnlySet<string> commands, bool hasContainers) => new JsonObject
+    public static string Of(ClusterView view, IReadOnlySet<string> commands, string shell) => new JsonObject
     {
         ["time"] = view.Time,
-        ["shell"] = hasContainers ? InContainer : "",
+        ["shell"] = shell,
         ["verbs"] = Array(Verbs.Where(commands.Contains), v => v),
         ["machines"] = Array(view.Machines, Machine),
         ["processes"] = Array(view.Processes, Process),

@@ -21,8 +21,9 @@ internal static class MachineStore
     /// <exception cref="CommandException">The machine is a worker.</exception>
     public static void RequireMember(ClusterSpec? spec)
     {
-        if (spec?.Machine is { IsControlPlane: false } worker)
-            throw new CommandException($"{worker.Name} is a worker and has no store; run this command on a machine of the control plane");
+        if (spec is { IsWorker: true } worker)
+            throw new CommandException(
+                $"{worker.NodeName(1)} is a worker and has no store; run this command on a machine of the control plane");
     }
 
     /// <summary>The members, this machine's first. If it does not respond, they are learned from the other machines.</summary>

@@ -52,18 +52,16 @@ public static class StoreSnapshot
         if (stores.Find(p => p.IsRunning) is { } running)
             throw new CommandException(
                 $"{running.Name} is running; stop all stores first: mk stop {string.Join(' ', stores.Select(s => s.Name))}");
-        if (cluster.Spec.Machine is not null) await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
+        var present = await cluster.Kind.Store().PrepareRestoreAsync(cluster, cancellationToken);
         // A backup from before the last restore or recovery would otherwise repeat the revisions that followed it.
         var record = Path.Combine(cluster.Paths.Root, "restored-revision");
         var last = File.Exists(record) ? await File.ReadAllTextAsync(record, cancellationToken) : "0";
-        var present = cluster.Spec.Machine is null ? 0 : await MachineStore.RevisionAsync(cluster.Paths, cancellationToken);
         if (present > 0 && !(long.TryParse(last, out var noted) && noted > present)) last = Numbers.Text(present);
         SetAside(cluster);
         var plan = ClusterLayout.Plan(cluster.Spec with { StoresGrowingFrom = null }, cluster.Paths);
         foreach (var store in plan.Where(p => p.Kind == ProcessKind.Store))
         {
-            var identity = cluster.Spec.Machine is null ? store.Arguments.Where(IsIdentity)
-                : OnlyMember(store.Name, cluster.Spec.Addresses.StorePeer(1), cluster.Paths.Store(1));
+            var identity = cluster.Kind.Store().RestoreFlags(cluster, store);
             string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={last}", .. identity];
             var report = (await Tool.RunAsync(store.FileName, arguments, cancellationToken: cancellationToken)).Require();
             PemFiles.WritePublic(record, report.Split(' ')[^1].Trim()); // it ends with the new revision
@@ -75,7 +73,7 @@ public static class StoreSnapshot
         [$"--name={name}", $"--data-dir={dataFolder}", $"--initial-cluster={name}={peerUrl}", $"--initial-advertise-peer-urls={peerUrl}"];
 
     /// <summary>The flags that a restore has in common with a start.</summary>
-    private static bool IsIdentity(string flag) =>
+    internal static bool IsIdentity(string flag) =>
         new[] { "--name=", "--data-dir=", "--initial-" }.Any(f => flag.StartsWith(f, StringComparison.Ordinal));
 
     /// <summary>Keeps the present data of each member under another name. It is never deleted automatically.</summary>

@@ -172,8 +172,7 @@ public sealed class StoreTarget
             ?? throw new CommandException(
                 $"no cluster found in {paths.Root}; start one with `mk up`, or specify another store with --endpoints");
         MachineStore.RequireMember(spec);
-        if (spec.Machine is not null) return Of(paths, await MachineStore.MembersAsync(spec, paths, user, cancellationToken), user);
-        return Of(paths, [.. Enumerable.Range(1, spec.Stores).Select(n => new StoreEndpoint($"store-{n}", spec.Addresses.Store(n)))], user);
+        return Of(paths, await spec.Kind.Store().MembersAsync(spec, paths, user, cancellationToken), user);
     }
 
     /// <summary>Members that accept the certificates of a state folder.</summary>

@@ -42,7 +42,8 @@ public sealed class LargeClusterTests
     [InlineData(5000, 2, "5 nodes are dead: node-1, node-2, node-3 and 2 more")]
     public void Doctor_combines_the_findings_of_many_nodes_but_counts_each(int count, int findings, string first)
     {
-        var results = Examination.Of(new Facts { Now = DateTimeOffset.UnixEpoch, Processes = Cluster(count, dead: 5, notReady: 2) });
+        var facts = new Facts { Now = DateTimeOffset.UnixEpoch, Spec = new SimulationSpec().ToCluster() };
+        var results = Examination.Of(facts with { Processes = Cluster(count, dead: 5, notReady: 2) });
         var found = results.Single(r => r.Check.Alert == "TargetDown").Findings;
         Assert.Equal((findings, first), (found.Count, found[0].Title));
         Assert.Contains("{check=\"TargetDown\"} 7\n", Diagnosis.Metrics(results), StringComparison.Ordinal);

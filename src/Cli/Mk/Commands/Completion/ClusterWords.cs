@@ -39,10 +39,8 @@ internal static class ClusterWords
         var paths = ClusterPaths.From(line.Values.GetValueOrDefault("--state"));
         using var readable = line.IsAtArgument ? RegularFiles.OpenRead(paths.SpecFile) : null;
         if (readable is null || ClusterSpec.Load(paths) is not { } spec) return [];
-        var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.NodeNumbers.Select(spec.NodeName));
+        var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.Kind.Targets().NodeNames(spec, line.CommandName));
         if (!line.Command.WorksIn(spec.Kind)) return [];
-        if (spec.Simulation is not null)
-            nodes = Enumerable.Range(1, line.CommandName is "pause" or "resume" ? 0 : spec.Nodes).Select(n => $"node-{n}");
         return line.CommandName switch
         {
             "kill" or "stop" or "start" or "pause" or "resume" or "cut" or "heal" => processes.Select(p => p.Name).Concat(nodes),

@@ -40,7 +40,7 @@ internal static class FaultCommand
 
     /// <summary>The cluster is chosen by a kubeconfig, so only the server's answer shows that this is not met.</summary>
     private static readonly Need Simulation =
-        new(kind => !kind.Has(ClusterFeatures.RealNodes), "faults exist only in simulated ones; run: mk up --simulated");
+        new(ClusterFeatures.ClientFaults, "faults exist only in simulated ones; run: mk up --simulated");
 
     public static Command Build() =>
         new Command("fault", "Make things go wrong for one client of a simulated cluster") { Add(), List(), Clear() }.Requires(Simulation);

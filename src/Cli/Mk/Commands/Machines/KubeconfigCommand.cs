@@ -27,7 +27,7 @@ internal static class KubeconfigCommand
         {
             server, state,
         };
-        command.Requires(new Need(kind => kind.Has(ClusterFeatures.Machines) || !kind.Has(ClusterFeatures.RealNodes),
+        command.Requires(new Need(ClusterFeatures.KubeconfigExport,
             "it is not meant to be reached from other computers; use the kubeconfig in its state folder")
         {
             MoreAdvice = paths => $", {paths.AdminKubeconfig}",

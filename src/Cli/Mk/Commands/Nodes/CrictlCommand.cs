@@ -39,10 +39,11 @@ public sealed class CrictlCommand(TimeProvider time)
     }
 
     /// <summary>A machine is its node, so it needs no <c>mk ssh</c>. Null for other clusters.</summary>
-    private static string? MachineEndpoint() =>
-        ClusterPaths.From(null) is var paths && ClusterSpec.Load(paths)?.Machine is null ? null
-        : Environment.IsPrivilegedProcess ? "unix://" + paths.ContainerdSocket(1)
-        : throw new CommandException("root privileges are required to reach containerd; run this command with sudo");
+    private static string? MachineEndpoint()
+    {
+        var paths = ClusterPaths.From(null);
+        return ClusterSpec.Load(paths)?.Kind.Targets().DefaultRuntimeEndpoint(paths);
+    }
 
     private static Command Bind(Command command, Func<RuntimeClient, ParseResult, CallOptions, Task> run)
     {

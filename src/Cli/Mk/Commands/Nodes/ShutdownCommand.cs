@@ -19,7 +19,7 @@ public static class ShutdownCommand
         {
             var node = arguments.GetValue(name)!;
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
-            OwnMachine.Require(cluster, "shutdown", node);
+            cluster.Kind.Targets().RequireOwn(cluster, "shutdown", node);
             await cluster.ShutDownAsync(node, cancellationToken);
             await Console.Out.WriteLineAsync($"{node} is shut down; start it with `{Installation.RootCommand} start {node}`");
         });

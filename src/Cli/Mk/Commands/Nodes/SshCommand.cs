@@ -3,7 +3,6 @@ using System.Diagnostics;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -35,7 +34,7 @@ public static class SshCommand
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
-            OwnMachine.Require(cluster, "ssh", arguments.GetValue(name)!);
+            cluster.Kind.Targets().RequireOwn(cluster, "ssh", arguments.GetValue(name)!);
             string[] shell = arguments.GetValue(words) is { Length: > 0 } given ? ["bash", "-c", string.Join(' ', given)] : ["bash"];
             using var process = Programs.Start(Prepare(cluster, cluster.RequireNode(arguments.GetValue(name)!), shell));
             await process.WaitForExitAsync(cancellationToken);
@@ -46,16 +45,12 @@ public static class SshCommand
 
     private static ProcessStartInfo Prepare(LocalCluster cluster, int node, string[] shell)
     {
-        var (paths, name, ns) = (cluster.Paths, cluster.Spec.NodeName(node), ClusterNetwork.NodeNamespace(node));
-        var machine = cluster.Spec.Machine;
-        if (machine is null && !File.Exists("/run/netns/" + ns))
-            throw new CommandException("the cluster is not running; start it with `mk up`");
+        var (paths, name) = (cluster.Paths, cluster.Spec.NodeName(node));
+        var access = cluster.Kind.Targets().ShellOf(cluster.Spec, node);
         var folder = Path.Combine(paths.Node(node), "shell");
-        LinkFiles(cluster, node, folder);
-        string[] tools = machine is { HasSystemd: true } ? ["crictl"] : ["crictl", "systemctl", "journalctl"];
-        string[] entering =
-            machine is null ? ["nsenter", .. NodeMounts.Enter(ns), .. NodeMounts.WithHostName(node), "unshare"] : ["unshare"];
-        foreach (var tool in tools) WriteTool(Path.Combine(folder, "bin", tool), paths);
+        LinkFiles(cluster, node, folder, access.IsControlPlane);
+        string[] entering = [.. access.Enter, "unshare"];
+        foreach (var tool in access.Tools) WriteTool(Path.Combine(folder, "bin", tool), paths);
         return new ProcessStartInfo(entering[0],
             [.. entering[1..], "--mount", "--propagation=slave", "sh", "-c", Enter, folder, Environment.CurrentDirectory, .. shell])
         {
@@ -72,13 +67,13 @@ public static class SshCommand
         };
     }
 
-    private static void LinkFiles(LocalCluster cluster, int node, string folder)
+    private static void LinkFiles(LocalCluster cluster, int node, string folder, bool isControlPlane)
     {
         var paths = cluster.Paths;
         var kubernetes = Path.GetDirectoryName(paths.Manifests(node))!;
         Link(Path.Combine(folder, "etc", "kubernetes"), kubernetes);
         Link(Path.Combine(kubernetes, "kubelet.conf"), paths.Kubeconfig("kubelet-" + cluster.Spec.NodeName(node)));
-        if (!(cluster.Spec.Machine?.IsControlPlane ?? ClusterNetwork.IsControlPlaneNode(node))) return;
+        if (!isControlPlane) return;
         Link(Path.Combine(kubernetes, "pki"), paths.Pki);
         Link(Path.Combine(kubernetes, "admin.conf"), paths.AdminKubeconfig);
     }

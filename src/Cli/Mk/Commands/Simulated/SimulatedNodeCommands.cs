@@ -8,10 +8,6 @@ namespace MiniKube.Cli.Mk.Commands.Simulated;
 /// <summary><c>mk kill</c>, <c>stop</c> and <c>start</c> for simulated nodes.</summary>
 internal static class SimulatedNodeCommands
 {
-    /// <summary>The names that are not those of processes; none if the cluster is not simulated.</summary>
-    public static string[] Among(LocalCluster cluster, IEnumerable<string> names) =>
-        cluster.Spec.Simulation is null ? [] : [.. names.Except(cluster.Processes.Select(p => p.Name), StringComparer.Ordinal)];
-
     /// <param name="hasSignal">Whether <c>--signal</c> asks for another signal than SIGKILL.</param>
     /// <exception cref="CommandException">A name is unknown, or nodes do not have the verb. Nothing has been changed then.</exception>
     public static async Task RunAsync(LocalCluster cluster, string verb, bool hasSignal, string[] names,

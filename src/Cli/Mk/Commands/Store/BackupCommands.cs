@@ -24,8 +24,8 @@ internal static class BackupCommands
         command.SetAction(async (arguments, cancellation) =>
         {
             var (paths, given) = (ClusterPaths.From(arguments.GetValue(state)), arguments.GetValue(folder));
-            var own = given is null ? ClusterSpec.Load(paths)?.Machine : null;
-            if (options.Url(arguments, own is { IsControlPlane: true } ? own.Backups.Url : null) is not { } url)
+            var own = given is null ? ClusterSpec.Load(paths) : null;
+            if (options.Url(arguments, own?.Kind.Store().BucketOf(own)) is not { } url)
                 return await StoreProgram.RunAsync(["backups", FolderFlag(given, paths)], cancellation);
             string[] local = given is not null || Directory.Exists(paths.Backups) ? [FolderFlag(given, paths)] : [];
             return await StoreProgram.PrintAsync(

@@ -23,11 +23,11 @@ internal static class OnDemandBackup
         {
             var paths = ClusterPaths.From(arguments.GetValue(state));
             var target = await StoreTarget.LocalAsync(paths, null, cancellation);
-            var machine = ClusterSpec.Load(paths)?.Machine;
-            var url = options.Url(arguments, machine?.Backups.Url);
+            var spec = ClusterSpec.Load(paths)!;
+            var url = options.Url(arguments, spec.Kind.Store().BucketOf(spec));
             var access = url is null ? null : options.Access(arguments, paths);
             var name = string.Create(CultureInfo.InvariantCulture, $"on-demand-{time.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}.db");
-            await SaveAsync(target, name, machine is not null, cancellation);
+            await SaveAsync(target, name, spec.Kind.Store(), cancellation);
             string[] backup = [$"--backup-dir={paths.Backups}", $"--backup={name}"];
             var drill = await StoreProgram.CallAsync(["drill", .. backup], cancellation);
             if (drill.ExitCode != 0) return await StoreProgram.PrintAsync(drill);
@@ -38,17 +38,16 @@ internal static class OnDemandBackup
         return command;
     }
 
-    private static async Task SaveAsync(StoreTarget target, string name, bool hasKeys, CancellationToken cancellationToken)
+    private static async Task SaveAsync(StoreTarget target, string name, IKindStore kind, CancellationToken cancellationToken)
     {
         var file = Path.Combine(Directory.CreateDirectory(target.Paths.Backups, Private | UnixFileMode.UserExecute).FullName, name);
         try
         {
-            if (hasKeys) ClusterKeys.EnsureSealed(target.Paths);
+            var keys = kind.SealKeys(target.Paths);
             using var store = await target.OpenAnyAsync(cancellationToken);
             // The keys come first, so that a power cut cannot leave a backup without them.
-            if (hasKeys)
-                ClusterKeys.WriteSealed(file + FetchedBackup.AttachmentSuffix,
-                    await File.ReadAllBytesAsync(target.Paths.PkiFile(ClusterKeys.SealedFile), cancellationToken));
+            if (keys is not null)
+                ClusterKeys.WriteSealed(file + FetchedBackup.AttachmentSuffix, await File.ReadAllBytesAsync(keys, cancellationToken));
             await StoreSnapshot.SaveAsync(store.Calls, file, cancellationToken);
         }
         catch (RpcException e)

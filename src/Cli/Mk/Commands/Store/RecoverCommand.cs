@@ -3,7 +3,6 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -37,32 +36,11 @@ internal static class RecoverCommand
             if (given.Length > 0) return await StoreProgram.RunAsync(Arguments(given.Select(Path.GetFullPath), confirmed), cancellation);
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
             MachineStore.RequireMember(cluster.Spec);
-            return confirmed && cluster.Spec.Machine is not null
-                ? await Machines.MachineRecovery.RunAsync(new Machines.Member(cluster, time), time, cancellation)
-                : await RecoverLocalAsync(cluster, confirmed, cancellation);
+            return await cluster.Kind.Store().RecoverAsync(cluster, confirmed, time, cancellation);
         });
         return command;
     }
 
-    private static string[] Arguments(IEnumerable<string> folders, bool confirmed) =>
+    public static string[] Arguments(IEnumerable<string> folders, bool confirmed) =>
         ["recover", .. folders.Select(f => $"--data-dir={f}"), .. confirmed ? ["--yes"] : Array.Empty<string>()];
-
-    private static async Task<int> RecoverLocalAsync(LocalCluster cluster, bool confirmed, CancellationToken cancellationToken)
-    {
-        var running = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Store && p.IsRunning).Select(p => p.Name).ToList();
-        if (confirmed && running.Count > 0)
-            throw new CommandException($"{string.Join(", ", running)} must be stopped first: mk stop {string.Join(' ', running)}");
-        var folders = Enumerable.Range(1, cluster.Spec.Stores).Select(cluster.Paths.Store);
-        var result = await StoreProgram.CallAsync(Arguments(folders, confirmed), cancellationToken);
-        if (cluster.Spec.Machine is not null)
-        {
-            var next = $"If the other machines are lost for good, run:\n  {Installation.RootCommand} store recover --yes";
-            result = result with { Output = result.Output.Replace("Stop all members first.", next, StringComparison.Ordinal) };
-        }
-
-        if (result.ExitCode != 0 || !confirmed) return await StoreProgram.PrintAsync(result);
-        var advice = result.Output + Installation.Hint(
-            "To restore all members of the local cluster, run `mk store snapshot restore` with the saved file, and then `mk up`.");
-        return await StoreProgram.PrintAsync(result with { Output = advice + "\n" });
-    }
 }

@@ -68,9 +68,7 @@ internal static class SnapshotCommands
                 BackupOptions.IsBucket(source) ? await options.FetchAsync(arguments, source, cluster.Paths, cancellation) : null;
             await StoreSnapshot.RestoreAsync(cluster, fetched?.FilePath ?? Path.GetFullPath(source), cancellation);
             var name = fetched?.Name ?? source;
-            await Console.Out.WriteLineAsync(cluster.Spec.Machine is { } machine
-                ? $"restored {machine.StoreName} from {name}, as the only member of a new store\n\n{MachineStore.NextSteps(cluster.Paths)}"
-                : $"restored {cluster.Spec.Stores} members from {name}; start them with `{Installation.RootCommand} up`");
+            await Console.Out.WriteLineAsync(cluster.Kind.Store().DescribeRestore(cluster, name));
             return 0;
         });
         return command;

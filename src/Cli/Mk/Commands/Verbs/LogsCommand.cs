@@ -8,7 +8,6 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -78,9 +77,8 @@ public sealed class LogsCommand(TimeProvider time)
         if (arguments.GetValue(_words) is not [var name] || OpenCluster(arguments) is not { } cluster) return null;
         if (cluster.Processes.FirstOrDefault(p => p.Name == name) is { } process) return process.Spec.LogFile;
         // A pod can be called "proxy", too. With a namespace, or as pod/proxy, the name is that of the pod.
-        if (cluster.Spec.Machine is not { } machine || arguments.GetResult("--namespace") is OptionResult { Implicit: false }) return null;
-        if (new KnownMachines(cluster).OwnerOf(name)?.Name != name) OwnMachine.Require(cluster, "logs", name);
-        return cluster.Processes.FirstOrDefault(p => p.Name == $"{name}-{machine.Name}")?.Spec.LogFile;
+        return arguments.GetResult("--namespace") is OptionResult { Implicit: false } ? null
+            : cluster.Kind.Targets().FindLogByShortName(cluster, name);
     }
 
     private LocalCluster? OpenCluster(ParseResult arguments)

@@ -76,7 +76,7 @@ internal static class AddressChecks
         var api = facts.Objects!;
         var title = $"{address} does not answer: {failures[0].Failure}";
         var why = $"It is an address of {address.Owner}, and was tried from {Advice.List(failures.Select(f => f.Node))}.";
-        if (address.Host == facts.Spec.Machine?.ApiAddress)
+        if (address.Host == facts.Kind.SharedApiAddress(facts.Spec))
         {
             return new Finding(Severity.Error, title, $"{why} The proxy of one machine of the control plane should hold it.",
                 "see `mk logs proxy` on the control plane; if another host has the address, choose a free one: mk init --api-address IP");

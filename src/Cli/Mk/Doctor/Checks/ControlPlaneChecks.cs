@@ -9,8 +9,6 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 /// <summary>Whether the cluster can be changed, and whether it still could after the next failure.</summary>
 internal static partial class ControlPlaneChecks
 {
-    private const string ComposeProfile = "a cluster of compose keeps its size; choose the default profile for the next one";
-
     public static IEnumerable<Finding> AcceptsChanges(Facts facts) => IsStopped(facts)
         ? [new Finding(Severity.Error, "nothing runs on this machine", "It was stopped, or not started after a boot.", "mk up")
             { IsBlocking = true }]
@@ -50,9 +48,7 @@ internal static partial class ControlPlaneChecks
         if (facts.Processes.Count(p => p.Process.Kind == ProcessKind.Store) != 1) yield break;
         yield return new Finding(Severity.Warning, "the store has a single member",
             "If its disk is lost, the cluster is lost. While it is down, nothing can be changed.",
-            facts.Machines.Count > 0 ? $"{facts.OnControlPlane()}{MachineSetChecks.JoinControlPlane} two more machines"
-            : facts.Processes.Any(p => p.Process.Container is not null) ? ComposeProfile
-            : "mk up --stores 3");
+            facts.Kind.ReplicaFix(ProcessKind.Store, facts));
     }
 
     public static IEnumerable<Finding> HasStandby(Facts facts) => facts.Processes
@@ -61,12 +57,7 @@ internal static partial class ControlPlaneChecks
         .Where(g => g.Count() == 1)
         .Select(g => new Finding(Severity.Warning, $"{g.First().Process.Name} is the only one of its kind",
             "Nothing takes over when it fails.",
-            g.First().Process.Container is not null ? ComposeProfile : g.Key switch
-            {
-                ProcessKind.ApiServer => "mk up --apiservers 2",
-                ProcessKind.Scheduler => "mk up --schedulers 2",
-                _ => "mk up --controller-managers 2",
-            }));
+            facts.Kind.ReplicaFix(g.Key, facts)));
 
     public static IEnumerable<Finding> HasNoCpuLimits(Facts facts) => facts.CpuLimits.GroupBy(l => l.Value, l => l.Key).Select(g =>
         new Finding(Severity.Warning,
@@ -81,10 +72,8 @@ internal static partial class ControlPlaneChecks
     private static string Thaw(Problem problem, Facts facts)
     {
         if (facts.Processes.FirstOrDefault(p => !p.IsRemote && p.Faults.Any(f => f.IsMachine)) is { } cut) return $"mk heal {cut.Machine}";
-        // No process can be started in a container that is stopped.
-        var containers = facts.Processes.Select(p => CommandIn(p.Reason))
-            .Where(command => command?.StartsWith("docker", StringComparison.Ordinal) == true && facts.Spec.HasContainers).Distinct();
-        var repair = string.Join("; ", containers.Append(problem.Repair).Append(problem.RepairElsewhere).Where(step => step!.Length > 0));
+        var first = facts.Kind.Prerequisites(facts.Processes.Select(p => CommandIn(p.Reason)).OfType<string>());
+        var repair = string.Join("; ", first.Append(problem.Repair).Append(problem.RepairElsewhere).Where(step => step.Length > 0));
         return repair.Length > 0 ? repair
             : problem.Id == "space" ? $"{facts.OnControlPlane()}{DataChecks.FreeSpace} && mk store alarms disarm" : "mk status";
     }

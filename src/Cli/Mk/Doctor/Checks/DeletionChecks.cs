@@ -49,7 +49,7 @@ internal static class DeletionChecks
             { IsReady: false } => ($"Their node {nodeName} is not ready, so it cannot confirm that they have ended.",
                 $"bring the node back (see `mk status`), or if it is switched off for good: {force}"),
             _ => ($"The kubelet of {nodeName} has not ended them" + (LastFailure(pod, api) is { } error ? $": {error}" : "."),
-                $"{facts.On(nodeName)}mk logs {(facts.IsSimulated ? "host" : "kubelet-" + nodeName)}; "
+                $"{facts.On(nodeName)}mk logs {facts.Kind.KubeletLog(nodeName)}; "
                     + $"if their processes have ended: {force}"),
         };
     }

@@ -12,7 +12,7 @@ internal static class IdentityChecks
     {
         if (!facts.Machine.LacksItsAddress) yield break;
         var isAlone = !facts.IsWorker && facts.Machines.Count(m => m.Machine.IsControlPlane) == 1;
-        yield return new Finding(Severity.Error, $"this machine no longer has the address {facts.Spec.Machine?.Address}",
+        yield return new Finding(Severity.Error, $"this machine no longer has the address {facts.Spec.NodeIp(1)}",
             "Its processes listen there, and the other machines look for it there. Either fix keeps its volumes and backups.",
             "give it that address again, and make it a fixed one; or "
                 + (isAlone ? "move the cluster to its new address: sudo mk init --address NEW" : facts.ResetAndJoin()))
@@ -35,10 +35,7 @@ internal static class IdentityChecks
         from file in facts.CertificateFiles
         where file.Damaged is not null
         select new Finding(Severity.Error, $"{file.Damaged} is damaged", "The processes that need it cannot start, or cannot connect.",
-            file.IsAuthority && facts.Spec.Machine is null
-                ? "an authority cannot be issued again, so copy the file from a backup, and then: mk up"
-            : facts.IsWorker ? $"mk up; if that cannot get a new one, {facts.ResetAndJoin()}"
-            : "mk up")
+            facts.Kind.CertificateFix(file, facts))
         { IsBlocking = facts.IsFrozen || facts.Objects is null };
 
     private static string Date(DateTimeOffset date) => date.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);

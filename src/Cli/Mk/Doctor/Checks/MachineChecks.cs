@@ -23,6 +23,5 @@ internal static class MachineChecks
         where facts.Machine.Limits.TryGetValue(needed.Name, out var limit) && limit < needed.Least
         select new Finding(Severity.Warning, $"{needed.Name} is {facts.Machine.Limits[needed.Name]}, less than {needed.Least}", needed.Why,
             needed.Name != "nofile" ? $"sudo sysctl -w {needed.Name}={needed.Least}"
-            : facts.Spec.HasContainers ? "raise `ulimits` in docker-compose.yml, and then: docker compose up"
-            : $"in a shell of root: ulimit -n {needed.Least} && mk down && mk up");
+            : facts.Kind.OpenFilesFix(needed.Least));
 }

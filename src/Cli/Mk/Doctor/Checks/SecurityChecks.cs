@@ -37,7 +37,7 @@ internal static partial class SecurityChecks
             yield return new Finding(Severity.Error, $"Stored objects cannot be decrypted: {lost}",
                 "Their key is missing or they are damaged. Every list that could include one of them fails.",
                 "add the key that they were written with to pki/encryption.yaml in the state folder; "
-                    + $"`mk logs {(facts.Machines.Count > 0 ? "apiserver" : "apiserver-1")}` names them");
+                    + $"`mk logs {facts.Kind.ApiServerLog}` names them");
         }
 
         if (facts.Api!.UnencryptedSecrets == 0) yield break;

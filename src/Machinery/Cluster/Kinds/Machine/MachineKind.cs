@@ -8,7 +8,8 @@ internal sealed class MachineKind : IClusterKind
     public string StartCommand => "mk init";
 
     public ClusterFeatures Features => ClusterFeatures.RealNodes | ClusterFeatures.Faults | ClusterFeatures.StoreMembers
-        | ClusterFeatures.Backups | ClusterFeatures.NodeShell | ClusterFeatures.Machines | ClusterFeatures.Teardown;
+        | ClusterFeatures.Backups | ClusterFeatures.NodeShell | ClusterFeatures.Machines | ClusterFeatures.Teardown
+        | ClusterFeatures.KubeconfigExport;
 
     public bool NeedsRoot => true;
 

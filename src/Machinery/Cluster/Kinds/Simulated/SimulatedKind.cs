@@ -9,7 +9,7 @@ internal sealed class SimulatedKind : IClusterKind
 
     public string StartCommand => "mk up --simulated";
 
-    public ClusterFeatures Features => ClusterFeatures.Teardown;
+    public ClusterFeatures Features => ClusterFeatures.Teardown | ClusterFeatures.ClientFaults | ClusterFeatures.KubeconfigExport;
 
     public bool NeedsRoot => false;
 

@@ -1,0 +1,34 @@
+using MiniKube.Machinery.Cluster;
+
+namespace MiniKube.Cli.Mk.Commands;
+
+/// <summary>What differs between kinds in the commands for a whole cluster: up, status, watch, certs and down.</summary>
+internal interface IKindCommands
+{
+    /// <summary>What a user types to get to where <c>mk</c> runs; empty if that is their own shell.</summary>
+    string Shell { get; }
+
+    /// <summary>What precedes <c>mk</c> in the repairs that <c>mk watch</c> suggests.</summary>
+    string HintPrefix { get; }
+
+    /// <summary>Whether <c>mk down --wipe</c> asks before it deletes volumes and backups.</summary>
+    bool ConfirmsWipe { get; }
+
+    /// <summary>Fills in the numbers that follow from others. The flags of <c>mk up</c> then override them.</summary>
+    /// <param name="saved">Null for a new cluster.</param>
+    ClusterSpec WithDefaults(ClusterSpec spec, ClusterSpec? saved);
+
+    /// <summary>The commands that <c>mk up</c> suggests.</summary>
+    /// <param name="context">The context in the kubeconfig of the user; null if there is none.</param>
+    string NextSteps(LocalCluster cluster, (string Name, bool IsCurrent)? context);
+
+    /// <summary>The output of <c>mk status</c>.</summary>
+    Task<(string Text, bool IsHealthy)> ReadStatusAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
+        TimeProvider time, CancellationToken cancellationToken);
+
+    /// <summary>Copies the administrator's present certificate into the user's kubeconfig.</summary>
+    Task RenewContextAsync(ClusterPaths paths, Progress progress, CancellationToken cancellationToken);
+
+    /// <summary>Removes what refers to a stopped cluster, before its state folder is deleted.</summary>
+    Task ForgetAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken);
+}

@@ -1,0 +1,25 @@
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cli.Mk.Kinds;
+
+/// <summary>A machine has data that matters, and the other machines know of it.</summary>
+internal sealed class MachineCommands : LocalCommands
+{
+    public override string HintPrefix => "";
+
+    public override bool ConfirmsWipe => true;
+
+    public override async Task ForgetAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
+    {
+        await base.ForgetAsync(cluster, progress, cancellationToken);
+        var (machine, paths) = (cluster.Spec.RequireMachine(), cluster.Paths);
+        if (machine.HasSystemd) await new SystemdUnits(paths).RemoveAsync(cancellationToken);
+        if (ControlPlaneList.Load(paths).Machines.Any(m => m.Name != machine.Name))
+            progress.Line("!", "cluster",
+                $"if it goes on, remove this machine from it: run `sudo mk leave {machine.Name}` on its control plane");
+        MachineFolder.BeginClear(paths);
+    }
+}

@@ -1,0 +1,24 @@
+using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Commands.Simulated;
+using MiniKube.Machinery.Cluster;
+
+namespace MiniKube.Cli.Mk.Kinds;
+
+/// <summary>The cluster belongs to the user who runs <c>mk</c>, and has no add-ons to try.</summary>
+internal sealed class SimulatedCommands : LocalCommands
+{
+    public override string HintPrefix => "";
+
+    public override async Task<(string Text, bool IsHealthy)> ReadStatusAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
+        TimeProvider time, CancellationToken cancellationToken)
+    {
+        var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
+        return (StatusTable.Full(processes) + SimulatedTables.Text(cluster.Paths, processes, allNodes), processes.All(p => p.IsHealthy));
+    }
+
+    public override Task RenewContextAsync(ClusterPaths paths, Progress progress, CancellationToken cancellationToken) =>
+        SimulatedContext.AddAsync(paths, progress, cancellationToken);
+
+    public override Task ForgetAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken) =>
+        SimulatedContext.RemoveAsync(cluster.Paths, progress, cancellationToken);
+}

@@ -1,0 +1,21 @@
+using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Machinery.Cluster.Layout;
+
+namespace MiniKube.Cli.Mk.Kinds;
+
+/// <summary>A simulated cluster has no redundancy, backups or containers, and needs nothing of the machine.</summary>
+internal sealed class SimulatedDoctor : LocalDoctor
+{
+    private static readonly string[] Alerts =
+    [
+        "ControlPlaneFrozen", "TargetDown", "WebhookUnreachable", "PodNotRunning", "PodStuckTerminating", "NamespaceStuckTerminating",
+        "KubeClientCertificateExpiration", "DefaultAccountIsAdmin", "PasswordInConfigMap", "ClockOutsideCertificates",
+        "CertificateDamaged",
+    ];
+
+    public override string KubeletLog(string node) => SimulatedLayout.Host;
+
+    public override bool CanTry(Facts facts) => false;
+
+    public override bool Includes(string alert) => Alerts.Contains(alert);
+}
