@@ -3,7 +3,6 @@ using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -25,7 +24,7 @@ public static class DownCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var paths = ClusterPaths.From(result.GetValue(state));
-            using var turn = SimulatedFolder.HasCluster(paths) ? await SimulatedFolder.LockAsync(paths, time, cancellationToken) : null;
+            using var turn = Admission.KindIn(paths) is { } kind ? await kind.Commands().LockAsync(paths, time, cancellationToken) : null;
             var (progress, limit) = (new Progress(Console.Error, time), timeout.Read(result));
             if (result.GetValue(wipe)) await new StateWipe(paths, progress, time).RunAsync(limit, cancellationToken);
             else await StopAsync(LocalCluster.Open(paths, time), limit, progress, cancellationToken);

@@ -31,4 +31,7 @@ internal interface IKindCommands
 
     /// <summary>Removes what refers to a stopped cluster, before its state folder is deleted.</summary>
     Task ForgetAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken);
+
+    /// <summary>Waits until no other program starts or stops the cluster. Null if the kind has no such lock.</summary>
+    Task<IDisposable?> LockAsync(ClusterPaths paths, TimeProvider time, CancellationToken cancellationToken);
 }

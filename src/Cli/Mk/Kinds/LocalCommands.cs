@@ -39,4 +39,7 @@ internal class LocalCommands : IKindCommands
         if (await SudoUser.FindAsync(cancellationToken) is { } user)
             await new UserKubeconfig(user, cluster.Paths, progress).RemoveAsync(cancellationToken);
     }
+
+    public virtual Task<IDisposable?> LockAsync(ClusterPaths paths, TimeProvider time, CancellationToken cancellationToken) =>
+        Task.FromResult<IDisposable?>(null);
 }

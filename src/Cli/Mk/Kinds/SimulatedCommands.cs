@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Kinds;
 
@@ -21,4 +22,7 @@ internal sealed class SimulatedCommands : LocalCommands
 
     public override Task ForgetAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken) =>
         SimulatedContext.RemoveAsync(cluster.Paths, progress, cancellationToken);
+
+    public override async Task<IDisposable?> LockAsync(ClusterPaths paths, TimeProvider time, CancellationToken cancellationToken) =>
+        await SimulatedFolder.LockAsync(paths, time, cancellationToken);
 }

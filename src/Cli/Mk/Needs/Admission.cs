@@ -47,7 +47,8 @@ internal static partial class Admission
             : kind;
     }
 
-    private static IClusterKind? KindIn(ClusterPaths paths)
+    /// <summary>Null if the folder has no cluster that this user can read.</summary>
+    public static IClusterKind? KindIn(ClusterPaths paths)
     {
         try
         {
