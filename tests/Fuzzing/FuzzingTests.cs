@@ -1,5 +1,6 @@
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Fuzzing.Tests.Surfaces;
+using MiniKube.Simulation.Tests;
 
 namespace MiniKube.Fuzzing.Tests;
 
@@ -7,7 +8,7 @@ namespace MiniKube.Fuzzing.Tests;
 public sealed class FuzzingTests
 {
     private const int Seed = 1;
-    private const int Inputs = 20_000;
+    private static readonly int Inputs = Budget.Of(quick: 100, full: 20_000);
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(1);
 
     public static TheoryData<string> Surfaces => [.. SurfaceTable.All.Keys];

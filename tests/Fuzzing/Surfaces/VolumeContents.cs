@@ -13,8 +13,7 @@ namespace MiniKube.Fuzzing.Tests.Surfaces;
 internal sealed class VolumeContents : ISurface
 {
     private readonly string _root =
-        Directory.CreateDirectory(
-            Path.Combine(Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"mk-fuzz-{Environment.ProcessId}")).FullName;
+        Path.Combine(Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"mk-fuzz-{Environment.ProcessId}");
 
     public IReadOnlyList<byte[]> Corpus { get; } = [.. new[]
     {
@@ -33,7 +32,7 @@ internal sealed class VolumeContents : ISurface
             else if (line.Split('>', 2) is [var from, var to]) items.Add(new KeyToPath { Key = from, Path = to });
         }
 
-        var folder = Path.Combine(_root, "volume");
+        var folder = Path.Combine(Directory.CreateDirectory(_root).FullName, "volume");
         try
         {
             var files = VolumeFiles.From(new ConfigMap { Data = data }, items, null, optional: true);
@@ -55,6 +54,7 @@ internal sealed class VolumeContents : ISurface
             if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
             if (Directory.EnumerateFileSystemEntries(_root).Any())
                 throw new InvalidOperationException("something appeared outside of the volume");
+            Directory.Delete(_root);
         }
     }
 }

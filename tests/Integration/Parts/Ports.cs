@@ -20,12 +20,26 @@ public static class Ports
         for (var i = 1; i < RangeSize; i++)
         {
             var port = ((IPEndPoint)Claimed.LocalEndpoint).Port + 1 + (Interlocked.Increment(ref _taken) % (RangeSize - 1));
-            if (TryListen(port) is not { } probe) continue;
-            probe.Stop();
-            return port;
+            if (IsFree(port)) return port;
         }
 
         throw new InvalidOperationException("no free port");
+    }
+
+    /// <summary>Binds without listening. A child that another test is starting has a copy of the socket for a moment, and a listening
+    /// copy would keep the port taken.</summary>
+    private static bool IsFree(int port)
+    {
+        using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 
     private static TcpListener Claim()

@@ -6,7 +6,7 @@ namespace MiniKube.Simulation.Tests.Raft;
 /// </summary>
 public sealed class RaftSimulationTests
 {
-    private const int SeedsPerBatch = 100;
+    private static readonly int SeedsPerBatch = Budget.Of(quick: 4, full: 100);
 
     [Theory]
     [InlineData(0)]
@@ -45,7 +45,7 @@ public sealed class RaftSimulationTests
     [Fact]
     public void Lease_reads_are_linearizable_while_clocks_agree()
     {
-        for (int seed = 0; seed < 20; seed++)
+        for (int seed = 0; seed < Budget.Of(quick: 3, full: 20); seed++)
             RunSeed(new SimulationSettings { Seed = seed, LeaseReads = true, ChaosEvery = 0, Loss = 0.05, MaxDelay = 20 });
     }
 

@@ -6,7 +6,7 @@ public sealed class StoreSimulationTests
     [Fact]
     public void Every_seed_passes()
     {
-        var batch = Batch.FromEnvironment(1000);
+        var batch = Batch.FromEnvironment(Budget.Of(quick: 20, full: 1000));
         if (batch.Run() is { } finding) Assert.Fail(finding.ToString());
         Assert.True(
             batch.Undecided <= batch.Explained / 50,

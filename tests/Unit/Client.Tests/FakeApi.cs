@@ -13,12 +13,11 @@ namespace MiniKube.Client.Tests;
 /// <summary>An HTTP server on loopback that answers as a test says, and remembers what it was asked.</summary>
 internal sealed class FakeApi : IAsyncDisposable
 {
-    private static int _nextPort = 25000;
     private readonly WebApplication _app;
 
-    private FakeApi(WebApplication app, int port) => (_app, Port) = (app, port);
+    private FakeApi(WebApplication app) => _app = app;
 
-    public int Port { get; }
+    public int Port { get; private set; }
 
     public ConcurrentQueue<SeenRequest> Requests { get; } = new();
 
@@ -26,27 +25,17 @@ internal sealed class FakeApi : IAsyncDisposable
 
     public static async Task<FakeApi> StartAsync(Action<ListenOptions>? listen = null)
     {
-        while (true)
-        {
-            var port = Interlocked.Increment(ref _nextPort);
-            var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-            builder.WebHost.UseKestrelCore()
-                .UseKestrelHttpsConfiguration()
-                .ConfigureKestrel(k => k.Listen(IPAddress.Loopback, port, l => listen?.Invoke(l)));
-            var app = builder.Build();
-            var api = new FakeApi(app, port);
-            app.UseWebSockets();
-            app.Run(api.HandleAsync);
-            try
-            {
-                await app.StartAsync();
-                return api;
-            }
-            catch (IOException) when (port < 25900)
-            {
-                await app.DisposeAsync();
-            }
-        }
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore()
+            .UseKestrelHttpsConfiguration()
+            .ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, l => listen?.Invoke(l)));
+        var app = builder.Build();
+        var api = new FakeApi(app);
+        app.UseWebSockets();
+        app.Run(api.HandleAsync);
+        await app.StartAsync();
+        api.Port = new Uri(app.Urls.Single()).Port;
+        return api;
     }
 
     public KubeClient Client(TimeProvider? time = null, string token = "", Func<IWriteRight>? right = null) => KubeClient.FromConfig(

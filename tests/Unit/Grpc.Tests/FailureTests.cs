@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 
 namespace MiniKube.Grpc.Tests;
@@ -214,10 +215,7 @@ public sealed class FailureTests
     [Fact]
     public async Task A_server_that_comes_back_is_found_at_once()
     {
-        using var port = new TcpListener(IPAddress.Loopback, 0);
-        port.Start();
-        var address = $"http://{port.LocalEndpoint}";
-        port.Stop();
+        var address = $"http://127.0.0.1:{Ports.Take()}";
         using var channel = GrpcChannels.Open(address);
         for (var i = 0; i < 10; i++) await Assert.ThrowsAsync<RpcException>(() => SayAsync(channel));
         await using var server = await EchoServer.StartAsync(port: new Uri(address).Port);

@@ -4,7 +4,7 @@ using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
 
-/// <summary>One volume of every type, for <see cref="VolumeTypeSuite"/>. PersistentVolumes have their data in the given folder.</summary>
+/// <summary>One volume of every type, for <c>VolumeTypeSuite</c>. PersistentVolumes have their data in the given folder.</summary>
 internal static class VolumeSamples
 {
     public static Dictionary<string, Func<string, ResolvedVolume>> All { get; } = new()

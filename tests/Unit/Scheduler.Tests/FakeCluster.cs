@@ -14,25 +14,23 @@ namespace MiniKube.Scheduler.Tests;
 /// <summary>Just enough of an API server for a scheduler: lists, watches, creates, updates and bindings, kept in memory.</summary>
 internal sealed class FakeCluster : IAsyncDisposable
 {
-    private static int _nextPort = 25500;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, JsonObject> _objects = new(StringComparer.Ordinal);
     private readonly List<(string Prefix, Channel<string> Lines)> _watches = [];
     private readonly WebApplication _app;
     private int _version;
 
-    private FakeCluster(WebApplication app, int port) => (_app, Port) = (app, port);
+    private FakeCluster(WebApplication app) => _app = app;
 
-    public int Port { get; }
+    public int Port => new Uri(_app.Urls.Single()).Port;
 
     public ConcurrentQueue<string> Events { get; } = new();
 
     public static async Task<FakeCluster> StartAsync()
     {
-        var port = Interlocked.Increment(ref _nextPort);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.Listen(IPAddress.Loopback, port));
-        var cluster = new FakeCluster(builder.Build(), port);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0));
+        var cluster = new FakeCluster(builder.Build());
         cluster._app.Run(cluster.HandleAsync);
         await cluster._app.StartAsync();
         return cluster;

@@ -255,7 +255,8 @@ public sealed partial class LocalProvisionerTests : IAsyncLifetime
             var informers = new InformerFactory(_client, NullLoggerFactory.Instance, TimeProvider.System);
             var events = new EventRecorder(_client, Provisioner, node, TimeProvider.System, NullLogger.Instance);
             var provisioner = new LocalProvisioner(options, _client, informers, events, _time, NullLogger.Instance);
-            _running.Add(new LoopGroup().Add("informers", informers.RunAsync).Add("events", events.RunAsync)
+            _running.Add(new LoopGroup { StopTimeout = Timeout.InfiniteTimeSpan }
+                .Add("informers", informers.RunAsync).Add("events", events.RunAsync)
                 .Add("volumes", provisioner.RunAsync).RunAsync(_stop.Token));
         }
     }

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.Store.Leases;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Watch;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -40,7 +41,7 @@ public sealed class LocalStore : IAsyncDisposable
         Func<StoreOptions, StoreOptions>? configure = null, TimeProvider? time = null, Task? caughtUp = null)
     {
         time ??= TimeProvider.System;
-        var options = new StoreOptions { ListenClientUrls = [$"http://127.0.0.1:{FreePort.Take()}"] };
+        var options = new StoreOptions { ListenClientUrls = [$"http://127.0.0.1:{Ports.Take()}"] };
         options = configure?.Invoke(options) ?? options;
         var watches = new WatchHub();
         var state = new StoreStateMachine(new MemoryValueTier(), watches, new LeaseClock(time));
@@ -61,39 +62,5 @@ public sealed class LocalStore : IAsyncDisposable
         await _server.DisposeAsync();
         _state.Dispose();
         _stop.Dispose();
-    }
-}
-
-/// <summary>Ports for tests. Each is returned once, and none is in the range that the kernel uses for outgoing connections.</summary>
-public static class FreePort
-{
-    private const int First = 21100;
-    private const int Last = 22099;
-
-    private static int _next = Environment.ProcessId * 7 % (Last - First);
-
-    public static int Take()
-    {
-        for (var i = First; i < Last; i++)
-        {
-            var port = First + (Interlocked.Increment(ref _next) % (Last - First));
-            if (IsFree(port)) return port;
-        }
-
-        throw new InvalidOperationException("no free port");
-    }
-
-    private static bool IsFree(int port)
-    {
-        try
-        {
-            using var probe = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, port);
-            probe.Start();
-            return true;
-        }
-        catch (System.Net.Sockets.SocketException)
-        {
-            return false;
-        }
     }
 }

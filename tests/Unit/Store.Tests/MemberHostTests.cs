@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Store.Tests.Consensus;
 
 namespace MiniKube.Store.Tests;
@@ -62,7 +63,7 @@ public sealed class MemberHostTests : IDisposable
     /// <summary>Starts and stops the member, and returns its log.</summary>
     private async Task<string> RunAsync(StoreOptions? flags = null)
     {
-        var peer = $"http://127.0.0.1:{FreePort.Take()}";
+        var peer = $"http://127.0.0.1:{Ports.Take()}";
         var options = (flags ?? new StoreOptions()) with
         {
             DataDir = _folder.FullName,
@@ -70,7 +71,7 @@ public sealed class MemberHostTests : IDisposable
             InitialCluster = $"a={peer}",
             InitialAdvertisePeerUrls = [peer],
             ListenPeerUrls = [peer],
-            ListenClientUrls = [$"http://127.0.0.1:{FreePort.Take()}"],
+            ListenClientUrls = [$"http://127.0.0.1:{Ports.Take()}"],
         };
         using var log = new ListLog();
         using var stop = new CancellationTokenSource();

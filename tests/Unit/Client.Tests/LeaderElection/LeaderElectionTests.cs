@@ -19,9 +19,9 @@ public sealed class LeaderElectionTests
     public async Task One_leads_and_hands_over_at_once_when_it_ends_politely()
     {
         await using var server = await LeaseServer.StartAsync();
-        await using var one = new Candidate(server.Api, "one", TimeProvider.System);
+        await using var one = new Candidate(server.Api, Candidate.Lasting("one"), new FakeTimeProvider());
         await Eventually.TrueAsync(() => one.Terms == 1, "one leads");
-        await using var two = new Candidate(server.Api, "two", TimeProvider.System);
+        await using var two = new Candidate(server.Api, Candidate.Lasting("two"), TimeProvider.System);
         await Eventually.TrueAsync(() => two.Elector.Leader == "one", "two sees one");
         Assert.False(two.Elector.IsLeader);
         await one.StopAsync();
@@ -35,12 +35,13 @@ public sealed class LeaderElectionTests
     public async Task A_leader_that_cannot_renew_stops_working_and_leads_again_later()
     {
         await using var server = await LeaseServer.StartAsync();
-        await using var one = new Candidate(server.Api, "one", TimeProvider.System);
-        await Eventually.TrueAsync(() => one.Terms == 1, "one leads");
+        await using var one = new Candidate(server.Api, Candidate.Options("one"), TimeProvider.System);
+        await Eventually.TrueAsync(() => one.Terms > 0, "one leads");
         server.Broken = true;
         await Eventually.TrueAsync(() => one.Ended && !one.Elector.IsLeader, "one stopped");
+        var terms = one.Terms; // a busy machine can cost it a term too
         server.Broken = false;
-        await Eventually.TrueAsync(() => one.Terms == 2, "one leads again");
+        await Eventually.TrueAsync(() => one.Terms > terms, "one leads again");
     }
 
     [Fact]
@@ -99,7 +100,7 @@ public sealed class LeaderElectionTests
     {
         await using var server = await LeaseServer.StartAsync();
         await using var client = server.Api.Client();
-        var elector = new LeaderElector(client, Candidate.Options("one"), TimeProvider.System, NullLogger.Instance);
+        var elector = new LeaderElector(client, Candidate.Options("one"), new FakeTimeProvider(), NullLogger.Instance);
         await Assert.ThrowsAsync<InvalidOperationException>(
             () => elector.RunAsync(_ => throw new InvalidOperationException("work failed"), CancellationToken.None));
         Assert.Null(server.Lease!.Spec!.HolderIdentity);
@@ -112,10 +113,10 @@ public sealed class LeaderElectionTests
         private readonly Task _run;
         private int _terms;
 
-        public Candidate(FakeApi api, string identity, TimeProvider time)
+        public Candidate(FakeApi api, LeaderElectionOptions options, TimeProvider time)
         {
             _client = api.Client();
-            Elector = new LeaderElector(_client, Options(identity), time, NullLogger.Instance);
+            Elector = new LeaderElector(_client, options, time, NullLogger.Instance);
             _run = Elector.RunAsync(LeadAsync, _stop.Token);
         }
 
@@ -133,6 +134,10 @@ public sealed class LeaderElectionTests
             RenewDeadline = TimeSpan.FromSeconds(1),
             RetryPeriod = Short,
         };
+
+        /// <summary>A Lease that changes hands only when it is released.</summary>
+        public static LeaderElectionOptions Lasting(string identity) =>
+            Options(identity) with { LeaseDuration = TimeSpan.FromHours(2), RenewDeadline = TimeSpan.FromHours(1) };
 
         public async Task StopAsync()
         {

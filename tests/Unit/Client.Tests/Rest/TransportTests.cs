@@ -216,10 +216,10 @@ public sealed class TransportTests : IDisposable
         // As behind a load balancer whose server has just died.
         await using var api = await SecureAsync();
         api.Handler = (http, body) => FakeApi.JsonAsync(http, body, 201);
-        using var balancer = new TcpListener(IPAddress.Loopback, 25990);
+        using var balancer = new TcpListener(IPAddress.Loopback, 0);
         balancer.Start();
         var pass = PassSecondAsync(balancer, api.Port);
-        await using var client = KubeClient.FromConfig(Config(api, _authority) with { Server = new Uri("https://127.0.0.1:25990") });
+        await using var client = KubeClient.FromConfig(Config(api, _authority) with { Server = new Uri($"https://{balancer.LocalEndpoint}") });
         Assert.Equal("a",
             (await client.Resource<Node>().CreateAsync(new Node { Metadata = new() { Name = "a" } }, default)).Metadata?.Name);
         Assert.Single(api.Requests);

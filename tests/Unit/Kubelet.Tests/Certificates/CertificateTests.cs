@@ -192,7 +192,7 @@ public sealed class CertificateTests : IDisposable
 
         var starting = NodeIdentity.BootstrapAsync(settings, time, NullLogger.Instance, stop.Token);
         time.Advance(30);
-        var watchers = new LoopGroup().AddTask("bootstrap", (await starting).WaitAsync);
+        var watchers = new LoopGroup { StopTimeout = Timeout.InfiniteTimeSpan }.AddTask("bootstrap", (await starting).WaitAsync);
         var kubelet = KubeletRestart.RunAsync(token => Task.Delay(Timeout.Infinite, token), watchers, stop.Token);
         Assert.Equal(Path.Combine(_folder, "old.pem"), KubeConfigFile.Load(settings.Kubeconfig).ClientCertificate!.Path);
 

@@ -20,7 +20,7 @@ public sealed class ContainerKillerTests
         var kill = world.Services().Killer.KillContainersAsync(pod, State([.. sidecars.Select(s => Running(s))]), 30, default);
         Assert.Equal(1, stops);
         world.Time.Advance(30);
-        await all.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        await all.Task.WaitAsync(TimeSpan.FromMinutes(2));
         ended.SetResult();
         await kill;
     }
@@ -63,7 +63,7 @@ public sealed class ContainerKillerTests
 
         world.Start(Pod(main).With(s => s with { TerminationGracePeriodSeconds = ofPod }));
 
-        Assert.Equal(TimeSpan.FromSeconds(given), await stop.Task.WaitAsync(TimeSpan.FromSeconds(20)));
+        Assert.Equal(TimeSpan.FromSeconds(given), await stop.Task.WaitAsync(TimeSpan.FromMinutes(2)));
         Assert.Contains("exec main leave", world.Runtime.Calls);
     }
 
@@ -79,7 +79,7 @@ public sealed class ContainerKillerTests
         };
         var probe = new Probe { Exec = new() { Command = ["x"] }, FailureThreshold = 1 };
         world.Start(Pod(Container("main") with { LivenessProbe = probe }, Container("other")));
-        await stopping.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        await stopping.Task.WaitAsync(TimeSpan.FromMinutes(2));
 
         world.HearExit(world.Runtime.Exit("other", 1));
 

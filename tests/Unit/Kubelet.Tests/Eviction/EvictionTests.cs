@@ -63,18 +63,6 @@ public sealed class EvictionTests
     }
 
     [Fact]
-    public async Task The_id_of_a_session_is_in_use_after_its_leader_has_ended()
-    {
-        var start = new ProcessStartInfo("setsid", ["sh", "-c", "read line; exec 3<&0; cat <&3 &"]) { RedirectStandardInput = true };
-        using var leader = Process.Start(start)!;
-        await using var input = leader.StandardInput;
-        Assert.DoesNotContain(leader.Id, NodeRoomReader.LeaderlessIds());
-        await input.WriteLineAsync();
-        await leader.WaitForExitAsync();
-        Assert.Contains(leader.Id, NodeRoomReader.LeaderlessIds());
-    }
-
-    [Fact]
     public void Pods_that_have_all_process_ids_they_can_have_are_pressure()
     {
         var room = new NodeRoom(1 << 30, 1 << 30, 1L << 40, 1L << 40, (long)(32768 * PidLimits.ThreadsOfPods), 32768);

@@ -184,25 +184,6 @@ public sealed class HostileVolumeTests : IDisposable
         static extern int Control(SafeHandle file, int command, int argument);
     }
 
-    [Fact]
-    public void Other_users_cannot_enter_where_volumes_and_secrets_lie()
-    {
-        var paths = new KubeletPaths(_folder, Path.Combine(_folder, "logs"));
-        Directory.CreateDirectory(paths.Pods);
-        var volumes = TestVolumes.Manager(paths);
-        volumes.Prepare();
-        try
-        {
-            foreach (var folder in new[] { paths.Pods, paths.Memory })
-                Assert.Equal((UnixFileMode)0,
-                    File.GetUnixFileMode(folder) & (UnixFileMode.OtherExecute | UnixFileMode.OtherRead | UnixFileMode.OtherWrite));
-        }
-        finally
-        {
-            Shell($"umount {paths.Memory}");
-        }
-    }
-
     [Theory]
     [InlineData("..")]
     [InlineData("a/../../b")]

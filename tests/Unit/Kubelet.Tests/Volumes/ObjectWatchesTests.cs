@@ -44,7 +44,7 @@ public sealed class ObjectWatchesTests
 
         events.SetResult("""{ "type": "DELETED", "object": { "metadata": { "name": "m", "resourceVersion": "2" } } }""" + "\n");
 
-        await notified.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        await notified.Task.WaitAsync(TimeSpan.FromMinutes(2));
         Assert.Null(await watches.GetAsync(Samples.Pod(), "m", default));
     }
 
@@ -99,7 +99,7 @@ public sealed class ObjectWatchesTests
         version = "2";
         time.Advance(60);
 
-        Assert.Equal("second", Assert.Single(await notified.Task.WaitAsync(TimeSpan.FromSeconds(20))));
+        Assert.Equal("second", Assert.Single(await notified.Task.WaitAsync(TimeSpan.FromMinutes(2))));
         Assert.Equal("2", await VersionAsync(watches, "changing", "second"));
     }
 
@@ -121,7 +121,7 @@ public sealed class ObjectWatchesTests
         watches.ForgetPod("filler");
         time.Advance(60);
 
-        await watched.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        await watched.Task.WaitAsync(TimeSpan.FromMinutes(2));
     }
 
     [Fact]

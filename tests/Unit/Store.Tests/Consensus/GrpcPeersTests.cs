@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Wal;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Raft.V1;
@@ -18,7 +19,7 @@ public sealed class GrpcPeersTests : IDisposable
     private readonly CertificateAuthority _authority = CertificateAuthority.Create("peers", TimeSpan.FromDays(1));
     private readonly X509Certificate2 _certificate;
     private readonly X509Certificate2Collection _trust;
-    private readonly int[] _ports = [.. Enumerable.Range(0, 4).Select(_ => FreePort.Take())];
+    private readonly int[] _ports = [.. Enumerable.Range(0, 4).Select(_ => Ports.Take())];
 
     public GrpcPeersTests()
     {

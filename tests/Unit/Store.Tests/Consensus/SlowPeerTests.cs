@@ -5,6 +5,7 @@ using Google.Protobuf;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 
@@ -21,7 +22,7 @@ public sealed class SlowPeerTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var peer = new Member { Id = 2, PeerUrls = [$"http://{listener.LocalEndpoint}"], Name = "slow" };
-        await using var peers = new GrpcPeers(new PeerOptions { ListenUrls = [$"http://127.0.0.1:{FreePort.Take()}"] });
+        await using var peers = new GrpcPeers(new PeerOptions { ListenUrls = [$"http://127.0.0.1:{Ports.Take()}"] });
         await peers.StartAsync(new Reports(), CancellationToken.None);
         peers.SetMembers(new MemberList([peer], []));
         using Socket connection = await listener.AcceptSocketAsync();
@@ -46,7 +47,7 @@ public sealed class SlowPeerTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var reports = new Reports();
-        await using (var peers = new GrpcPeers(new PeerOptions { ListenUrls = [$"http://127.0.0.1:{FreePort.Take()}"] }))
+        await using (var peers = new GrpcPeers(new PeerOptions { ListenUrls = [$"http://127.0.0.1:{Ports.Take()}"] }))
         {
             await peers.StartAsync(reports, CancellationToken.None);
             peers.SetMembers(new MemberList([new Member { Id = 2, PeerUrls = [$"http://{listener.LocalEndpoint}"] }], []));

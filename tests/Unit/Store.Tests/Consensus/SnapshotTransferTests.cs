@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
@@ -24,7 +25,7 @@ public sealed class SnapshotTransferTests : IAsyncLifetime, IDisposable
 
     public SnapshotTransferTests()
     {
-        string url = $"http://127.0.0.1:{FreePort.Take()}";
+        string url = $"http://127.0.0.1:{Ports.Take()}";
         _follower = new GrpcPeers(new PeerOptions { ListenUrls = [url], Time = _followerTime });
         _channel = GrpcChannels.Open(url);
         _sender = new SnapshotSender("store-2", _reports, _leaderTime, NullLogger.Instance);

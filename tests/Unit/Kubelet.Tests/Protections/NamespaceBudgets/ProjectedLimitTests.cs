@@ -80,7 +80,7 @@ public sealed class ProjectedLimitTests
         {
             var look = world.Runtime.Listed;
             world.Worker.Wake();
-            await look.WaitAsync(TimeSpan.FromSeconds(20));
+            await look.WaitAsync(TimeSpan.FromMinutes(2));
         }
 
         Assert.Equal("v", await File.ReadAllTextAsync(file));

@@ -1,10 +1,16 @@
 using System.Diagnostics;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.Types.Local;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests.Volumes;
 
 /// <summary>The disk is a real loop device, so this runs as root. Every step is made by a newly started kubelet.</summary>
+[Collection(nameof(LoopDevices))]
 public sealed class DiskVolumeTests : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-disk-").FullName;

@@ -1,12 +1,25 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Files;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+using MiniKube.Node.Kubelet.Protections.Turns;
+using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.State;
+using MiniKube.Node.Kubelet.Volumes.Types.EmptyDir;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests.Protections.PodDisks;
 
 /// <summary>Mounts real loop devices, so it runs as root.</summary>
+[Collection(nameof(LoopDevices))]
 public sealed class PodDiskTests : IAsyncLifetime
 {
     private static readonly Pod Small = Pod(Limited("1Mi"));

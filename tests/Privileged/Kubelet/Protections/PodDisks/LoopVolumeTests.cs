@@ -1,8 +1,15 @@
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.PodDisks;
+using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Claims;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests.Protections.PodDisks;
 
 /// <summary>Mounts real loop devices, so it runs as root. Every step is made by a newly started kubelet.</summary>
+[Collection(nameof(LoopDevices))]
 public sealed class LoopVolumeTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-loop-").FullName;

@@ -1,5 +1,15 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.CsiDriver;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Node.Kubelet.Composition;
+using MiniKube.Node.Kubelet.Files;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Claims;
+using MiniKube.Node.Kubelet.Volumes.State;
+using MiniKube.Node.Kubelet.Volumes.Types;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 using MiniKube.Node.Kubelet.Volumes.Types.Image;
 using static MiniKube.Kubelet.Tests.Samples;
@@ -8,6 +18,7 @@ namespace MiniKube.Kubelet.Tests.Volumes;
 
 /// <summary>What every type of volume must do. A new type is tested by a sample in <see cref="VolumeSamples"/>. Some types mount, so the
 /// tests run as root.</summary>
+[Collection(nameof(LoopDevices))]
 public sealed class VolumeTypeSuite : IAsyncLifetime
 {
     private static readonly PodFacts Facts = new([], [], new Dictionary<string, Quantity>());

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MiniKube.Node.Kubelet.Files;
 
 namespace MiniKube.Kubelet.Tests.Files;
 

@@ -1,4 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Volumes;
+using Cri = Runtime.V1;
 
 namespace MiniKube.Kubelet.Tests.Protections.NamespaceBudgets;
 

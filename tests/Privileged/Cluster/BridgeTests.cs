@@ -1,7 +1,7 @@
-using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
+using ApiNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Cluster.Tests;
 
@@ -10,7 +10,7 @@ public sealed class BridgeTests
 {
     private static readonly ClusterSpec Spec = new() { Nodes = 1, DualStack = true, Layout = "kubeadm", Stores = 1 };
 
-    private static readonly Node[] Nodes = [.. Enumerable.Range(1, 3).Select(n => new Node
+    private static readonly ApiNode[] Nodes = [.. Enumerable.Range(1, 3).Select(n => new ApiNode
     {
         Metadata = new() { Name = $"node-{n}" },
         Spec = new() { PodCIDRs = [$"10.244.{n}.0/24", $"fd00:10:244:{n}::/64"] },

@@ -1,4 +1,10 @@
 using System.Diagnostics;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Types.Projected;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests.Protections.NamespaceBudgets;
