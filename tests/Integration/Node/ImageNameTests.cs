@@ -1,6 +1,7 @@
 using Containerd.Images.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Integration.Tests.Node;

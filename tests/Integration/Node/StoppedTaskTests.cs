@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Integration.Tests.Parts;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Integration.Tests.Node;

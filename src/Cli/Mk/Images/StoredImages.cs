@@ -52,5 +52,5 @@ public sealed class StoredImages(string socket, TimeProvider time) : IDisposable
     public void Dispose() => _channel.Dispose();
 
     private CallOptions Options(CancellationToken cancellationToken) =>
-        new([new("containerd-namespace", "k8s.io")], (time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken);
+        new([ContainerdNamespace.Header], (time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken);
 }

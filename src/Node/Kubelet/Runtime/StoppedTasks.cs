@@ -1,6 +1,7 @@
 using Containerd.Tasks.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Node.Kubelet.Model;
 using static MiniKube.Node.Kubelet.Runtime.CriRuntime;
 using Records = Containerd.Containers.V1;

@@ -6,6 +6,7 @@ using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Runtime;
 using static MiniKube.Node.Kubelet.Runtime.CriRuntime;

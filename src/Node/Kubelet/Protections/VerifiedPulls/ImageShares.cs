@@ -3,6 +3,7 @@ using System.Globalization;
 using Containerd.Snapshots.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;

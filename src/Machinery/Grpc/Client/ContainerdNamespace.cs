@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace MiniKube.Node.Kubelet.Runtime;
+namespace MiniKube.Machinery.Grpc.Client;
 
 /// <summary>The namespace in which containerd keeps the images and containers of the CRI.</summary>
 public static class ContainerdNamespace
