@@ -75,5 +75,5 @@ build_packages() ( # folder
   mk=$PWD/mk architecture=x64
   [ "$HOSTTYPE" != aarch64 ] || architecture=arm64
   cd "$1" && exec 9<. && flock 9 || exit 1
-  compgen -G '*.nupkg' >/dev/null || "$mk" package tarball deb tool --arch $architecture --quick --output . 9<&-
+  compgen -G '*.nupkg' >/dev/null || timeout 1200 "$mk" package tarball deb tool --arch $architecture --quick --output . 9<&-
 )
