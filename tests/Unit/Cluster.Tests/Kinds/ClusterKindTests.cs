@@ -66,6 +66,7 @@ public sealed class ClusterKindTests
     [InlineData("kubeadm", "mk-host")]
     [InlineData("compose", "eth0")]
     [InlineData("machine", null)]
+    [InlineData("simulated", null)]
     public void Cuts_know_the_device_of_the_control_plane(string kind, string? device) =>
         Assert.Equal(device, Specs[kind].Kind.FaultsOf(Open(kind)).DeviceOf(""));
 

@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Cluster.Kinds.Local;
-
 namespace MiniKube.Machinery.Cluster.Kinds.Simulated;
 
 /// <summary>One unprivileged process contains the control plane and simulates the nodes.</summary>
@@ -23,7 +21,7 @@ internal sealed class SimulatedKind : IClusterKind
 
     public INodeProvider NodesOf(LocalCluster cluster) => throw new ClusterException("a simulated cluster has no real nodes");
 
-    public IFaultProvider FaultsOf(LocalCluster cluster) => new LocalFaults(cluster);
+    public IFaultProvider FaultsOf(LocalCluster cluster) => new SimulatedFaults();
 
     public IClusterMonitor MonitorOf(LocalCluster cluster) => new SimulatedMonitor(cluster);
 }
