@@ -184,7 +184,7 @@ public sealed partial class WebhookTests : IAsyncLifetime
         _objects.Without("discovery.k8s.io", "endpointslices", "default", "hook-1");
         Register("validating", "a", ""","failurePolicy":"Ignore" """);
         await ValidateAsync(Write());
-        Register("validating", "a");
+        Register("validating", "a", ""","timeoutSeconds":null""");
         var failure = await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(Write()));
         Assert.Equal((500, $"Internal error occurred: failed calling webhook \"{Name}\": failed to call webhook: "
             + "Post \"https://hook.default.svc/a?timeout=10s\": no endpoints available for service \"hook\""),
@@ -259,7 +259,7 @@ public sealed partial class WebhookTests : IAsyncLifetime
         var config = (client ?? _hook.Client).Replace("PATH", path, StringComparison.Ordinal);
         var webhook = Requests.Json($$"""
             {"name":"{{Name}}","clientConfig":{{config}},"rules":[{{rule}}],
-             "sideEffects":"None","admissionReviewVersions":["v1"]}
+             "timeoutSeconds":300,"sideEffects":"None","admissionReviewVersions":["v1"]}
             """);
         foreach (var (name, value) in Requests.Json($"{{{more.TrimStart(',')}}}")) webhook[name] = value?.DeepClone();
         _objects.With(Group, $"{phase}webhookconfigurations",
