@@ -6,7 +6,7 @@ public sealed class MkLayerTests() : LayerTests("src/Cli/Mk", Layers)
     private static readonly (string Folder, string[] MayUse)[] Layers =
     [
         ("Printing", []),
-        ("Parsing", []),
+        ("Parsing", ["Printing"]),
         ("Needs", ["Parsing"]),
         ("Help", ["Needs"]),
         ("Images", []),

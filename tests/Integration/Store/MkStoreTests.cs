@@ -6,7 +6,7 @@ namespace MiniKube.Integration.Tests.Store;
 /// <summary><c>mk store</c> with our store and with Debian's etcd.</summary>
 public sealed class MkStoreTests : IDisposable
 {
-    private const int Attempts = 5;
+    private const string Patiently = "--dial-timeout=2m";
 
     private readonly TemporaryFolder _folder = new();
 
@@ -84,23 +84,13 @@ public sealed class MkStoreTests : IDisposable
         Assert.Equal($"lease {lease} revoked\n", await MkAsync(address, "lease", "revoke", lease));
         Assert.Equal("0\n", await MkAsync(address, "get", "leased", "--only=count"));
         Assert.Equal("held\n",
-            (await PatientlyAsync(() => Tool.RunAsync(Path.Combine(AppContext.BaseDirectory, "mk"),
-                ["store", "lock", $"--endpoints={address}", "l", "--", "echo", "held"]))).Require());
+            (await Tool.RunAsync(Path.Combine(AppContext.BaseDirectory, "mk"),
+                ["store", "lock", Patiently, $"--endpoints={address}", "l", "--", "echo", "held"])).Require());
         Assert.Equal("0\n", await MkAsync(address, "get", "l", "--prefix", "--only=count"));
-        await using var leader = await LeadAsync(address, Attempts);
+        await using var leader = ChildProcess.Start(Path.Combine(AppContext.BaseDirectory, "mk"),
+            ["store", "elect", "e", "me", Patiently, $"--endpoints={address}"]);
+        await leader.WaitUntilAsync(() => Task.FromResult(leader.Output.Contains("me leads", StringComparison.Ordinal)));
         Assert.Equal("me leads\n", await MkAsync(address, "elect", "e"));
-    }
-
-    private static async Task<ChildProcess> LeadAsync(string address, int attempts)
-    {
-        var leader = ChildProcess.Start(Path.Combine(AppContext.BaseDirectory, "mk"),
-            ["store", "elect", "e", "me", $"--endpoints={address}"]);
-        await leader.WaitUntilAsync(() => Task.FromResult(Leads() || (attempts > 1 && WasTooSlow(leader.Output))));
-        if (Leads()) return leader;
-        await leader.DisposeAsync();
-        return await LeadAsync(address, attempts - 1);
-
-        bool Leads() => leader.Output.Contains("me leads", StringComparison.Ordinal);
     }
 
     private static async Task UsersAsync(string address, bool onEtcd)
@@ -144,9 +134,9 @@ public sealed class MkStoreTests : IDisposable
         await using var etcd = await EtcdProcess.StartAsync();
         byte[] value = [0xff, 0, 0xc3, 0x28];
         await File.WriteAllBytesAsync(_folder["in"], value);
-        const string script = """ "$0" store put k - "$1" <"$2" && "$0" store get k --only=values "$1" >"$3" """;
-        (await PatientlyAsync(() => Tool.RunAsync("sh",
-            ["-c", script, Path.Combine(AppContext.BaseDirectory, "mk"), $"--endpoints={etcd.Address}", _folder["in"], _folder["out"]])))
+        const string script = $""" "$0" store put k - {Patiently} "$1" <"$2" && "$0" store get k {Patiently} --only=values "$1" >"$3" """;
+        (await Tool.RunAsync("sh",
+            ["-c", script, Path.Combine(AppContext.BaseDirectory, "mk"), $"--endpoints={etcd.Address}", _folder["in"], _folder["out"]]))
             .Require();
         Assert.Equal(value.Append((byte)'\n'), await File.ReadAllBytesAsync(_folder["out"]));
     }
@@ -192,17 +182,5 @@ public sealed class MkStoreTests : IDisposable
     }
 
     private static async Task<string> MkAsync(string address, params string[] arguments) =>
-        (await PatientlyAsync(() => RunAsync(["store", .. arguments, $"--endpoints={address}"]))).Require();
-
-    /// <summary>A command first asks for the store's status, and gives up after ten seconds, which a busy machine can need. It has done
-    /// nothing by then, so it can be run again.</summary>
-    private static async Task<ToolResult> PatientlyAsync(Func<Task<ToolResult>> run)
-    {
-        var result = await run();
-        for (var attempt = 1; attempt < Attempts && WasTooSlow(result.Error); attempt++) result = await run();
-        return result;
-    }
-
-    private static bool WasTooSlow(string error) => error.Contains("no member of the store responds", StringComparison.Ordinal)
-        && error.Contains("(timed out after", StringComparison.Ordinal);
+        (await RunAsync(["store", .. arguments, Patiently, $"--endpoints={address}"])).Require();
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Kubeconfigs;
 using MiniKube.Machinery.Client.KubeConfigs;

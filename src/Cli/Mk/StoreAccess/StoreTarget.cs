@@ -19,13 +19,10 @@ public sealed record StoreEndpoint(string Name, string Url);
 /// </summary>
 public sealed class StoreTarget
 {
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The first handshake of a process also loads the TLS library, which takes seconds on a busy machine.</summary>
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
-
     private readonly SslClientAuthentication? _tls;
+    private TimeSpan _dialTimeout = CallTimeout;
 
     private StoreTarget(ClusterPaths paths, IReadOnlyList<StoreEndpoint> members, SslClientAuthentication? tls) =>
         (Paths, Members, _tls) = (paths, members, tls);
@@ -36,6 +33,11 @@ public sealed class StoreTarget
     public ClusterPaths Paths { get; }
 
     public IReadOnlyList<StoreEndpoint> Members { get; }
+
+    private TimeSpan ConnectTimeout => _dialTimeout / 5;
+
+    /// <summary>The first handshake of a process also loads the TLS library, which takes seconds on a busy machine.</summary>
+    private TimeSpan HandshakeTimeout => _dialTimeout / 2;
 
     /// <summary>Adds the options to a command and gives it its action.</summary>
     public static Command Bind(Command command, Func<StoreTarget, ParseResult, CancellationToken, Task<int>> act)
@@ -60,7 +62,8 @@ public sealed class StoreTarget
             Description = "username[:password] for authentication; the password can also be set in MK_STORE_PASSWORD",
             HelpName = "NAME:PASSWORD",
         };
-        foreach (var option in new Option[] { state, endpoints, authority, certificate, key, user }) command.Options.Add(option);
+        var dial = new TimeoutOption("a member to respond", CallTimeout, "--dial-timeout");
+        foreach (var option in new Option[] { state, endpoints, authority, certificate, key, user, dial }) command.Options.Add(option);
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var paths = ClusterPaths.From(arguments.GetValue(state));
@@ -72,6 +75,7 @@ public sealed class StoreTarget
                     User = arguments.GetValue(user),
                 }
                 : await LocalAsync(paths, arguments.GetValue(user), cancellationToken);
+            target._dialTimeout = dial.Read(arguments);
             try
             {
                 return await act(target, arguments, cancellationToken);
@@ -110,7 +114,7 @@ public sealed class StoreTarget
             ConnectCallback = HttpConnections.ConnectAsync,
         };
         if (_tls is not null) handler.SslOptions = _tls.Options;
-        return new HttpClient(handler) { BaseAddress = new Uri(member.Url), Timeout = CallTimeout };
+        return new HttpClient(handler) { BaseAddress = new Uri(member.Url), Timeout = _dialTimeout };
     }
 
     /// <summary>Calls a member. Returns null if it does not respond.</summary>
@@ -124,7 +128,7 @@ public sealed class StoreTarget
         where T : class
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(CallTimeout);
+        timeout.CancelAfter(_dialTimeout);
         try
         {
             using var session = await OpenAsync(member, timeout.Token);
@@ -139,7 +143,7 @@ public sealed class StoreTarget
                 or AuthenticationException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return (null, timeout.IsCancellationRequested ? $"timed out after {CallTimeout.TotalSeconds}s" : CauseOf(e));
+            return (null, timeout.IsCancellationRequested ? $"timed out after {_dialTimeout.TotalSeconds}s" : CauseOf(e));
         }
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Selectors;
 

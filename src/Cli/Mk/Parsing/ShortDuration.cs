@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace MiniKube.Cli.Mk.Resources;
+namespace MiniKube.Cli.Mk.Parsing;
 
 /// <summary>Durations as users write them: <c>30s</c>, <c>5m</c>, <c>1h30m</c>, <c>500ms</c>, <c>0</c>.</summary>
 public static partial class ShortDuration
