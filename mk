@@ -97,6 +97,7 @@ run_tool() { # project folder, program, arguments
   run "$here/artifacts/bin/$program" "$@"
 }
 
+case "$*" in "help test" | "help package" | "help bench" | "help simulate" | "help fuzz" | "help compare") set -- "$2" --help ;; esac
 if grep -qxF -e "${1:-}" -e "${1:-} ${2:-}" "$here/deploy/bundle/root-commands.txt"; then require_root "$@"; fi
 case "${1:-}" in
   test)

@@ -32,7 +32,7 @@ failures_in() { # result file: prints each failed test with its message and stac
 # Writes the duration of each test in seconds, the longest first.
 list_durations() {
   cat "$results"/*.trx /dev/null | sed -nE 's/.*<UnitTestResult .* testName="MiniKube\.([^"]*)".* duration="([0-9]+):([0-9]+):([0-9.]+)".*/\2 \3 \4 \1/p' |
-    awk '{ seconds = $1 * 3600 + $2 * 60 + $3; sub(/^[^ ]+ [^ ]+ [^ ]+ /, ""); printf "%7.1f %.150s\n", seconds, $0 }' | sort -rn >"$results/durations"
+    sed 's/&quot;/"/g' | awk '{ seconds = $1 * 3600 + $2 * 60 + $3; sub(/^[^ ]+ [^ ]+ [^ ]+ /, ""); printf "%7.1f %.150s\n", seconds, $0 }' | sort -rn >"$results/durations"
 }
 
 # The simulation and the fuzzers run twice, with the small budget and the full one. Their tests count once.
@@ -51,6 +51,8 @@ gaps_in() { # group, assemblies
   done
   ! grep 'Skipping test case' "$results/$1.log" || echo "✗ $1: cases of a theory have the same name"
 }
+
+coverage_collector() { dotnet msbuild "$(project_file "$1")" -getProperty:TraceDataCollectorDirectoryPath; } # project
 
 report_coverage() {
   dotnet tool restore >/dev/null &&
