@@ -4,7 +4,8 @@
 
 root_projects='Privileged|Integration|EndToEnd'
 
-unit_projects() { basename -a -s .Tests tests/Unit/*.Tests | paste -sd,; }
+# Testing takes longest, so it starts first.
+unit_projects() { { echo Testing; basename -a -s .Tests tests/Unit/*.Tests | grep -vx Testing; } | paste -sd,; }
 
 project_file() { compgen -G "tests/$1/$1.Tests.csproj" || compgen -G "tests/Unit/$1.Tests/*.csproj"; }
 
