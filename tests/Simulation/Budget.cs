@@ -3,7 +3,7 @@ namespace MiniKube.Simulation.Tests;
 /// <summary>How many seeds or inputs a test tries. <c>./mk test</c> sets <c>MK_TEST_BUDGET=full</c>.</summary>
 internal static class Budget
 {
-    public static int Of(int quick, int full) => Environment.GetEnvironmentVariable("MK_TEST_BUDGET") switch
+    public static T Of<T>(T quick, T full) => Environment.GetEnvironmentVariable("MK_TEST_BUDGET") switch
     {
         null or "" or "quick" => quick,
         "full" => full,

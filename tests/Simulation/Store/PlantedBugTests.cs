@@ -5,15 +5,12 @@ public sealed class PlantedBugTests
 {
     private const int MostSeeds = 300;
 
+    /// <summary>The quick budget has one bug that takes few seeds.</summary>
+    public static TheoryData<StoreBug> Bugs => new(Budget.Of<StoreBug[]>(
+        quick: [StoreBug.AckBeforeSync], full: [.. Enum.GetValues<StoreBug>().Where(bug => bug != StoreBug.None)]));
+
     [Theory]
-    [InlineData(StoreBug.VoteNotPersisted)]
-    [InlineData(StoreBug.OldTermCommittedByCount)]
-    [InlineData(StoreBug.AckBeforeSync)]
-    [InlineData(StoreBug.StaleReadAfterPause)]
-    [InlineData(StoreBug.WatchEventLostAtCompaction)]
-    [InlineData(StoreBug.LeaseRevivedByNewLeader)]
-    [InlineData(StoreBug.RightsLostInSnapshot)]
-    [InlineData(StoreBug.LeaseForgottenInSnapshot)]
+    [MemberData(nameof(Bugs))]
     public void A_planted_bug_is_found(StoreBug bug)
     {
         Finding? found = new Batch(0, MostSeeds, seed => StoreSettings.ForBug(bug, seed)).Run();
