@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Grpc.Server;
@@ -78,10 +79,13 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         await EventuallyAsync(reason => reason is null);
         await EventuallyAsync(_ => _feed!.Absence == TimeSpan.Zero);
         _store.Revision = 9;
-        Assert.Null(await _freshness!.FeedTroubleAsync(default));
+        // A store that answers late counts as down, so this check has a clock that stands still.
+        var client = new StoreClient(_connection!, new StoreOptions { Servers = [_app!.Urls.First()], ReadBudget = TimeSpan.FromMinutes(1) });
+        var freshness = new CacheFreshness(_feed!, _connection!.Health, new(client, () => _feed!.Revision), new FakeTimeProvider());
+        Assert.Null(await freshness.FeedTroubleAsync(default));
         _feed!.Missed(9);
         Assert.Equal("the watch on the store lags behind; the caches are at revision 5, the store is at 9",
-            await _freshness.FeedTroubleAsync(default));
+            await freshness.FeedTroubleAsync(default));
     }
 
     [Fact]
@@ -148,9 +152,11 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         {
             if (store.WatchWorks)
             {
-                await responses.WriteAsync(new WatchResponse { Created = true, Header = new ResponseHeader { Revision = store.Revision } });
-                await responses.WriteAsync(new WatchResponse { Header = new ResponseHeader { Revision = store.Revision } });
-                await store.Ended.WaitAsync(context.CancellationToken);
+                // A test may change the store as soon as the first response has arrived.
+                var (header, ended) = (new ResponseHeader { Revision = store.Revision }, store.Ended);
+                await responses.WriteAsync(new WatchResponse { Created = true, Header = header });
+                await responses.WriteAsync(new WatchResponse { Header = header });
+                await ended.WaitAsync(context.CancellationToken);
             }
 
             throw new RpcException(new Status(StatusCode.Unavailable, "no watching today"));
