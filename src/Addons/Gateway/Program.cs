@@ -1,11 +1,18 @@
 using Microsoft.Extensions.Hosting;
-using MiniKube.Addons.Gateway;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 
-var flags = FlagBinder.Bind<GatewayOptions>("mk-gateway", args, "MK_GATEWAY");
-if (flags.Options is not { } options) return flags.Report();
+namespace MiniKube.Addons.Gateway;
 
-var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-builder.Services.AddGateway(options);
-return await builder.RunAsProcessAsync("mk-gateway", options.Logging);
+public static class Program
+{
+    public static async Task<int> Main(string[] args)
+    {
+        var flags = FlagBinder.Bind<GatewayOptions>("mk-gateway", args, "MK_GATEWAY");
+        if (flags.Options is not { } options) return flags.Report();
+
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddGateway(options);
+        return await builder.RunAsProcessAsync("mk-gateway", options.Logging);
+    }
+}

@@ -1,11 +1,18 @@
 using Microsoft.Extensions.Hosting;
-using MiniKube.Addons.Metrics;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 
-var flags = FlagBinder.Bind<MetricsOptions>("mk-metrics", args, "MK_METRICS");
-if (flags.Options is not { } options) return flags.Report();
+namespace MiniKube.Addons.Metrics;
 
-var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-builder.Services.AddMetricsServer(options);
-return await builder.RunAsProcessAsync("mk-metrics", options.Logging);
+public static class Program
+{
+    public static async Task<int> Main(string[] args)
+    {
+        var flags = FlagBinder.Bind<MetricsOptions>("mk-metrics", args, "MK_METRICS");
+        if (flags.Options is not { } options) return flags.Report();
+
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddMetricsServer(options);
+        return await builder.RunAsProcessAsync("mk-metrics", options.Logging);
+    }
+}

@@ -1,12 +1,19 @@
 using Microsoft.Extensions.Hosting;
-using MiniKube.Addons.Storage;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 
-var flags = FlagBinder.Bind<ProvisionerOptions>("mk-local-provisioner", args, "MK_LOCAL_PROVISIONER");
-if (flags.Options is not { } options) return flags.Report();
-if (options.Validate() is { } error) return new FlagResult<ProvisionerOptions>(null, 1, "Error: " + error).Report();
+namespace MiniKube.Addons.Storage;
 
-var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-builder.Services.AddLocalProvisioner(options);
-return await builder.RunAsProcessAsync("mk-local-provisioner", options.Logging);
+public static class Program
+{
+    public static async Task<int> Main(string[] args)
+    {
+        var flags = FlagBinder.Bind<ProvisionerOptions>("mk-local-provisioner", args, "MK_LOCAL_PROVISIONER");
+        if (flags.Options is not { } options) return flags.Report();
+        if (options.Validate() is { } error) return new FlagResult<ProvisionerOptions>(null, 1, "Error: " + error).Report();
+
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddLocalProvisioner(options);
+        return await builder.RunAsProcessAsync("mk-local-provisioner", options.Logging);
+    }
+}

@@ -1,11 +1,18 @@
 using Microsoft.Extensions.Hosting;
-using MiniKube.ControlPlane.ApiServer;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 
-var flags = FlagBinder.Bind<ApiServerOptions>("mk-apiserver", args, "MK_APISERVER");
-if (flags.Options is not { } options) return flags.Report();
+namespace MiniKube.ControlPlane.ApiServer;
 
-var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-builder.Services.AddApiServer(options);
-return await builder.RunAsProcessAsync("mk-apiserver", options.Logging, trimsAfterBursts: true);
+public static class Program
+{
+    public static async Task<int> Main(string[] args)
+    {
+        var flags = FlagBinder.Bind<ApiServerOptions>("mk-apiserver", args, "MK_APISERVER");
+        if (flags.Options is not { } options) return flags.Report();
+
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddApiServer(options);
+        return await builder.RunAsProcessAsync("mk-apiserver", options.Logging, trimsAfterBursts: true);
+    }
+}

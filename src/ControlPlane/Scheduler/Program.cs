@@ -1,11 +1,18 @@
 using Microsoft.Extensions.Hosting;
-using MiniKube.ControlPlane.Scheduler;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 
-var flags = FlagBinder.Bind<SchedulerOptions>("mk-scheduler", args, "MK_SCHEDULER");
-if (flags.Options is not { } options) return flags.Report();
+namespace MiniKube.ControlPlane.Scheduler;
 
-var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-builder.Services.AddScheduler(options);
-return await builder.RunAsProcessAsync("mk-scheduler", options.Logging);
+public static class Program
+{
+    public static async Task<int> Main(string[] args)
+    {
+        var flags = FlagBinder.Bind<SchedulerOptions>("mk-scheduler", args, "MK_SCHEDULER");
+        if (flags.Options is not { } options) return flags.Report();
+
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddScheduler(options);
+        return await builder.RunAsProcessAsync("mk-scheduler", options.Logging);
+    }
+}

@@ -2,21 +2,28 @@ using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Logging;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Node.Kubelet;
 
-var flags = FlagBinder.Bind<KubeletOptions>("mk-kubelet", args, "MK_KUBELET");
-if (flags.Options is not { } options) return flags.Report();
+namespace MiniKube.Node.Kubelet;
 
-var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-try
+public static class Program
 {
-    builder.Services.AddKubelet(options);
-}
-catch (FlagException e)
-{
-    await Console.Error.WriteLineAsync($"Error: {e.Message}");
-    return 1;
-}
+    public static async Task<int> Main(string[] args)
+    {
+        var flags = FlagBinder.Bind<KubeletOptions>("mk-kubelet", args, "MK_KUBELET");
+        if (flags.Options is not { } options) return flags.Report();
 
-using var logs = ComponentLogging.CreateFactory("kubelet", options.Logging.Verbosity, options.Logging.Format);
-return await builder.RunAsProcessAsync("mk-kubelet", logs);
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        try
+        {
+            builder.Services.AddKubelet(options);
+        }
+        catch (FlagException e)
+        {
+            await Console.Error.WriteLineAsync($"Error: {e.Message}");
+            return 1;
+        }
+
+        using var logs = ComponentLogging.CreateFactory("kubelet", options.Logging.Verbosity, options.Logging.Format);
+        return await builder.RunAsProcessAsync("mk-kubelet", logs);
+    }
+}

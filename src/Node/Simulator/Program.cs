@@ -1,12 +1,19 @@
 using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Node.Simulator;
 
-var flags = FlagBinder.Bind<SimulatorOptions>("mk-simulator", args, "MK_SIMULATOR");
-if (flags.Options is not { } options) return flags.Report();
-if (options.Validate() is { } error) return new FlagResult<SimulatorOptions>(null, 1, "Error: " + error).Report();
+namespace MiniKube.Node.Simulator;
 
-var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-builder.Services.AddSimulator(options);
-return await builder.RunAsProcessAsync("mk-simulator", options.Logging);
+public static class Program
+{
+    public static async Task<int> Main(string[] args)
+    {
+        var flags = FlagBinder.Bind<SimulatorOptions>("mk-simulator", args, "MK_SIMULATOR");
+        if (flags.Options is not { } options) return flags.Report();
+        if (options.Validate() is { } error) return new FlagResult<SimulatorOptions>(null, 1, "Error: " + error).Report();
+
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddSimulator(options);
+        return await builder.RunAsProcessAsync("mk-simulator", options.Logging);
+    }
+}
