@@ -24,13 +24,19 @@ internal static class BenchmarkCommand
     }
 
     /// <returns>The exit code of the benchmark, or 2 if the options are refused.</returns>
-    public static async Task<int> RunAsync<T>(string name, string[] args, Func<T, Task<int>> run)
+    public static Task<int> RunAsync<T>(string name, string[] args, Func<T, Task<int>> run)
         where T : class, IBenchmarkOptions
     {
         var result = Read<T>(name, args);
+        return result.Options is { } options ? RunAsync(() => run(options)) : Task.FromResult(result.Report());
+    }
+
+    /// <summary>Runs a benchmark that reads its own options.</summary>
+    public static async Task<int> RunAsync(Func<Task<int>> run)
+    {
         try
         {
-            return result.Options is { } options ? await run(options) : result.Report();
+            return await run();
         }
         catch (OptionException e)
         {

@@ -17,10 +17,10 @@ return args switch
     ["apiserver", .. var rest] => await BenchmarkCommand.RunAsync<ApiBenchmarkOptions>("apiserver", rest, ApiBenchmark.RunAsync),
     ["testing", .. var rest] => await BenchmarkCommand.RunAsync<TestingBenchmarkOptions>("testing", rest, TestingBenchmark.RunAsync),
     [.., "--help" or "-h"] => Usage(),
-    ["cluster", .. var rest] => await ClusterBenchmark.RunAsync(ClusterBenchmarkOptions.Parse(rest)),
-    ["scheduler", "large", .. var rest] => await LargeClusterBenchmark.RunAsync(rest),
+    ["cluster", .. var rest] => await BenchmarkCommand.RunAsync(() => ClusterBenchmark.RunAsync(ClusterBenchmarkOptions.Parse(rest))),
+    ["scheduler", "large", .. var rest] => await BenchmarkCommand.RunAsync(() => LargeClusterBenchmark.RunAsync(rest)),
     ["scheduler", .. var rest] => await SchedulerBenchmark.RunAsync(rest),
-    ["controller-manager", .. var rest] => await ControllerManagerBenchmark.RunAsync(rest),
+    ["controller-manager", .. var rest] => await BenchmarkCommand.RunAsync(() => ControllerManagerBenchmark.RunAsync(rest)),
     ["cel"] => ExpressionBenchmark.Run(),
     _ => Usage(),
 };
@@ -35,9 +35,10 @@ static int Usage()
     Console.Error.WriteLine("       mk-bench controller-manager [--nodes 5000] [--pods 100000] [--changes 2] [--program PATH]");
     Console.Error.WriteLine(
         "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services,machines] [--rounds 10] [--idle-seconds 60] [--state /var/lib/mk-bench] [--mk PATH-OF-mk] [--package PATH-OF-deb]");
-    Console.Error.WriteLine("       mk-bench testing [--only first,further,search,large] [--peer PATH]; --help lists all its options");
+    Console.Error.WriteLine("       mk-bench testing [--only first,further,search,up,get,large] [--peer PATH] (see its --help)");
     Console.Error.WriteLine("       mk-bench scale [--nodes 5000] [--rate 200] [--grow 500]; --help lists all its options");
     Console.Error.WriteLine("       mk-bench cel");
     Console.Error.WriteLine("       mk-bench chart --ratios FILE,... [--title TEXT]");
+    Console.Error.WriteLine("Those that start our programs take them from --bundle FOLDER, in the ordinary or the native form.");
     return 2;
 }

@@ -15,9 +15,10 @@ internal static class ProgramVersion
     public static async Task<string> OfAsync(string flag, string program, string beginning = "")
     {
         using var limit = new CancellationTokenSource(Timeout);
+        var arguments = ArgumentsFor(flag);
         try
         {
-            var result = await Tool.RunAsync(program, ["--version"], cancellationToken: limit.Token);
+            var result = await Tool.RunAsync(program, arguments.Split(' '), cancellationToken: limit.Token);
             return Read(flag, program, result.ExitCode == 0 ? result.Output : "", beginning);
         }
         catch (ClusterException e)
@@ -26,7 +27,7 @@ internal static class ProgramVersion
         }
         catch (OperationCanceledException e)
         {
-            throw new OptionException(flag, $"\"{program} --version\" does not end", e);
+            throw new OptionException(flag, $"\"{program} {arguments}\" does not end", e);
         }
     }
 
@@ -37,12 +38,14 @@ internal static class ProgramVersion
     internal static string Read(string flag, string program, string output, string beginning = "")
     {
         var version = output.Split('\n')[0].Trim();
-        if (version.Length == 0) throw new OptionException(flag, $"\"{program} --version\" does not print a version");
+        if (version.Length == 0) throw new OptionException(flag, $"\"{program} {ArgumentsFor(flag)}\" does not print a version");
         var expected = flag == "etcd" ? "etcd Version:" : beginning;
         return version.StartsWith(expected, StringComparison.Ordinal)
             ? version
             : throw new OptionException(flag, $"\"{program}\" is another program: its version does not begin with \"{expected}\"");
     }
+
+    private static string ArgumentsFor(string flag) => flag == "kubectl" ? "version --client" : "--version";
 
     private static string? Reason(string program) => program.Contains('/') && !Path.Exists(program) ? "it does not exist" : null;
 }

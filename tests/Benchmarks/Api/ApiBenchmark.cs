@@ -37,14 +37,16 @@ internal static class ApiBenchmark
     {
         List<(string Flag, string Path)> programs = [.. options.Ours.Select(path => ("apiserver", path))];
         if (options.Stores.Contains("mk-store")) programs.Add(("store", options.Store));
-        if (options.Peer.Length > 0) programs.Add(("peer", options.Peer));
-        if (options.Peer.Length > 0 || options.Stores.Contains("etcd")) programs.Add(("etcd", options.Etcd));
-        foreach (var (flag, path) in programs) await ProgramVersion.PrintAsync(flag, path);
+        foreach (var (flag, path) in programs)
+            Console.WriteLine($"{flag,-10}{await ProgramVersion.OfAsync(flag, path)}, {ProgramForm.Of(path, flag)} ({path})");
+        if (options.Peer.Length > 0) await ProgramVersion.PrintAsync("peer", options.Peer);
+        if (options.Peer.Length > 0 || options.Stores.Contains("etcd")) await ProgramVersion.PrintAsync("etcd", options.Etcd);
     }
 
     /// <summary>Each workload gets new stores, because a faster server has created more pods by its end.</summary>
     private static async Task MeasureAsync(List<ApiColumn> columns, ApiBenchmarkOptions options)
     {
+        if (options.HasAny("ready")) await MeasureInTurnsAsync(columns, options, GoWorkloads.OfStartsAsync);
         foreach (var (row, protobuf) in new[] { ("cold", true), ("cold-json", false) })
         {
             if (!options.HasAny(row)) continue;

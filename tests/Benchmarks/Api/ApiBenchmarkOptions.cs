@@ -11,11 +11,12 @@ internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
 
     private static readonly string[] AllRows =
     [
-        "cold", "cold-json", "first-list", "list-protobuf", "list-gzip", "get", "list", "selector", "pages", "patch", "watch",
+        "ready", "cold", "cold-json", "first-list", "list-protobuf", "list-gzip", "get", "list", "selector", "pages", "patch", "watch",
         "watch-protobuf", "create", "crds",
     ];
 
-    public static string Bundle { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "bundle"));
+    [Flag("bundle", ProgramForm.BundleHelp)]
+    public string Bundle { get; init; } = ProgramForm.DefaultBundle;
 
     [Flag("rows", "What to measure.")]
     public IReadOnlyList<string> Rows { get; init; } = AllRows;
@@ -24,10 +25,10 @@ internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
     public IReadOnlyList<string> Stores { get; init; } = AllStores;
 
     [Flag("apiserver", "The paths of one or more builds of mk-apiserver.")]
-    public IReadOnlyList<string> Ours { get; init; } = [$"{Bundle}/mk-apiserver"];
+    public IReadOnlyList<string> Ours { get => field ?? [$"{Bundle}/mk-apiserver"]; init; }
 
     [Flag("store", "The path of mk-store.")]
-    public string Store { get; init; } = $"{Bundle}/mk-store";
+    public string Store { get => field ?? $"{Bundle}/mk-store"; init; }
 
     [Flag("tracing", "Also measure each build on mk-store while both record steps for mk trace.")]
     public bool Tracing { get; init; }

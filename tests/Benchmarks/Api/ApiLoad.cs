@@ -12,6 +12,8 @@ internal sealed class ApiLoad(MeasuredServer server, BenchmarkCluster store, Api
 
     public MeasuredServer Server => server;
 
+    public BenchmarkCluster Store => store;
+
     public ApiBenchmarkOptions Options => options;
 
     public CpuTimes Cpu => new(server.ProcessorTime, store.ProcessorTime(), Environment.CpuUsage.TotalTime);

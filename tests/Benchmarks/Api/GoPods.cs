@@ -43,6 +43,13 @@ internal sealed class GoPods(ApiLoad load)
         await response.Content.CopyToAsync(Stream.Null);
     }
 
+    /// <summary>Reads a pod. The first one that was created has the number 1.</summary>
+    public async Task GetAsync(int number, bool protobuf)
+    {
+        using var response = await load.Server.OpenAsync(HttpMethod.Get, $"{Pods}/web-7d9c8b6f5d-{number:D5}", protobuf: protobuf);
+        await response.Content.CopyToAsync(Stream.Null);
+    }
+
     /// <summary>Lists the pods, and then checks that all are there.</summary>
     /// <returns>The milliseconds until the last byte.</returns>
     public async Task<double> CheckedListAsync()

@@ -7,7 +7,19 @@ namespace MiniKube.Benchmarks.Api;
 internal static class GoWorkloads
 {
     private const int Pods = 5000;
-    private const double CreatesGoal = 2.5, ListGoal = 5;
+    private const double ReadyGoal = 10, CreatesGoal = 3.5, FirstListGoal = 6, GetsGoal = 5, ListGoal = 5;
+
+    /// <summary>Starts an empty store and the server together. An unreported round loads their files and warms up this process.</summary>
+    public static async IAsyncEnumerable<ApiResult[]> OfStartsAsync(ApiLoad load)
+    {
+        for (var round = 0; round <= load.Options.Rounds; round++)
+        {
+            await load.Store.WipeAsync(0);
+            var seconds = await load.Server.StartWithAsync(() => load.Store.Start(0));
+            await load.Server.StopAsync();
+            yield return round == 0 ? [] : [new("store and server ready from nothing", seconds * 1000, "ms", Goal: ReadyGoal)];
+        }
+    }
 
     /// <summary>One round on a new store. The time runs from the first success of <c>/readyz</c>.</summary>
     public static async IAsyncEnumerable<ApiResult[]> OfColdCreatesAsync(ApiLoad load, bool protobuf)
@@ -24,12 +36,19 @@ internal static class GoWorkloads
         });
         var (elapsed, cost) = (clock.Elapsed, load.Cpu.Since(start, Pods));
         var listed = await pods.CheckedListAsync();
+        (clock, start) = (Stopwatch.StartNew(), load.Cpu);
+        await ApiLoad.EachAsync(Pods, i => pods.GetAsync(i + 1, protobuf));
+        var encoding = protobuf ? "protobuf" : "JSON";
+        var gets = new ApiResult($"first 5,000 gets, {encoding}, {ApiLoad.Clients} clients", Pods / clock.Elapsed.TotalSeconds, "/s",
+            load.Cpu.Since(start, Pods), GetsGoal);
         await load.Server.StopAsync();
         var creates = Measurement.Of([.. latencies], elapsed, TimeSpan.Zero);
-        var name = $"first 5,000 creates, {(protobuf ? "protobuf" : "JSON")}";
+        var name = $"first 5,000 creates, {encoding}";
         ApiResult[] rows =
             [new($"{name}, {ApiLoad.Clients} clients", creates.Rate, "/s", cost, CreatesGoal), new($"{name}: p99", creates.P99, "ms")];
-        yield return protobuf ? [.. rows, new("first list after 5,000 creates, protobuf", listed, "ms", Goal: ListGoal)] : rows;
+        yield return protobuf
+            ? [.. rows, gets, new("first list after 5,000 creates, protobuf", listed, "ms", Goal: FirstListGoal)]
+            : [.. rows, gets];
     }
 
     public static async IAsyncEnumerable<ApiResult[]> OfListsAsync(ApiLoad load)
@@ -43,7 +62,7 @@ internal static class GoWorkloads
         for (var round = 0; round < load.Options.Rounds && load.Options.HasAny("first-list"); round++)
         {
             await load.Server.StartAsync();
-            yield return [new("first list of 5,000 after a restart, protobuf", await pods.CheckedListAsync(), "ms", Goal: ListGoal)];
+            yield return [new("first list of 5,000 after a restart, protobuf", await pods.CheckedListAsync(), "ms", Goal: FirstListGoal)];
         }
 
         if (!load.Options.HasAny("list-protobuf", "list-gzip")) yield break;

@@ -51,11 +51,15 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
     /// <summary>Ends the process if it runs, and starts another one.</summary>
     /// <param name="paths">They must be served, too.</param>
     /// <returns>The seconds until it is ready.</returns>
-    public async Task<double> StartAsync(params string[] paths)
+    public Task<double> StartAsync(params string[] paths) => StartWithAsync(() => { }, paths);
+
+    /// <summary>As <see cref="StartAsync"/>, and starts the store at the same moment.</summary>
+    public async Task<double> StartWithAsync(Action startStore, params string[] paths)
     {
         await StopAsync();
         var info = new ProcessStartInfo(program, Flags()) { RedirectStandardError = true, RedirectStandardOutput = true };
         var clock = Stopwatch.StartNew();
+        startStore();
         _process = Scratch.Start(info);
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
@@ -65,7 +69,7 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
 
     public async Task WaitAsync(string path)
     {
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < StartLimit && !_process!.HasExited; await Task.Delay(20))
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < StartLimit && !_process!.HasExited; await PauseAsync(clock))
         {
             try
             {
@@ -80,6 +84,9 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
 
         throw new TimeoutException($"{program} does not serve {path}");
     }
+
+    /// <summary>Pauses for 2% of the time so far, so that a fast start is timed closely and a slow one is not disturbed.</summary>
+    private static Task PauseAsync(Stopwatch clock) => Task.Delay((int)Math.Clamp(clock.ElapsedMilliseconds / 50, 4, 20));
 
     /// <summary>Reads the whole response, and returns its beginning.</summary>
     /// <exception cref="HttpRequestException">The request was refused.</exception>

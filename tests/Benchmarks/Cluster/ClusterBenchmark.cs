@@ -19,6 +19,7 @@ internal static class ClusterBenchmark
             Console.WriteLine(finding);
         }
 
+        if (options.Only is not ["machines"]) ProgramForm.Print(options.Mk, "mk");
         Console.WriteLine(Finding.Heading);
         if (options.Only is not ["machines"])
         {

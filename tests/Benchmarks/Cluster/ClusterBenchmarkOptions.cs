@@ -15,13 +15,14 @@ internal sealed record ClusterBenchmarkOptions(string Mk, string State, int Roun
     {
         var values = new Dictionary<string, string>();
         for (var i = 0; i + 1 < args.Length; i += 2) values[args[i].TrimStart('-')] = args[i + 1];
+        var bundle = values.GetValueOrDefault("bundle");
         return new ClusterBenchmarkOptions(
-            values.GetValueOrDefault("mk", Path.Combine(Root, "artifacts", "bundle", "mk")),
+            values.GetValueOrDefault("mk", Path.GetFullPath(Path.Combine(bundle ?? $"{Root}/artifacts/bundle", "mk"))),
             values.GetValueOrDefault("state", "/var/lib/mk-bench"),
             int.Parse(values.GetValueOrDefault("rounds", "10"), CultureInfo.InvariantCulture),
             values.GetValueOrDefault("only", "").Split(',', StringSplitOptions.RemoveEmptyEntries),
             int.Parse(values.GetValueOrDefault("idle-seconds", "60"), CultureInfo.InvariantCulture))
-        { Package = values.GetValueOrDefault("package") };
+        { Package = values.GetValueOrDefault("package") ?? bundle };
     }
 
     /// <summary>The folder of the solution this program was built from.</summary>

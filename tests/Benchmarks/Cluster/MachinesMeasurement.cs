@@ -11,7 +11,7 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
 {
     private const double MaxInitSeconds = 15;
     private const double MaxJoinSeconds = 10;
-    private const double MaxClusterMegabytes = 400;
+    private const double MaxClusterMegabytes = 250;
     private const double MaxWorkerMegabytes = 130;
 
     private static readonly string Lab = $"{ClusterBenchmarkOptions.Root}/tests/EndToEnd/Machines/lab";
@@ -37,18 +37,21 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
     private async Task MeasureAsync(Action<Finding> note)
     {
         await LabAsync("start", "2");
-        await LabAsync("install", options.Package ?? await BuildPackageAsync());
+        var package = options.Package ?? await BuildPackageAsync();
+        await LabAsync("install", package);
+        var assemblies = await LabAsync("root", "m1", "find /usr/lib/minikube-mk -name mk.dll");
+        Console.WriteLine($"{"machines",-10}{(assemblies.Length > 0 ? ProgramForm.Ordinary : ProgramForm.Native)} ({package})");
         // Or the first writes of the store would wait for the files of the machines.
         (await Tool.RunAsync("sync", [])).Require();
 
         var (init, output) = await TimeAsync("mk init, until the node is Ready", "m1", "sudo mk init", MaxInitSeconds);
         note(init);
-        note(await IdleAsync("idle memory of a cluster on one machine (PSS)", "m1", MaxClusterMegabytes));
+        note(await IdleAsync("our processes in an idle cluster on one machine (PSS)", "m1", MaxClusterMegabytes));
 
         var join = output.Select(line => line.Split('#')[0].Trim()).First(line =>
             line.StartsWith("sudo mk join ", StringComparison.Ordinal) && !line.Contains("--control-plane", StringComparison.Ordinal));
         note((await TimeAsync("mk join, until the worker is Ready", "m2", join, MaxJoinSeconds)).Finding);
-        note(await IdleAsync("idle memory of a worker (PSS)", "m2", MaxWorkerMegabytes));
+        note(await IdleAsync("our processes on an idle worker (PSS)", "m2", MaxWorkerMegabytes));
     }
 
     private async Task<string> BuildPackageAsync() => (await Tool.RunAsync($"{ClusterBenchmarkOptions.Root}/mk",
@@ -58,7 +61,7 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
     /// <summary>The time until the command reports a Ready node. It may go on to wait for the add-ons.</summary>
     private async Task<(Finding Finding, List<string> Output)> TimeAsync(string what, string machine, string command, double limit)
     {
-        var begin = Stopwatch.GetTimestamp();
+        var (before, begin) = (CpuSeconds(machine), Stopwatch.GetTimestamp());
         var start = new ProcessStartInfo(Lab, ["run", machine, command + " 2>&1"]) { RedirectStandardOutput = true };
         start.Environment["MK_LAB"] = Folder;
         using var process = Process.Start(start)!;
@@ -74,22 +77,28 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
 
         await process.WaitForExitAsync();
         if (process.ExitCode != 0 || ready is null) throw new ClusterException($"{what}: it failed\n{string.Join('\n', output)}");
-        var whole = FormattableString.Invariant($"the whole command {Stopwatch.GetElapsedTime(begin).TotalSeconds:0.0} s");
+        var (seconds, cpu) = (Stopwatch.GetElapsedTime(begin).TotalSeconds, CpuSeconds(machine) - before);
+        var whole = FormattableString.Invariant($"the whole command {seconds:0.0} s, and {cpu:0.0} s of CPU time");
         return (new Finding(what, ready.Value.TotalSeconds, limit, "s", whole), output);
     }
 
     private async Task<Finding> IdleAsync(string what, string machine, double limit)
     {
         await Task.Delay(TimeSpan.FromSeconds(options.IdleSeconds));
-        var init = int.Parse((await File.ReadAllTextAsync($"{Folder}/{machine}/pid")).Split(' ')[0], CultureInfo.InvariantCulture);
-        var programs = ProgramMemory.Below(init).ExceptBy(SystemPrograms, p => p.Name, StringComparer.Ordinal).ToList();
+        var programs = ProgramMemory.Below(InitOf(machine)).ExceptBy(SystemPrograms, p => p.Name, StringComparer.Ordinal).ToList();
         Console.WriteLine($"{"memory of " + machine,-34}{"processes",10}{"PSS MB",10}{"own",8}");
         foreach (var p in programs)
             Console.WriteLine(FormattableString.Invariant($"{p.Name,-34}{p.Processes,10}{p.Megabytes,10:0.0}{p.OwnMegabytes,8:0.0}"));
-        return new Finding(what, programs.Sum(p => p.Megabytes), limit, "MB",
-            FormattableString.Invariant($"{programs.Sum(p => p.Processes)} processes, {programs.Sum(p => p.OwnMegabytes):0} anonymous"));
+        var (ours, all) = (programs.FindAll(p => p.IsOurs), programs.Sum(p => p.Megabytes));
+        return new Finding(what, ours.Sum(p => p.Megabytes), limit, "MB", FormattableString.Invariant(
+            $"{ours.Sum(p => p.Processes)} processes, {ours.Sum(p => p.OwnMegabytes):0} anonymous; {all:0} MB with the other programs"));
     }
 
-    private async Task LabAsync(params string[] arguments) =>
+    private int InitOf(string machine) =>
+        int.Parse(File.ReadAllText($"{Folder}/{machine}/pid").Split(' ')[0], CultureInfo.InvariantCulture);
+
+    private double CpuSeconds(string machine) => ProcessTree.CpuSeconds([InitOf(machine), .. ProcessTree.Below(InitOf(machine))]);
+
+    private async Task<string> LabAsync(params string[] arguments) =>
         (await Tool.RunAsync("env", [$"MK_LAB={Folder}", Lab, .. arguments])).Require();
 }

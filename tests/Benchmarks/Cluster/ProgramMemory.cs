@@ -1,5 +1,4 @@
 using System.Globalization;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Benchmarks.Cluster;
 
@@ -8,20 +7,16 @@ namespace MiniKube.Benchmarks.Cluster;
 /// <param name="OwnMegabytes">The anonymous part: heaps and stacks.</param>
 internal sealed record ProgramMemory(string Name, int Processes, double Megabytes, double OwnMegabytes)
 {
+    /// <summary>The name comes from the command line, because all programs of the native form are the same file.</summary>
+    public bool IsOurs => Name.Split('-')[0] == "mk";
+
     /// <summary>The programs of all descendants of a process, the largest first.</summary>
-    public static IReadOnlyList<ProgramMemory> Below(int ancestor)
-    {
-        var children = Directory.GetDirectories("/proc")
-            .Select(d => int.TryParse(Path.GetFileName(d), CultureInfo.InvariantCulture, out var pid) ? ProcessStat.Read(pid) : null)
-            .OfType<ProcessStat>().Where(p => p.IsAlive).ToLookup(p => p.ParentPid, p => p.Pid);
-        IEnumerable<int> Descendants(int pid) => children[pid].SelectMany(child => Descendants(child).Prepend(child));
-        return
-        [
-            .. Descendants(ancestor).Select(Read).OfType<ProgramMemory>().GroupBy(p => p.Name, StringComparer.Ordinal)
-                .Select(g => new ProgramMemory(g.Key, g.Count(), g.Sum(p => p.Megabytes), g.Sum(p => p.OwnMegabytes)))
-                .OrderByDescending(p => p.Megabytes),
-        ];
-    }
+    public static IReadOnlyList<ProgramMemory> Below(int ancestor) =>
+    [
+        .. ProcessTree.Below(ancestor).Select(Read).OfType<ProgramMemory>().GroupBy(p => p.Name, StringComparer.Ordinal)
+            .Select(g => new ProgramMemory(g.Key, g.Count(), g.Sum(p => p.Megabytes), g.Sum(p => p.OwnMegabytes)))
+            .OrderByDescending(p => p.Megabytes),
+    ];
 
     /// <summary>Null if the process has ended.</summary>
     private static ProgramMemory? Read(int pid)

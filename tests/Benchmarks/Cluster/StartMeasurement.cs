@@ -7,19 +7,20 @@ internal static class StartMeasurement
 {
     private const double Limit = 20;
 
-    public static async Task<Finding> FirstAsync(MeasuredCluster cluster) =>
-        new("mk up, first time, until all nodes are Ready", await UpAsync(cluster), Limit, "s");
+    public static Task<Finding> FirstAsync(MeasuredCluster cluster) => UpAsync(cluster, "mk up, first time, until all nodes are Ready");
 
     public static async Task<Finding> AgainAsync(MeasuredCluster cluster)
     {
         await cluster.MkAsync("down");
-        return new Finding("mk up after mk down, until all nodes are Ready", await UpAsync(cluster), Limit, "s");
+        return await UpAsync(cluster, "mk up after mk down, until all nodes are Ready");
     }
 
-    private static async Task<double> UpAsync(MeasuredCluster cluster)
+    private static async Task<Finding> UpAsync(MeasuredCluster cluster, string what)
     {
-        var begin = Stopwatch.GetTimestamp();
+        var (before, begin) = (ProcessTree.CpuSeconds(), Stopwatch.GetTimestamp());
         await cluster.MkAsync("up");
-        return Stopwatch.GetElapsedTime(begin).TotalSeconds;
+        var seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
+        var cpu = ProcessTree.CpuSeconds(cluster.Processes.Select(p => p.Find()?.Pid).OfType<int>().Union(cluster.PodProcesses())) - before;
+        return new Finding(what, seconds, Limit, "s", FormattableString.Invariant($"{cpu:0.0} s of CPU time"));
     }
 }

@@ -14,11 +14,12 @@ internal static class ControllerManagerBenchmark
     public static async Task<int> RunAsync(IReadOnlyList<string> args)
     {
         var (nodes, pods) = (args.Number("--nodes", 5000), args.Number("--pods", 100_000));
+        var program = MeasuredProcess.Choose(args, "mk-controller-manager");
         await using var cluster = await LargeCluster.StartAsync(nodes, pods);
 
         // With the usual limit on requests, it would take minutes to create the endpoints of all Services. And on a busy machine,
         // Leases that are renewed late must not make nodes look dead.
-        using var manager = new MeasuredProcess(args.Option("--program", "mk-controller-manager"), RuntimeSettings.ControllerManager,
+        using var manager = new MeasuredProcess(program, RuntimeSettings.ControllerManager,
             cluster, "--kube-api-qps=1000", "--node-monitor-grace-period=1h");
         var renewed = 0;
         await using var kubelets = new Timer(_ => cluster.RenewLease(Interlocked.Increment(ref renewed) % nodes), null, 0,

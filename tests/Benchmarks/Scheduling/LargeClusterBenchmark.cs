@@ -10,9 +10,10 @@ internal static class LargeClusterBenchmark
     public static async Task<int> RunAsync(IReadOnlyList<string> args)
     {
         var (nodes, bound, pods) = (args.Number("--nodes", 5000), args.Number("--bound", 100_000), args.Number("--pods", 3000));
+        var program = MeasuredProcess.Choose(args, "mk-scheduler");
         await using var cluster = await LargeCluster.StartAsync(nodes, bound);
         var began = Stopwatch.GetTimestamp();
-        using var scheduler = new MeasuredProcess(args.Option("--program", "mk-scheduler"), RuntimeSettings.Server, cluster);
+        using var scheduler = new MeasuredProcess(program, RuntimeSettings.Server, cluster);
         await scheduler.WaitUntilAsync(() => cluster.Pods.Opened > 0);
         var read = Stopwatch.GetElapsedTime(began);
         await Task.Delay(TimeSpan.FromSeconds(2));

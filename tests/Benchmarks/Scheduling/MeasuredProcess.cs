@@ -12,7 +12,7 @@ internal sealed class MeasuredProcess : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-bench-");
     private readonly Process _process;
 
-    /// <param name="program">A path, or the name of a program that was built with the benchmark.</param>
+    /// <param name="program">A path from <see cref="Choose"/>.</param>
     public MeasuredProcess(string program, IReadOnlyDictionary<string, string> runtime, LargeCluster cluster, params string[] flags)
     {
         var kubeconfig = Path.Combine(_folder.FullName, "kubeconfig");
@@ -22,7 +22,7 @@ internal sealed class MeasuredProcess : IDisposable
             contexts: [{name: c, context: {cluster: c, user: u} }]
             users: [{name: u, user: {token: t} }]
             """);
-        var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, program),
+        var start = new ProcessStartInfo(program,
             [$"--kubeconfig={kubeconfig}", "--secure-port=0", "--leader-elect=false", .. flags])
         {
             RedirectStandardError = true,
@@ -40,6 +40,15 @@ internal sealed class MeasuredProcess : IDisposable
     }
 
     public TimeSpan CpuTime => TimeSpan.FromMilliseconds(ProcessReading.Of(_process.Id).Ticks * 10);
+
+    /// <summary>The path of <c>--program</c>, or of the program in <c>--bundle</c>, or of the one that was built with the benchmark.
+    /// Prints its form.</summary>
+    public static string Choose(IReadOnlyList<string> args, string name)
+    {
+        var path = Path.GetFullPath(Path.Combine(args.Option("--bundle", AppContext.BaseDirectory), args.Option("--program", name)));
+        ProgramForm.Print(path, args.Contains("--program") ? "program" : "bundle");
+        return path;
+    }
 
     /// <exception cref="InvalidOperationException">The process has ended.</exception>
     public async Task WaitUntilAsync(Func<bool> condition)

@@ -93,6 +93,13 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         _processes[member] = null;
     }
 
+    /// <summary>Ends a member, and deletes its data.</summary>
+    public async Task WipeAsync(int member)
+    {
+        await KillAsync(member);
+        Directory.Delete(Path.Combine(_folder, $"m{member}"), recursive: true);
+    }
+
     public GrpcChannel Channel(int member) => _channels[member];
 
     /// <summary>The member that leads, as it says itself.</summary>

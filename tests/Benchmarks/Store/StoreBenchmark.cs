@@ -38,6 +38,7 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
         var etcd = options.Only == "ours" ? "etcd" : await ProgramVersion.OfAsync("etcd", options.Etcd);
         if (options.Only != "etcd") await ProgramVersion.OfAsync("store", options.Binary);
         WritablePath.RequireFolder("folder", options.Folder);
+        if (options.Only != "etcd") ProgramForm.Print(options.Binary, "store");
         return await Scratch.RunAsync(folder => new StoreBenchmark(options with { Folder = folder }).RunRowsAsync(etcd), options.Folder);
     }
 

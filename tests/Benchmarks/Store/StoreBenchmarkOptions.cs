@@ -32,8 +32,11 @@ internal sealed record StoreBenchmarkOptions : IBenchmarkOptions
     [Flag("folder", "A folder on the disk to measure. The data is written to a new folder in it, which is removed afterwards.")]
     public string Folder { get; init; } = Path.GetTempPath();
 
+    [Flag("bundle", ProgramForm.BundleHelp)]
+    public string Bundle { get; init; } = Path.GetDirectoryName(DefaultBinary())!;
+
     [Flag("store", "The mk-store to measure.")]
-    public string Binary { get; init; } = DefaultBinary();
+    public string Binary { get => field ?? $"{Bundle}/mk-store"; init; }
 
     [Flag("etcd", "The etcd to compare with, version 3.4 or later: a path, or a name on the PATH.")]
     public string Etcd { get; init; } = "etcd";

@@ -19,7 +19,9 @@ internal static class TestingBenchmark
         var (host, etcd) = (Path.GetFullPath(options.Host), options.Etcd ?? "etcd");
         var mk = Path.Combine(Path.GetDirectoryName(host) ?? "/", "mk");
         await ProgramVersion.PrintAsync("host", host, "mk-testing-host");
-        if (options.Parts.Contains("large")) await ProgramVersion.OfAsync("host", mk);
+        ProgramForm.Print(host, "host");
+        if (options.Parts.Any(part => part is "up" or "get" or "large")) await ProgramVersion.OfAsync("host", mk);
+        if (options.Kubectl.Length > 0) await ProgramVersion.PrintAsync("kubectl", options.Kubectl, "Client Version");
         if (options.Peer.Length > 0) await ProgramVersion.PrintAsync("peer", options.Peer);
         if (options.Peer.Length > 0 || options.Etcd is not null) await ProgramVersion.PrintAsync("etcd", etcd);
         Console.WriteLine(Finding.Heading);
@@ -30,9 +32,12 @@ internal static class TestingBenchmark
             if (options.Parts.Contains("first")) await FirstAsync(host, peer, options.Rounds).WaitAsync(Scratch.Interrupted);
             if (options.Parts.Contains("further")) await FurtherAsync(host).WaitAsync(Scratch.Interrupted);
             if (options.Parts.Contains("search")) await SearchAsync(host).WaitAsync(Scratch.Interrupted);
-            if (options.Parts.Contains("large"))
-                await new LargeSimulation(mk, options.Nodes, Path.Combine(folder, "large"))
-                    .RunAsync(TimeSpan.FromSeconds(options.IdleSeconds));
+            var commands = new CommandMeasurement(mk, options.Rounds, Path.Combine(folder, "small"));
+            if (options.Parts.Contains("up")) await commands.UpAsync(peer);
+            if (options.Parts.Contains("get")) await commands.GetAsync(options.Kubectl);
+            if (!options.Parts.Contains("large")) return;
+            await using var large = new SimulatedCluster(mk, Path.Combine(folder, "large"));
+            await new LargeSimulation(large, options.Nodes).RunAsync(TimeSpan.FromSeconds(options.IdleSeconds));
         }, graceSeconds: 60);
     }
 

@@ -1,4 +1,3 @@
-using MiniKube.Benchmarks.Api;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Benchmarks.Testing;
@@ -6,12 +5,12 @@ namespace MiniKube.Benchmarks.Testing;
 /// <summary>The options of <c>mk bench testing</c>.</summary>
 internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
 {
-    private static readonly string[] AllParts = ["first", "further", "search", "large"];
+    private static readonly string[] AllParts = ["first", "further", "search", "up", "get", "large"];
 
     [Flag("only", "What to measure.")]
     public IReadOnlyList<string> Parts { get; init; } = AllParts;
 
-    [Flag("rounds", "How often the first cluster is started. The median counts.")]
+    [Flag("rounds", "How often the parts first, up and get are measured. The median counts.")]
     public int Rounds { get; init; } = 5;
 
     [Flag("nodes", "The number of nodes in the part large.")]
@@ -20,14 +19,20 @@ internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
     [Flag("idle-seconds", "How long the part large measures the CPU usage of the idle host.")]
     public int IdleSeconds { get; init; } = 60;
 
-    [Flag("peer", "The path of a kube-apiserver to compare the first cluster with. It runs on etcd.")]
+    [Flag("peer", "The path of a kube-apiserver to compare the parts first and up with. It runs on etcd.")]
     public string Peer { get; init; } = "";
 
     [Flag("etcd", "The path of the etcd for --peer. By default it is looked for on the PATH.")]
     public string? Etcd { get; init; }
 
-    [Flag("host", "The path of mk-testing-host. The part large runs the mk in the same folder.")]
-    public string Host { get; init; } = $"{ApiBenchmarkOptions.Bundle}/mk-testing-host";
+    [Flag("kubectl", "The path of a kubectl to compare the part get with.")]
+    public string Kubectl { get; init; } = "";
+
+    [Flag("bundle", ProgramForm.BundleHelp)]
+    public string Bundle { get; init; } = ProgramForm.DefaultBundle;
+
+    [Flag("host", "The path of mk-testing-host. The parts up, get and large run the mk in the same folder.")]
+    public string Host { get => field ?? $"{Bundle}/mk-testing-host"; init; }
 
     public string? Validate() => this switch
     {
