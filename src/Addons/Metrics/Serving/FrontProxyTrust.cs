@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Tls;
@@ -22,7 +23,8 @@ internal sealed class FrontProxyTrust(KubeClient client)
         var published = await client.Resource<ConfigMap>().GetAsync("kube-system", "extension-apiserver-authentication", cancellationToken);
         var pem = published.Data?.GetValueOrDefault("requestheader-client-ca-file")
             ?? throw new InvalidDataException("the API server was started without --requestheader-client-ca-file");
-        var names = JsonSerializer.Deserialize<string[]>(published.Data.GetValueOrDefault("requestheader-allowed-names") ?? "[]") ?? [];
+        var allowed = published.Data.GetValueOrDefault("requestheader-allowed-names") ?? "[]";
+        var names = JsonSerializer.Deserialize(allowed, TrustJson.Default.StringArray) ?? [];
         var authorities = new X509Certificate2Collection();
         authorities.ImportFromPem(pem);
         _trust = new Trust(authorities, names);
@@ -33,3 +35,6 @@ internal sealed class FrontProxyTrust(KubeClient client)
             && (trust.AllowedNames.Length == 0 || trust.AllowedNames.Contains(CertificateSubject.Of(certificate)?.User))
             && TlsTrust.IsIssuedBy(certificate, trust.Authorities, CertificateUsage.Client);
 }
+
+[JsonSerializable(typeof(string[]))]
+internal sealed partial class TrustJson : JsonSerializerContext;

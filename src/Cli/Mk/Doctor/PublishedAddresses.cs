@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -54,7 +55,7 @@ internal static class PublishedAddresses
     /// <exception cref="JsonException">It is something else.</exception>
     public static List<PublishedAddress> OfGateways(byte[] list) =>
     [
-        .. from gateway in JsonSerializer.Deserialize<GatewayList>(list, JsonSerializerOptions.Web)?.Items ?? []
+        .. from gateway in JsonSerializer.Deserialize(list, GatewayJson.Default.GatewayList)?.Items ?? []
            from address in gateway.Status?.Addresses ?? []
            from listener in gateway.Spec?.Listeners ?? []
            select new PublishedAddress($"the Gateway {gateway.Metadata.Namespace}/{gateway.Metadata.Name}", address.Value ?? "",
@@ -84,17 +85,21 @@ internal static class PublishedAddresses
                };
     }
 
-    private sealed record GatewayList(Gateway[]? Items);
+    internal sealed record GatewayList(Gateway[]? Items);
 
-    private sealed record Gateway(GatewayName Metadata, GatewaySpec? Spec, GatewayStatus? Status);
+    internal sealed record Gateway(GatewayName Metadata, GatewaySpec? Spec, GatewayStatus? Status);
 
-    private sealed record GatewayName(string Namespace, string Name);
+    internal sealed record GatewayName(string Namespace, string Name);
 
-    private sealed record GatewaySpec(Listener[]? Listeners);
+    internal sealed record GatewaySpec(Listener[]? Listeners);
 
-    private sealed record Listener(int Port, string? Protocol);
+    internal sealed record Listener(int Port, string? Protocol);
 
-    private sealed record GatewayStatus(GatewayAddress[]? Addresses);
+    internal sealed record GatewayStatus(GatewayAddress[]? Addresses);
 
-    private sealed record GatewayAddress(string? Value);
+    internal sealed record GatewayAddress(string? Value);
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(PublishedAddresses.GatewayList))]
+internal sealed partial class GatewayJson : JsonSerializerContext;

@@ -10,12 +10,6 @@ namespace MiniKube.Cli.Mk.StoreAccess;
 /// secret.</summary>
 public sealed class BucketAccess
 {
-    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    };
-
     public string? Endpoint { get; init; }
 
     public string? Region { get; init; }
@@ -40,7 +34,7 @@ public sealed class BucketAccess
         try
         {
             var file = FileOf(paths);
-            return File.Exists(file) ? JsonSerializer.Deserialize<BucketAccess>(File.ReadAllText(file), JsonOptions) : null;
+            return File.Exists(file) ? JsonSerializer.Deserialize(File.ReadAllText(file), BucketJson.Default.BucketAccess) : null;
         }
         catch (JsonException e)
         {
@@ -80,5 +74,11 @@ public sealed class BucketAccess
         }
     }
 
-    private void Save(string file) => PemFiles.WritePrivate(file, JsonSerializer.Serialize(this, JsonOptions) + "\n");
+    private void Save(string file) =>
+        PemFiles.WritePrivate(file, JsonSerializer.Serialize(this, BucketJson.Default.BucketAccess) + "\n");
 }
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(BucketAccess))]
+internal sealed partial class BucketJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
 
@@ -53,7 +54,8 @@ public sealed class FetchedBackup : IDisposable
             string[] arguments = ["fetch", source, $"--backup-dir={downloads.FullName}"];
             var result = await (access?.RunAsync(arguments, cancellationToken) ?? StoreProgram.CallAsync(arguments, cancellationToken));
             result = result with { Error = result.Error.Replace($"{downloads.FullName}/", "the backup ", StringComparison.Ordinal) };
-            return new FetchedBackup(downloads, access, JsonSerializer.Deserialize<Record>(StoreProgram.Require(result))!);
+            var record = JsonSerializer.Deserialize(StoreProgram.Require(result), FetchJson.Default.Record)!;
+            return new FetchedBackup(downloads, access, record);
         }
         catch
         {
@@ -62,5 +64,8 @@ public sealed class FetchedBackup : IDisposable
         }
     }
 
-    private sealed record Record(string File, DateTimeOffset TakenAt, DateTimeOffset? ProvenAt, string? Failure, string? UploadedTo);
+    internal sealed record Record(string File, DateTimeOffset TakenAt, DateTimeOffset? ProvenAt, string? Failure, string? UploadedTo);
 }
+
+[JsonSerializable(typeof(FetchedBackup.Record))]
+internal sealed partial class FetchJson : JsonSerializerContext;

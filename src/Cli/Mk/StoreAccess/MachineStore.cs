@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Grpc.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
@@ -64,7 +65,7 @@ internal static class MachineStore
     private static async Task<Report?> InspectAsync(ClusterPaths paths, CancellationToken cancellationToken)
     {
         var result = await StoreProgram.CallAsync(["inspect", $"--data-dir={paths.Store(1)}", "--write-out=json"], cancellationToken);
-        return result.ExitCode == 0 ? JsonSerializer.Deserialize<Report[]>(result.Output)![0] : null;
+        return result.ExitCode == 0 ? JsonSerializer.Deserialize(result.Output, InspectJson.Default.ReportArray)![0] : null;
     }
 
     /// <summary>A store that refuses the user refuses the command too, which then reports it.</summary>
@@ -90,5 +91,8 @@ internal static class MachineStore
     private static StoreEndpoint AtPeer(string peerUrl) =>
         new(new Uri(peerUrl).Host, $"https://{new Uri(peerUrl).Host}:{ControlPlaneAddresses.StoreClientPort}");
 
-    private sealed record Report(string[] OtherPeerUrls, long Revision);
+    internal sealed record Report(string[] OtherPeerUrls, long Revision);
 }
+
+[JsonSerializable(typeof(MachineStore.Report[]))]
+internal sealed partial class InspectJson : JsonSerializerContext;

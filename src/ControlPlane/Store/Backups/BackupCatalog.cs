@@ -17,7 +17,7 @@ internal sealed partial class BackupCatalog
     public const string AttachmentSuffix = ".attachment";
     private const string Unfinished = ".part";
 
-    private static readonly JsonSerializerOptions JsonOptions = new() { WriteIndented = true };
+    private static readonly BackupJson Indented = new(new JsonSerializerOptions { WriteIndented = true });
 
     private readonly string _folder;
 
@@ -54,7 +54,7 @@ internal sealed partial class BackupCatalog
         try
         {
             using var source = File.OpenRead(PathOf(file + RecordSuffix));
-            if (JsonSerializer.Deserialize<BackupRecord>(source, JsonOptions) is { } record) return record with { File = file };
+            if (JsonSerializer.Deserialize(source, Indented.BackupRecord) is { } record) return record with { File = file };
         }
         catch (Exception e) when (e is FileNotFoundException or JsonException)
         {
@@ -100,7 +100,7 @@ internal sealed partial class BackupCatalog
         var part = PathOf(record.File + RecordSuffix + Unfinished);
         await using (var target = CreatePrivate(part))
         {
-            await JsonSerializer.SerializeAsync(target, record, JsonOptions, cancellationToken);
+            await JsonSerializer.SerializeAsync(target, record, Indented.BackupRecord, cancellationToken);
             await target.FlushAsync(cancellationToken);
             DurableFiles.SyncData(target.SafeFileHandle);
         }

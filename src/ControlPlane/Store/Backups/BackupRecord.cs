@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace MiniKube.ControlPlane.Store.Backups;
 
 /// <summary>
@@ -34,7 +36,7 @@ public sealed record BackupRecord
     public long Size { get; init; }
 
     /// <summary>The hash of the database in the file, in hexadecimal digits.</summary>
-    public string Sha256 { get; init; } = "";
+    public string Sha256 { get; init => field = value ?? ""; } = ""; // the generated reader passes null for an absent member
 
     /// <summary>When a drill last restored the backup and found it complete; null if that has not happened.</summary>
     public DateTimeOffset? ProvenAt { get; init; }
@@ -48,3 +50,6 @@ public sealed record BackupRecord
     /// <summary>Why the last upload failed, or the deletion of old backups that follows it; null if neither did.</summary>
     public string? UploadFailure { get; init; }
 }
+
+[JsonSerializable(typeof(IReadOnlyList<BackupRecord>))]
+internal sealed partial class BackupJson : JsonSerializerContext;

@@ -72,7 +72,7 @@ internal static class BackupCommands
     internal static string Render(
         IReadOnlyList<BackupRecord> backups, string format, DateTimeOffset now, Func<BackupRecord, string>? copy = null) => format switch
         {
-            "json" => JsonSerializer.Serialize(backups) + "\n",
+            "json" => JsonSerializer.Serialize(backups, BackupJson.Default.IReadOnlyListBackupRecord) + "\n",
             "table" => Columns.Format(
                 ["BACKUP", "AGE", "REVISION", "KEYS", "SIZE", "STATE", copy is null ? "" : "S3"],
                 backups.Select(b => new[]

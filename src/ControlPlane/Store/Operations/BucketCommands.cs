@@ -63,7 +63,8 @@ internal static class BucketCommands
     {
         var bound = FlagBinder.Bind<FetchOptions>("mk-store fetch", args, "ETCD");
         if (bound.Options is not { } options) return bound.Report();
-        Console.WriteLine(JsonSerializer.Serialize(await FetchAsync(source, options, time, CancellationToken.None)));
+        var record = await FetchAsync(source, options, time, CancellationToken.None);
+        Console.WriteLine(JsonSerializer.Serialize(record, BackupJson.Default.BackupRecord));
         return 0;
     }
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.Store.Backups.Etcd;
 
 namespace MiniKube.ControlPlane.Store.Operations;
@@ -35,13 +35,13 @@ internal static class SnapshotStatus
         {
             "simple" => string.Join(", ", cells) + "\n",
             "table" => Table(["HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"], cells),
-            "json" => JsonSerializer.Serialize(new Dictionary<string, long>
+            "json" => new JsonObject
             {
                 ["hash"] = summary.Hash,
                 ["revision"] = summary.Revision,
                 ["totalKey"] = summary.TotalKeys,
                 ["totalSize"] = summary.TotalSize,
-            }) + "\n",
+            }.ToJsonString() + "\n",
             _ => throw new InvalidOperationException($"unknown output format {format}, expected simple, json or table"),
         };
     }

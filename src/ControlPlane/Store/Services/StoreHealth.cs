@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Etcdserverpb;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.Store.Consensus;
@@ -99,7 +100,7 @@ internal sealed class StoreHealth
         await http.Response.Body.WriteAsync(
             JsonSerializer.SerializeToUtf8Bytes(new LeadershipReport(
                 _consensus.MemberId, _consensus.Leader.LeaderId, _consensus.Leader.Term, history?.Disk.Average.TotalMilliseconds ?? 0,
-                history?.Disk.Stall.TotalMilliseconds ?? 0, history?.LeaderChanges ?? [])),
+                history?.Disk.Stall.TotalMilliseconds ?? 0, history?.LeaderChanges ?? []), HealthJson.Default.LeadershipReport),
             http.RequestAborted);
     }
 
@@ -140,6 +141,11 @@ internal sealed class StoreHealth
     {
         http.Response.StatusCode = status;
         http.Response.ContentType = "application/json";
-        await http.Response.Body.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(body), http.RequestAborted);
+        var json = JsonSerializer.SerializeToUtf8Bytes(body, HealthJson.Default.DictionaryStringString);
+        await http.Response.Body.WriteAsync(json, http.RequestAborted);
     }
 }
+
+[JsonSerializable(typeof(LeadershipReport))]
+[JsonSerializable(typeof(Dictionary<string, string>))]
+internal sealed partial class HealthJson : JsonSerializerContext;

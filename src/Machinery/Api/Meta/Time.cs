@@ -33,7 +33,8 @@ public readonly record struct MicroTime(DateTimeOffset Value) : IComparable<Micr
     public override string ToString() => Value.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
 }
 
-internal sealed class TimeJsonConverter : JsonConverter<Time>
+/// <summary>Public, because the generated serializers of other projects create it.</summary>
+public sealed class TimeJsonConverter : JsonConverter<Time>
 {
     public override Time Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         new(reader.GetDateTimeOffset());

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Schema;
@@ -42,7 +43,7 @@ public sealed class UserKubeconfig(SudoUser user, ClusterPaths paths, Progress p
             var (before, entry) = (config.DeepClone(), new KubeconfigEntry(config, paths.Root, ContextName));
             change(entry);
             if (AreEqual(before, config)) return true;
-            var text = entry.IsEmpty ? null : YamlText.From(JsonSerializer.SerializeToUtf8Bytes(config));
+            var text = entry.IsEmpty ? null : YamlText.From(Encoding.UTF8.GetBytes(config.ToJsonString()));
             await RunAsync(text is null ? Delete : Write, text, cancellationToken).ConfigureAwait(false);
             return true;
         }

@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace MiniKube.Node.Kubelet.Server;
 
@@ -32,8 +34,8 @@ public sealed class TerminalSizes
         try
         {
             using var size = JsonDocument.Parse(text);
-            return JsonSerializer.SerializeToUtf8Bytes(
-                new Dictionary<string, ushort> { ["Width"] = Number(size, "Width"), ["Height"] = Number(size, "Height") });
+            return Encoding.UTF8.GetBytes(
+                new JsonObject { ["Width"] = Number(size, "Width"), ["Height"] = Number(size, "Height") }.ToJsonString());
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {

@@ -6,10 +6,7 @@ namespace MiniKube.Node.Kubelet.Stats;
 /// <summary>The document of <c>/stats/summary</c>, as in <c>k8s.io/kubelet/pkg/apis/stats/v1alpha1</c>. Null members are omitted.</summary>
 public sealed record Summary(NodeStats Node, IReadOnlyList<PodStats> Pods)
 {
-    private static readonly JsonSerializerOptions Options =
-        new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
-
-    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, Options);
+    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, SummaryJson.Default.Summary);
 }
 
 /// <summary>What nodes, pods and containers have in common.</summary>
@@ -104,3 +101,7 @@ public sealed record RuntimeStats(FsStats ImageFs, FsStats ContainerFs);
 public sealed record RlimitStats(Time Time, long Maxpid, long Curproc);
 
 public sealed record ProcessStats([property: JsonPropertyName("process_count")] long ProcessCount);
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(Summary))]
+internal sealed partial class SummaryJson : JsonSerializerContext;

@@ -53,7 +53,7 @@ public static class StatusPatch
     {
         var list = new JsonArray();
         foreach (var item in items) list.Add(item!.DeepClone());
-        list.Add(new JsonObject { ["$patch"] = "replace" });
+        list.Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
         return list;
     }
 
@@ -69,10 +69,10 @@ public static class StatusPatch
             {
                 if (old is not null && !node.ContainsKey(name) && ApiJson.ToDocument(old).ContainsKey(name)) node[name] = null;
             }
-            changed.Add(node);
+            changed.Add((JsonNode)node);
         }
         foreach (var type in PodConditions.OfResizing.Where(t => before.Any(c => c.Type == t) && after.All(c => c.Type != t)))
-            changed.Add(new JsonObject { ["$patch"] = "delete", ["type"] = type });
+            changed.Add((JsonNode)new JsonObject { ["$patch"] = "delete", ["type"] = type });
         return changed;
     }
 }

@@ -36,7 +36,8 @@ internal static class KubeconfigRoute
         ["current-context"] = "mk",
     };
 
-    private static JsonArray Named(string name, string member, JsonObject value) => [new JsonObject { ["name"] = name, [member] = value }];
+    private static JsonArray Named(string name, string member, JsonObject value) =>
+        new(new JsonObject { ["name"] = name, [member] = value });
 
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

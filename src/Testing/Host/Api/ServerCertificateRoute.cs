@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -18,6 +19,6 @@ internal static class ServerCertificateRoute
             IpAddresses = [IPAddress.Loopback, IPAddress.IPv6Loopback],
             Usage = CertificateUsage.Server,
         });
-        return Task.FromResult<object>(new { Certificate = issued.CertificatePem, Key = issued.PrivateKeyPem });
+        return Task.FromResult<object>(new JsonObject { ["certificate"] = issued.CertificatePem, ["key"] = issued.PrivateKeyPem });
     });
 }

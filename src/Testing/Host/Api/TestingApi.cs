@@ -8,8 +8,8 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Testing.Host.Api;
 
-/// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON. Throw a <see cref="StatusException"/> to refuse.
-/// </summary>
+/// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON, and its type must be one of
+/// <see cref="RouteBodies"/>. Throw a <see cref="StatusException"/> to refuse.</summary>
 /// <param name="rest">What follows the route in the path: <c>7</c> in <c>/testing/faults/7</c>, or empty.</param>
 internal delegate Task<object> TestingHandler(Exchange exchange, string rest);
 
@@ -46,7 +46,7 @@ internal sealed class TestingApi(ServerParts server)
     {
         try
         {
-            return await JsonSerializer.DeserializeAsync<T>(http.Request.Body, TestingJson.Options, http.RequestAborted)
+            return await JsonSerializer.DeserializeAsync(http.Request.Body, TestingJson.Of<T>(), http.RequestAborted)
                 ?? throw ApiErrors.BadRequest("the body must be a JSON object");
         }
         catch (JsonException e)

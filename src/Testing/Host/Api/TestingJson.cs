@@ -1,27 +1,32 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
+using MiniKube.Testing.Host.Faults;
 
 namespace MiniKube.Testing.Host.Api;
 
 /// <summary>The JSON of the host's own routes: members and enums in camel case, no nulls, and unknown members are refused.</summary>
 internal static partial class TestingJson
 {
-    public static JsonSerializerOptions Options { get; } = new()
+    private static readonly JsonSerializerOptions Options = new()
     {
+        TypeInfoResolver = RouteBodies.Default,
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
         MaxDepth = 1000,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase, allowIntegerValues: false) },
+        Converters = { new JsonStringEnumConverter<FaultState>(JsonNamingPolicy.CamelCase, allowIntegerValues: false) },
     };
+
+    public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
 
     public static async Task WriteAsync(HttpContext http, object result)
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(result, result.GetType(), Options);
+        var body = JsonSerializer.SerializeToUtf8Bytes(result, Options.GetTypeInfo(result.GetType()));
         (http.Response.ContentType, http.Response.ContentLength) = ("application/json", body.Length);
         await http.Response.Body.WriteAsync(body, http.RequestAborted);
     }

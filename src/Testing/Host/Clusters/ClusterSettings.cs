@@ -9,33 +9,33 @@ namespace MiniKube.Testing.Host.Clusters;
 internal sealed record ClusterSettings
 {
     /// <summary>The number of simulated nodes.</summary>
-    public int Nodes { get; init; } = 1;
+    public int Nodes { get; set; } = 1;
 
     /// <summary>Whether the pods of a dead node are evicted after seconds instead of minutes.</summary>
-    public bool QuickEviction { get; init; }
+    public bool QuickEviction { get; set; }
 
     /// <summary>As <c>--controllers</c> of the controller manager. If the list is empty, no controller manager runs.</summary>
-    public IReadOnlyList<string> Controllers { get; init; } = ["*"];
+    public IReadOnlyList<string> Controllers { get; set; } = ["*"];
 
     /// <summary>Whether the scheduler runs.</summary>
-    public bool Scheduler { get; init; } = true;
+    public bool Scheduler { get; set; } = true;
 
     /// <summary>Whether the files are deleted with the cluster. They are then not synced. Only the host sets this.</summary>
     [JsonIgnore]
-    public bool IsTemporary { get; init; }
+    public bool IsTemporary { get; set; }
 
     /// <summary>Shared by the new clusters of a host whose API servers have no flags of the user. Only the host sets this.</summary>
     [JsonIgnore]
-    public StandardObjectsCopy? StandardObjects { get; init; }
+    public StandardObjectsCopy? StandardObjects { get; set; }
 
     /// <summary>Runs when only the store and the API server do. Gets the administrator's client. Only the host sets this.</summary>
     [JsonIgnore]
-    public Func<KubeClient, SimulatorControl, CancellationToken, Task>? BeforeWorkers { get; init; }
+    public Func<KubeClient, SimulatorControl, CancellationToken, Task>? BeforeWorkers { get; set; }
 
     /// <summary>Flags that are added to those of the plan, or replace them. So are the next two.</summary>
-    public IReadOnlyList<string> ApiServerFlags { get; init; } = [];
+    public IReadOnlyList<string> ApiServerFlags { get; set; } = [];
 
-    public IReadOnlyList<string> SchedulerFlags { get; init; } = [];
+    public IReadOnlyList<string> SchedulerFlags { get; set; } = [];
 
-    public IReadOnlyList<string> ControllerManagerFlags { get; init; } = [];
+    public IReadOnlyList<string> ControllerManagerFlags { get; set; } = [];
 }

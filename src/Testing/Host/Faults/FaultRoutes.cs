@@ -60,7 +60,5 @@ internal sealed class FaultRoutes(FaultSet faults, FaultReader reader)
     private ClientFault Find(string id) =>
         faults.All.FirstOrDefault(fault => fault.Plan.Id == id) ?? throw ApiErrors.NotFound(new GroupResource("", "faults"), id);
 
-    private FaultList Reports(IEnumerable<ClientFault> all) => new([.. all.Select(faults.Report)]);
-
-    private sealed record FaultList(IReadOnlyList<FaultReport> Items);
+    private ItemList<FaultReport> Reports(IEnumerable<ClientFault> all) => new([.. all.Select(faults.Report)]);
 }

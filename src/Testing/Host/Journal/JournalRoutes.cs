@@ -6,6 +6,8 @@ using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Journal;
 
+internal sealed record WriteList(IEnumerable<JournalEntry> Items, long Sequence);
+
 /// <summary><c>GET /testing/writes</c> returns the latest writes and forbidden reads, oldest first, and <c>GET /testing/reads</c> what each
 /// user lists and watches. Query parameters select among them.</summary>
 internal static class JournalRoutes
@@ -28,26 +30,26 @@ internal static class JournalRoutes
     {
         var journal = new RequestJournal(TimeProvider.System);
         api.InsertBefore("routing", new Stage("journal", new JournalStage(journal, api.Server.Storage).RunAsync));
-        api.Map("GET", "writes", (exchange, _) => Task.FromResult(Writes(journal, exchange.Http.Request.Query)));
-        api.Map("GET", "reads", (exchange, _) => Task.FromResult(Reads(journal, exchange.Http.Request.Query)));
+        api.Map("GET", "writes", (exchange, _) => Task.FromResult<object>(Writes(journal, exchange.Http.Request.Query)));
+        api.Map("GET", "reads", (exchange, _) => Task.FromResult<object>(Reads(journal, exchange.Http.Request.Query)));
         return journal;
     }
 
     /// <summary><c>after</c> is a sequence number, and <c>limit</c> keeps the newest of the selected writes.</summary>
-    private static object Writes(RequestJournal journal, IQueryCollection query)
+    private static WriteList Writes(RequestJournal journal, IQueryCollection query)
     {
         RefuseOthers(query, [.. Members.Keys, "after", "limit"]);
         if (Array.Find(["changed", "refused", "heartbeat"], name => (string?)query[name] is not (null or "true" or "false")) is { } flag)
             throw ApiErrors.BadRequest($"{flag} must be true or false");
         var (sequence, filters) = (journal.Sequence, Members.Where(member => query.ContainsKey(member.Key)).ToList());
         var selected = journal.Writes(Number(query, "after") ?? 0).Where(write => filters.TrueForAll(f => query[f.Key] == f.Value(write)));
-        return new { Items = selected.TakeLast((int)Math.Min(Number(query, "limit") ?? int.MaxValue, int.MaxValue)), Sequence = sequence };
+        return new(selected.TakeLast((int)Math.Min(Number(query, "limit") ?? int.MaxValue, int.MaxValue)), sequence);
     }
 
-    private static object Reads(RequestJournal journal, IQueryCollection query)
+    private static ItemList<ResourceReads> Reads(RequestJournal journal, IQueryCollection query)
     {
         RefuseOthers(query, ["user"]);
-        return new { Items = journal.Reads(query["user"]) };
+        return new(journal.Reads(query["user"]));
     }
 
     private static void RefuseOthers(IQueryCollection query, string[] known)

@@ -32,7 +32,7 @@ internal static class ManifestRoute
     public static void AddTo(TestingApi api) => api.Map("POST", "manifests", async (exchange, _) =>
     {
         var request = await TestingApi.ReadAsync<ManifestRequest>(exchange.Http);
-        return new { Items = request.Files.SelectMany(Read).OrderBy(found => Rank($"{found.Object["kind"]}")).ToList() };
+        return new ItemList<ManifestObject>(request.Files.SelectMany(Read).OrderBy(found => Rank($"{found.Object["kind"]}")).ToList());
     });
 
     private static int Rank(string kind) =>

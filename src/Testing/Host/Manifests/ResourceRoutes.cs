@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Discovery;
@@ -6,6 +7,8 @@ using MiniKube.Machinery.Cluster.Manifests;
 using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Manifests;
+
+internal sealed record FoundResource(string Root, string Group, string ApiVersion, string Kind, string Plural, bool Namespaced);
 
 /// <summary><c>GET /testing/resources?name=deploy</c> and <c>?apiVersion=apps/v1&amp;kind=Deployment</c> find a resource as kubectl does.
 /// <c>POST /testing/sync</c> returns when all earlier writes are in effect: definitions, webhooks, roles and their bindings.</summary>
@@ -18,7 +21,7 @@ internal static class ResourceRoutes
         {
             // All caches follow one watch of the store, so this brings the others up to date as well.
             await served.CatchUpAsync(exchange.Http.RequestAborted);
-            return new { };
+            return new JsonObject();
         });
         api.Map("GET", "resources", async (exchange, _) =>
         {
@@ -29,7 +32,7 @@ internal static class ResourceRoutes
                 kind.Length == 0
                     ? $"the server doesn't have a resource type \"{name}\""
                     : $"no matches for kind \"{kind}\" in version \"{apiVersion}\"; ensure CRDs are installed first");
-            return new { found.Root, found.Group, found.ApiVersion, found.Kind, found.Plural, found.Namespaced };
+            return new FoundResource(found.Root, found.Group, found.ApiVersion, found.Kind, found.Plural, found.Namespaced);
 
             ResourceType? Find(IReadOnlyList<ResourceType> all) =>
                 kind.Length == 0 ? all.Find(name) : all.FirstOrDefault(type => type.Kind == kind && type.ApiVersion == apiVersion);

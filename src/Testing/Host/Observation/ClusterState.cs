@@ -10,10 +10,10 @@ namespace MiniKube.Testing.Host.Observation;
 internal sealed record StateRequest
 {
     /// <summary>Objects and fields to leave out. See <see cref="IgnoreRule"/>.</summary>
-    public IReadOnlyList<string> Ignore { get; init; } = [];
+    public IReadOnlyList<string> Ignore { get; set; } = [];
 
     /// <summary>Objects to which a client gives random names, as <c>RESOURCE/PREFIX</c>.</summary>
-    public IReadOnlyList<string> RandomNames { get; init; } = [];
+    public IReadOnlyList<string> RandomNames { get; set; } = [];
 }
 
 /// <summary>One object without what differs between any two clusters. Objects with generated names can have the same name here.</summary>

@@ -73,7 +73,7 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
         if (path.EndsWith(".nodePort", StringComparison.Ordinal) || path.EndsWith(".healthCheckNodePort", StringComparison.Ordinal))
             return "<port>";
         return value.GetValueKind() == JsonValueKind.String
-            ? JsonSerializer.Serialize(masks.Apply(value.ToString()), Readable)
+            ? JsonValue.Create(masks.Apply(value.ToString())).ToJsonString(Readable)
             : masks.Apply(value.ToJsonString());
     }
 

@@ -12,7 +12,7 @@ internal static class ObservationRoutes
         var state = new ClusterState(api.Server.Storage, journal);
         api.Map("POST", "rest", async (exchange, _) =>
             await new RestWait(journal, await TestingApi.ReadAsync<RestRequest>(exchange.Http)).RunAsync(exchange.Http.RequestAborted));
-        api.Map("POST", "state", async (exchange, _) =>
-            new { Items = await state.ReadAsync(await TestingApi.ReadAsync<StateRequest>(exchange.Http), exchange.Http.RequestAborted) });
+        api.Map("POST", "state", async (exchange, _) => new ItemList<ObjectState>(
+            await state.ReadAsync(await TestingApi.ReadAsync<StateRequest>(exchange.Http), exchange.Http.RequestAborted)));
     }
 }

@@ -7,18 +7,18 @@ namespace MiniKube.Testing.Host.Observation;
 internal sealed record RestRequest
 {
     /// <summary>For how long nothing must happen.</summary>
-    public double QuietSeconds { get; init; } = 1;
+    public double QuietSeconds { get; set; } = 1;
 
-    public double TimeoutSeconds { get; init; } = 60;
+    public double TimeoutSeconds { get; set; } = 60;
 
     /// <summary>Gives up after so many writes, without waiting for the timeout.</summary>
-    public int? MaxWrites { get; init; }
+    public int? MaxWrites { get; set; }
 
     /// <summary>A user that must have an open watch. Until then it is taken to be starting.</summary>
-    public string? Watcher { get; init; }
+    public string? Watcher { get; set; }
 
     /// <summary>Objects whose writes do not count. See <see cref="IgnoreRule"/>; rules with a path have no effect here.</summary>
-    public IReadOnlyList<string> Ignore { get; init; } = [];
+    public IReadOnlyList<string> Ignore { get; set; } = [];
 }
 
 /// <param name="Sequence">That of the last write in the journal that has changed something, apart from heartbeats.</param>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -17,6 +18,8 @@ namespace MiniKube.Testing.Host.Serving;
 /// <param name="Folder">Is deleted with the cluster. The client may put files there.</param>
 internal sealed record ClusterAccess(string Id, string Server, string Folder, string KubeconfigPath, string CertificateAuthority,
     string ClientCertificate, string ClientKey);
+
+internal sealed record LogLines(IReadOnlyList<string> Lines);
 
 /// <summary>The socket of a host: HTTP on loopback, with a bearer token. Errors are <c>{"message": …}</c>.
 /// <c>POST /clusters</c> takes <see cref="ClusterSettings"/>, and returns <see cref="ClusterAccess"/> when the cluster is ready.
@@ -64,7 +67,7 @@ internal sealed class ControlServer : IAsyncDisposable
         catch (Exception e) when (!http.RequestAborted.IsCancellationRequested)
         {
             http.Response.StatusCode = e is StatusException status ? status.Code : e is FlagException or ConfigurationException ? 400 : 500;
-            result = new { e.Message };
+            result = new JsonObject { ["message"] = e.Message };
         }
 
         await TestingJson.WriteAsync(http, result);
@@ -79,10 +82,10 @@ internal sealed class ControlServer : IAsyncDisposable
             case ("POST", ["", "clusters"]):
                 return Access(await _clusters.StartAsync(await TestingApi.ReadAsync<ClusterSettings>(http), http.RequestAborted));
             case ("GET", ["", "clusters", var id, "log"]) when _clusters.Find(id) is { } served:
-                return new { Lines = served.Log.Lines() };
+                return new LogLines(served.Log.Lines());
             case ("DELETE", ["", "clusters", var id]):
                 await _clusters.StopAsync(id);
-                return new { };
+                return new JsonObject();
             default:
                 throw ApiErrors.PathNotFound();
         }

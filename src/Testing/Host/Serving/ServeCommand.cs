@@ -1,8 +1,7 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Portability;
-using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Serving;
 
@@ -32,7 +31,7 @@ internal static class ServeCommand
         HandshakeKeys.TrackIn(folder.Path);
         await using var clusters = new ServedClusters(folder.Path);
         await using var server = await ControlServer.StartAsync(clusters, cancellationToken);
-        Console.WriteLine(JsonSerializer.Serialize(new { server.Address, server.Token }, TestingJson.Options));
+        Console.WriteLine(new JsonObject { ["address"] = server.Address, ["token"] = server.Token }.ToJsonString());
         await Task.Factory.StartNew(ReadToEnd, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
             .WaitAsync(cancellationToken);
     }

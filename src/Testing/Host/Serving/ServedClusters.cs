@@ -39,7 +39,7 @@ internal sealed class ServedClusters : IAsyncDisposable
 
     public async Task<ServedCluster> StartAsync(ClusterSettings settings, CancellationToken cancellationToken)
     {
-        var kind = JsonSerializer.Serialize(settings, TestingJson.Options);
+        var kind = JsonSerializer.Serialize(settings, TestingJson.Of<ClusterSettings>());
         settings = settings with { IsTemporary = true, StandardObjects = settings.ApiServerFlags.Count == 0 ? _standardObjects : null };
         // A flag may name a file, which the test can change before it starts the next cluster.
         var served = settings is { ApiServerFlags: [], SchedulerFlags: [], ControllerManagerFlags: [] }

@@ -28,7 +28,7 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
         api.Map("POST", "pod-rules", AddRuleAsync);
         api.Map("GET", "pod-rules", (_, id) => id.Length > 0
             ? throw ApiErrors.MethodNotAllowed()
-            : Task.FromResult<object>(new { Items = Control.Rules.All }));
+            : Task.FromResult<object>(new ItemList<PodRule>(Control.Rules.All)));
         api.Map("DELETE", "pod-rules", (_, id) =>
             Task.FromResult<object>(Control.Rules.Remove(id) ?? throw ApiErrors.NotFound(new GroupResource("", "pod-rules"), id)));
         api.Map("POST", "nodes", AddNodeAsync);

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
@@ -78,6 +78,6 @@ internal static class KubeconfigCommand
             ["name"] = c.Name,
             ["context"] = new JsonObject { ["cluster"] = c.Name, ["user"] = user },
         })]);
-        return YamlText.From(JsonSerializer.SerializeToUtf8Bytes(config));
+        return YamlText.From(Encoding.UTF8.GetBytes(config.ToJsonString()));
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.StoreAccess;
 
@@ -48,7 +49,7 @@ internal static class LeadershipReports
         try
         {
             using var http = target.OpenHttp(member);
-            return await http.GetFromJsonAsync<Report>("/leadership", cancellationToken);
+            return await http.GetFromJsonAsync("/leadership", LeadershipJson.Default.Report, cancellationToken);
         }
         catch (Exception e)
             when (e is HttpRequestException or JsonException or NotSupportedException
@@ -60,8 +61,12 @@ internal static class LeadershipReports
 
     private static string Millis(double millis) => string.Create(CultureInfo.InvariantCulture, $"{millis:0.0} ms");
 
-    private sealed record Report(ulong Member, ulong Leader, ulong Term, double DiskMillis, double StallMillis,
+    internal sealed record Report(ulong Member, ulong Leader, ulong Term, double DiskMillis, double StallMillis,
         IReadOnlyList<Change> Changes);
 
-    private sealed record Change(DateTimeOffset At, ulong Term, ulong Leader, string Reason);
+    internal sealed record Change(DateTimeOffset At, ulong Term, ulong Leader, string Reason);
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(LeadershipReports.Report))]
+internal sealed partial class LeadershipJson : JsonSerializerContext;

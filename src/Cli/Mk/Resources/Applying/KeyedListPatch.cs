@@ -26,11 +26,11 @@ internal sealed class KeyedListPatch(ThreeWayPatch diff, SchemaField field, Json
                 : element.DeepClone().AsObject();
             if (change.Count == 0) continue;
             change[_key] = element[_key]!.DeepClone();
-            changes.Add(change);
+            changes.Add((JsonNode)change);
         }
 
         foreach (var (_, gone) in before.Where(e => !now.ContainsKey(e.Key) && live.ContainsKey(e.Key)))
-            changes.Add(new JsonObject { [_key] = gone[_key]!.DeepClone(), ["$patch"] = "delete" });
+            changes.Add((JsonNode)new JsonObject { [_key] = gone[_key]!.DeepClone(), ["$patch"] = "delete" });
         if (changes.Count > 0) patch[field.Name] = changes;
         if (now.Count > 0 && (changes.Count > 0 || !now.Keys.SequenceEqual(live.Keys)))
             patch[$"$setElementOrder/{field.Name}"] =
@@ -48,12 +48,12 @@ internal sealed class KeyedListPatch(ThreeWayPatch diff, SchemaField field, Json
         {
             while (others.TryPeek(out var other) && live.IndexOf(other) < live.IndexOf(id)) merged.Add(live[others.Dequeue()].DeepClone());
             var found = live.GetValueOrDefault(id) ?? [];
-            merged.Add(StrategicMergePatch.Apply(found, Diff(before.GetValueOrDefault(id), element, found), field.Node.Element!));
+            merged.Add((JsonNode)StrategicMergePatch.Apply(found, Diff(before.GetValueOrDefault(id), element, found), field.Node.Element!));
         }
 
         foreach (var other in others) merged.Add(live[other].DeepClone());
         if (JsonNode.DeepEquals(merged, current)) return;
-        merged.Add(new JsonObject { ["$patch"] = "replace" });
+        merged.Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
         patch[field.Name] = merged;
         diff.CopiesLiveList = true;
     }

@@ -30,11 +30,9 @@ public static class ManagerUpgrade
         var upgraded = ApiJson.ToDocument(own with { Manager = manager, Operation = "Apply" });
         upgraded["fieldsV1"] = fields.ToJson();
         var kept = entries.Where(e => e == own || !old.Contains(e)).Select(e => e == own ? upgraded : ApiJson.ToDocument(e));
-        return
-        [
+        return new JsonArray(
             Replace("/metadata/managedFields", new JsonArray([.. kept])),
-            Replace("/metadata/resourceVersion", live["metadata"]?["resourceVersion"]?.DeepClone()),
-        ];
+            Replace("/metadata/resourceVersion", live["metadata"]?["resourceVersion"]?.DeepClone()));
     }
 
     private static JsonObject Replace(string path, JsonNode? value) => new() { ["op"] = "replace", ["path"] = path, ["value"] = value };

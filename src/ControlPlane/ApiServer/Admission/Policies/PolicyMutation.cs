@@ -118,7 +118,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
                 if (operation.AsMap.TryGet(name, out var value)) members[name.ToString()] = writer.Add(value);
             }
 
-            patch.Add(members);
+            patch.Add((JsonNode)members);
         }
 
         try

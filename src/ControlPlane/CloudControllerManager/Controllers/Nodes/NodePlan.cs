@@ -79,7 +79,8 @@ public static class NodePlan
         if (HasTaint(node, Taints.CloudShutdown) == isShutDown) return null;
         var taints = TaintsWithout(node, Taints.CloudShutdown);
         if (isShutDown)
-            taints.Add(ApiJson.ToDocument(new Taint { Key = Taints.CloudShutdown, Effect = Taints.NoSchedule, TimeAdded = new Time(now) }));
+            taints.Add((JsonNode)ApiJson.ToDocument(
+                new Taint { Key = Taints.CloudShutdown, Effect = Taints.NoSchedule, TimeAdded = new Time(now) }));
         return new JsonObject { ["metadata"] = Identity(node), ["spec"] = new JsonObject { ["taints"] = taints } };
     }
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -88,7 +87,7 @@ internal static class EtcdBuckets
     public static MemoryBucket OfMembers(MemberList members)
     {
         var bucket = new MemoryBucket(Members);
-        foreach (var member in members.Members) bucket.Set(HexId(member.Id), JsonSerializer.SerializeToUtf8Bytes(Json(member)));
+        foreach (var member in members.Members) bucket.Set(HexId(member.Id), Encoding.UTF8.GetBytes(Json(member).ToJsonString()));
         return bucket;
     }
 
@@ -115,7 +114,7 @@ internal static class EtcdBuckets
         return json;
     }
 
-    private static JsonArray Texts(IEnumerable<string> texts) => [.. texts.Select(t => JsonValue.Create(t))];
+    private static JsonArray Texts(IEnumerable<string> texts) => [.. texts.Select(t => (JsonNode)t)];
 
     private static byte[] HexId(ulong id) => Encoding.ASCII.GetBytes(id.ToString("x", CultureInfo.InvariantCulture));
 

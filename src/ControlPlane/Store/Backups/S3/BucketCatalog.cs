@@ -23,7 +23,7 @@ internal sealed class BucketCatalog(Bucket bucket, TimeProvider time)
         var record = folder.Read(file) with { UploadedTo = null, UploadFailure = null };
         if (File.Exists(folder.PathOf(file + BackupCatalog.AttachmentSuffix)))
             await PutFileAsync(folder, file + BackupCatalog.AttachmentSuffix, cancellationToken);
-        using (var json = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(record)))
+        using (var json = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(record, BackupJson.Default.BackupRecord)))
             await bucket.PutAsync(file + BackupCatalog.RecordSuffix, json, cancellationToken);
         await PutFileAsync(folder, file, cancellationToken);
         await folder.PutAsync(folder.Read(file) with { UploadedTo = bucket.Address.ToString(), UploadFailure = null }, cancellationToken);
@@ -102,7 +102,7 @@ internal sealed class BucketCatalog(Bucket bucket, TimeProvider time)
         {
             using var json = new MemoryStream();
             await bucket.GetAsync(name, json, cancellationToken);
-            return JsonSerializer.Deserialize<BackupRecord>(json.ToArray());
+            return JsonSerializer.Deserialize(json.ToArray(), BackupJson.Default.BackupRecord);
         }
         catch (Exception e) when (e is FileNotFoundException or JsonException)
         {

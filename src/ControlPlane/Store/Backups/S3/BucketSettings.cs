@@ -28,11 +28,6 @@ internal sealed partial record BucketAddress(string Bucket, string Prefix)
 /// <summary>The file of <c>--backup-s3-config</c>. Not a record, whose text form would contain the secret.</summary>
 internal sealed class BucketSettings
 {
-    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
-    {
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-    };
-
     /// <summary>The URL of the server; null for Amazon S3.</summary>
     public string? Endpoint { get; init; }
 
@@ -55,7 +50,7 @@ internal sealed class BucketSettings
         if (file.Length == 0) throw new InvalidDataException("--backup-s3-config is required for an s3:// URL");
         try
         {
-            var settings = JsonSerializer.Deserialize<BucketSettings>(File.ReadAllText(file), JsonOptions) ?? new BucketSettings();
+            var settings = JsonSerializer.Deserialize(File.ReadAllText(file), BucketJson.Default.BucketSettings) ?? new BucketSettings();
             return settings.Problem() is { } problem ? throw new InvalidDataException($"{file}: {problem}") : settings;
         }
         catch (JsonException e)
@@ -79,3 +74,7 @@ internal sealed class BucketSettings
             : "the endpoint must be a URL such as https://s3.example.com:9000, without credentials";
     }
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
+[JsonSerializable(typeof(BucketSettings))]
+internal sealed partial class BucketJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using MiniKube.ControlPlane.Store.Backups.Etcd;
 using MiniKube.ControlPlane.Store.Mvcc;
 
@@ -81,3 +82,6 @@ public sealed record MemberReport
 
     private static int LiveKeys(MvccView view) => new RevisionBucket(view).LiveKeys;
 }
+
+[JsonSerializable(typeof(IReadOnlyList<MemberReport>))]
+internal sealed partial class ReportJson : JsonSerializerContext;

@@ -39,7 +39,9 @@ internal static class RecoverCommands
         var bound = FlagBinder.Bind<RecoverOptions>("mk-store inspect", args, "ETCD");
         if (bound.Options is not { } options) return bound.Report();
         var reports = await ReadAsync(options);
-        Console.Write(options.WriteOut == "json" ? JsonSerializer.Serialize(reports) + "\n" : Table(reports));
+        Console.Write(options.WriteOut == "json"
+            ? JsonSerializer.Serialize(reports, ReportJson.Default.IReadOnlyListMemberReport) + "\n"
+            : Table(reports));
         return reports.All(r => r.Unreadable is null) ? 0 : 1;
     }
 

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 using Tomlyn;
 using Tomlyn.Model;
+using Tomlyn.Serialization;
 
 namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
@@ -42,7 +43,7 @@ public sealed record RegistryHost(Uri Url)
         if (!File.Exists(file)) return [WithDockerCertificates(Parse(server, [], folder, isConfigured), folder)];
         try
         {
-            var table = TomlSerializer.Deserialize<TomlTable>(File.ReadAllText(file))!;
+            var table = TomlSerializer.Deserialize<TomlTable>(File.ReadAllText(file), HostsToml.Default)!;
             var mirrors = table.Remove("host", out var hosts) ? (TomlTable)hosts : [];
             if (table.Remove("server", out var url) && url is not "") (server, isConfigured) = ((string)url, true);
             return [.. mirrors.Select(mirror => Parse(mirror.Key, (TomlTable)mirror.Value, folder, isConfigured: true)),
@@ -108,3 +109,6 @@ public sealed record RegistryHost(Uri Url)
         _ => [(string)value],
     };
 }
+
+[TomlSerializable(typeof(TomlTable))]
+internal sealed partial class HostsToml : TomlSerializerContext;

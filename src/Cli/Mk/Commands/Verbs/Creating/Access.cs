@@ -49,11 +49,11 @@ internal static class Access
                     ["verbs"] = List(allowed),
                 };
                 if (Parts(arguments.GetValue(names)) is { Count: > 0 } only) rule["resourceNames"] = List(only);
-                rules.Add(rule);
+                rules.Add((JsonNode)rule);
             }
 
             if (kind == "ClusterRole" && Parts(arguments.GetValue(paths)) is { Count: > 0 } urls)
-                rules.Add(new JsonObject { ["nonResourceURLs"] = List(urls), ["verbs"] = List(allowed) });
+                rules.Add((JsonNode)new JsonObject { ["nonResourceURLs"] = List(urls), ["verbs"] = List(allowed) });
             if (rules.Count == 0) throw new CommandException("at least one resource must be specified");
             item["rules"] = rules;
             return item;

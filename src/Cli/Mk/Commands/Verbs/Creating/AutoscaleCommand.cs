@@ -82,8 +82,8 @@ internal sealed class AutoscaleCommand
         if (arguments.GetValue(_cpuPercent) is > 0 and var percent)
             cpu = string.IsNullOrEmpty(cpu) ? $"{percent}%" : throw new CommandException("--cpu-percent and --cpu are mutually exclusive");
         JsonArray metrics = [];
-        if (cpu is { Length: > 0 }) metrics.Add(Metric("cpu", cpu));
-        if (arguments.GetValue(_memory) is { Length: > 0 } memory) metrics.Add(Metric("memory", memory));
+        if (cpu is { Length: > 0 }) metrics.Add((JsonNode)Metric("cpu", cpu));
+        if (arguments.GetValue(_memory) is { Length: > 0 } memory) metrics.Add((JsonNode)Metric("memory", memory));
         var spec = new JsonObject { ["maxReplicas"] = max };
         if (min > 0) spec["minReplicas"] = min;
         if (metrics.Count > 0) spec["metrics"] = metrics;
