@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds what has changed, then runs a command. `./mk --help` lists the commands. Those that need the source tree (test, bench, simulate, fuzz, compare,
-# package) are handled here. MK_NO_BUILD=1 skips the build.
+# package) are handled here. MK_NO_BUILD=1 skips the build. MK_BUNDLE=FOLDER runs other executables, such as artifacts/native/linux-x64.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 bundle=$here/artifacts/bundle
@@ -117,6 +117,6 @@ case "${1:-}" in
   fuzz) run_tool Fuzzing Fuzzing.Tests/release/MiniKube.Fuzzing.Tests "${@:2}" ;;
   compare) run_tool Integration Integration.Tests/release/MiniKube.Integration.Tests "${@:2}" ;;
 esac
-build
+[ -n "${MK_BUNDLE:-}" ] || build
 use_dotnet shared/Microsoft.AspNetCore.App || true
-exec "$bundle/mk" "$@"
+exec "${MK_BUNDLE:-$bundle}/mk" "$@"

@@ -10,20 +10,22 @@ link() { # target, path
 }
 
 deb_control() { # Debian architecture, size in KiB
+  local libraries="libc6 (>= 2.27), libgcc-s1, libstdc++6"
+  ! is_native || libraries="libc6 (>= $(oldest_glibc "${1/amd64/x64}"))"
   cat <<END
 Package: $name
 Version: $version
 Architecture: $1
 Maintainer: $maintainer
 Installed-Size: $2
-Depends: libc6 (>= 2.27), libgcc-s1, libstdc++6, libssl3 | libssl3t64, ca-certificates, tzdata
+Depends: $libraries, libssl3 | libssl3t64, ca-certificates, tzdata
 Section: admin
 Priority: optional
 Description: $summary
  MiniKube runs a replicated store, API servers, schedulers, controller managers
  and nodes on one machine or several, for use with the real kubectl.
  .
- The package contains its own .NET runtime and starts no service. "sudo mk up",
+ The package needs no installed .NET and starts no service. "sudo mk up",
  "sudo mk init" and "sudo mk join" install the other programs that a cluster
  needs, and start it.
 END
@@ -39,7 +41,8 @@ add_maintainer_scripts() { # tree
 
 build_deb() { # architecture, folder
   local architecture=${1/x64/amd64} tree=$work/deb-$1 compression=(-Zxz)
-  local file=$work/${name}_${version}_$architecture.deb share=$tree/usr/share
+  local file=$work/${name}_${version}_$architecture.deb share=$tree/usr/share notices=dotnet/shared
+  ! is_native || notices=licenses
   mkdir -p "$tree"/{DEBIAN,usr/lib}
   cp -al "$2" "$tree/usr/lib/$name"
   link "../lib/$name/mk" "$tree/usr/bin/mk"
@@ -49,9 +52,9 @@ build_deb() { # architecture, folder
   install -D -m 644 "$2/completions/_mk" "$share/zsh/vendor-completions/_mk"
   install -D -m 644 "$2/completions/mk.fish" "$share/fish/vendor_completions.d/mk.fish"
   printf '%s\n' "This package states no licence for MiniKube. The libraries that it contains have their own terms." \
-    "Those of the .NET runtime are in the folders below /usr/lib/$name/dotnet/shared." >"$share/doc/$name/copyright"
+    "Those of the .NET runtime are in the folders below /usr/lib/$name/$notices." >"$share/doc/$name/copyright"
   printf '%s (%s) unstable; urgency=medium\n\n  * Built from commit %s.\n\n -- %s  %s\n' "$name" "$version" \
-    "$(cat "$2/lib/mk.commit" 2>/dev/null || echo unknown)" "$maintainer" "$(date -R)" | gzip -9n >"$share/doc/$name/changelog.gz"
+    "$(cat "$root/artifacts/bundle/mk.commit" 2>/dev/null || echo unknown)" "$maintainer" "$(date -R)" | gzip -9n >"$share/doc/$name/changelog.gz"
   (cd "$tree" && find usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
   add_maintainer_scripts "$tree"
   deb_control "$architecture" "$(du -sk --apparent-size "$tree/usr" | cut -f1)" >"$tree/DEBIAN/control"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2154 # The variables are those of `build`, which sources this file.
-# The package MiniKube.Testing: the library, and a host with its own .NET for each runtime.
+# The package MiniKube.Testing: the library, and a host for each runtime, which is native or has its own .NET.
 
 library=$root/src/Testing/Library
 host=mk-testing-host
@@ -30,10 +30,8 @@ stage_host() { # runtime, folder
     -p:RuntimeIdentifier="$1" -p:PublishReadyToRun=$compiles -p:Stage="$2" -p:Packs="$work/packs"
   while read -r framework _ pack; do
     frameworks+=("$pack/runtimes/$1"/lib/*/*.dll)
-    mkdir -p "$work/testing/licenses/$framework"
-    find "$pack" -maxdepth 1 \( -iname 'LICENSE.TXT' -o -iname 'THIRD-PARTY-NOTICES.TXT' \) -exec cp {} "$work/testing/licenses/$framework" \;
+    add_dotnet_notices "$pack" "$work/testing/licenses/$framework"
     [ "$framework" != Microsoft.NETCore.App ] || frameworks+=("$pack/runtimes/$1"/native/*)
-    package_cache=$pack/../..
   done <"$work/packs"
   add_framework "$2" "${frameworks[@]}"
   if $compiles; then
@@ -88,30 +86,23 @@ precompile_host() { # runtime, folder
   mv -f "$work/$1"/*.dll "$2"
 }
 
-nuspec_value() { sed -n "s,.*<$1\( [^>]*\)\?>\([^<]*\)</$1>.*,\2,p" "$2"; } # element, file
-
-# Names each library of the host with its copyright, and adds the texts of their licences.
-add_notices() { # folder
-  local path nuspec license holder
-  mkdir -p "$1"
-  echo "The hosts contain .NET and the libraries below. The texts of the licences are in this folder." >"$1/NOTICES.txt"
-  while read -r path; do
-    nuspec=$package_cache/$path/${path%/*}.nuspec
-    license=$(nuspec_value license "$nuspec")
-    holder=$(nuspec_value copyright "$nuspec")
-    cp "$here/licenses/$license.txt" "$1" || fail "the licence of $path is not in deploy/packages/licenses"
-    printf '\n%s %s, under %s\n%s\n' "$(nuspec_value id "$nuspec")" "${path#*/}" "$license" \
-      "${holder:-By $(nuspec_value authors "$nuspec")}" >>"$1/NOTICES.txt"
-    find "$package_cache/$path" -maxdepth 1 \( -iname 'LICENSE*' -o -iname '*NOTICE*' \) -exec install -Dm644 -t "$1/${path%/*}" {} +
-  done < <(sed -n 's/^ *"path": "\(.*\)",$/\1/p' "$host_build/$host.deps.json" | grep -v '^awssdk\.')
-}
-
 build_testing() {
-  local runtime tree=$work/testing package=$work/MiniKube.Testing.$version.nupkg package_cache=${NUGET_PACKAGES:-~/.nuget/packages}
+  local runtime tree=$work/testing package=$work/MiniKube.Testing.$version.nupkg native=""
   for runtime in $(printf '%s\n' "${runtimes[@]}" | sort -u); do
-    if [ "$runtime" = portable ]; then stage_portable_host "$tree/hosts/portable"; else stage_host "$runtime" "$tree/hosts/$runtime"; fi
+    if [ "$runtime" = portable ]; then
+      stage_portable_host "$tree/hosts/portable"
+    elif is_native && [[ $runtime == linux-* ]]; then
+      native=${runtime#linux-}
+      install -D "$(native_folder "$native")/mk" "$tree/hosts/$runtime/$host"
+    else
+      stage_host "$runtime" "$tree/hosts/$runtime"
+    fi
   done
-  add_notices "$tree/licenses"
+  if [ -n "$native" ]; then
+    add_native_notices "$native" "$tree/licenses"
+  else
+    libraries_of "$host_build/$host.deps.json" | grep -v '^awssdk\.' | add_notices "$tree/licenses"
+  fi
   cp -r "$root/docs" "$library/Package/README.md" "$tree"
   install -Dm644 -t "$tree/buildTransitive/net8.0" "$library/Package/MiniKube.Testing.targets"
   quietly dotnet pack "$library" --artifacts-path "$work/library" --output "$work" -nologo -v:quiet -nodeReuse:false \
