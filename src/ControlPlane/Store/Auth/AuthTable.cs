@@ -42,7 +42,7 @@ internal sealed class AuthTable
         AuthRoleDeleteRequest role => DeleteRole(role),
         AuthRoleGrantPermissionRequest grant => GrantPermission(grant),
         AuthRoleRevokePermissionRequest revocation => RevokePermission(revocation),
-        _ => throw new InvalidDataException($"unexpected {request.Descriptor.Name} in the log"),
+        _ => throw new InvalidDataException($"unexpected {request.GetType().Name} in the log"),
     };
 
     private StoreError? Enable()

@@ -130,7 +130,7 @@ internal sealed class AuthService(
     private async Task<ResponseHeader> ChangeAsync(IMessage request, ServerCallContext context)
     {
         var done = await node.ProposeAsync<AuthDone>(request, await callers.FindAsync(context));
-        StoreLog.AuthChanged(_log, request.Descriptor.Name);
+        StoreLog.AuthChanged(_log, request.GetType().Name);
         return node.Header(done.Revision);
     }
 

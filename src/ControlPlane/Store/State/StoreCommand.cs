@@ -122,7 +122,7 @@ internal static class StoreCommand
         AuthRoleDeleteRequest => CommandKind.RoleDelete,
         AuthRoleGrantPermissionRequest => CommandKind.RoleGrantPermission,
         AuthRoleRevokePermissionRequest => CommandKind.RoleRevokePermission,
-        _ => throw new ArgumentException($"{request.Descriptor.Name} does not go through the log", nameof(request)),
+        _ => throw new ArgumentException($"{request.GetType().Name} does not go through the log", nameof(request)),
     };
 
     private static IMessage DecodeAuth(CommandKind kind, ReadOnlySequence<byte> body) => kind switch
