@@ -1,0 +1,43 @@
+using System.Text.Json.Nodes;
+using Mono.Cecil;
+
+namespace MiniKube.Architecture.Tests;
+
+/// <summary>An ordinary build refuses the reflection that would fail in the native executable.</summary>
+public sealed class ReflectionTests
+{
+    [Fact]
+    public void Programs_run_without_JSON_by_reflection()
+    {
+        var programs = AssembliesWhere(module => module.EntryPoint is not null);
+        Assert.NotEmpty(programs);
+        Assert.All(programs, program =>
+        {
+            var options = JsonNode.Parse(File.ReadAllText(Path.ChangeExtension(program, "runtimeconfig.json")))!["runtimeOptions"]!;
+            Assert.False((bool?)options["configProperties"]!["System.Text.Json.JsonSerializer.IsReflectionEnabledByDefault"]);
+        });
+    }
+
+    [Fact]
+    public void Projects_are_built_with_the_AOT_analyzers() =>
+        Assert.Empty(AssembliesWhere(module => !HasAttributeWith(module, "IsAotCompatible")));
+
+    /// <summary>The analyzers miss <c>Add&lt;T&gt;</c> in a collection expression. Cast the elements to <see cref="JsonNode"/>.</summary>
+    [Fact]
+    public void JSON_arrays_get_their_elements_as_nodes() => Assert.Empty(AssembliesWhere(module => module.GetMemberReferences()
+        .Any(member => member is MethodReference { DeclaringType.Name: nameof(JsonArray), Name: "Add", HasGenericParameters: true })));
+
+    /// <summary>Leaves out the package for tests and the source generator, which have other frameworks.</summary>
+    private static List<string> AssembliesWhere(Func<ModuleDefinition, bool> matches) =>
+    [
+        .. Repository.SourceProjects().Select(project => project.File).Where(file =>
+        {
+            using var module = ModuleDefinition.ReadModule(file);
+            return HasAttributeWith(module, $".NETCoreApp,Version=v{Environment.Version.ToString(2)}") && matches(module);
+        }),
+    ];
+
+    private static bool HasAttributeWith(ModuleDefinition module, string argument) => module.Assembly.CustomAttributes.Any(attribute =>
+        attribute.AttributeType.Name is "TargetFrameworkAttribute" or "AssemblyMetadataAttribute"
+        && Equals(attribute.ConstructorArguments[0].Value, argument));
+}
