@@ -21,6 +21,7 @@ public sealed partial class HostedServiceTests
         ["GatheringConnection"] = "numbers connections for the log",
         ["HandshakeStream"] = "divides the processors, which belong to the process",
         ["HandshakeKeys"] = "remembers the keys that the process deletes when it ends",
+        ["SystemAuthorities"] = "remembers whether the process has put off reading them",
         ["SpareThreads"] = "counts the threads that it has added to the pool of the process",
         ["DeferredJson"] = "counts memory, which belongs to the process",
     };

@@ -93,7 +93,7 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
 
     private static ChannelSettings PeerChannel(StoreOptions options)
     {
-        if (options.PeerTrustedCaFile.Length == 0) return new ChannelSettings();
+        if (options.PeerTrustedCaFile.Length == 0) return new ChannelSettings { Tls = ClientTls.Options(trust: null, certificate: null) };
         var trust = PemFiles.LoadBundle(options.PeerTrustedCaFile);
         var certificate = PemFiles.LoadCertificate(options.PeerCertFile, options.PeerKeyFile);
         return new ChannelSettings { Tls = ClientTls.Options(() => trust, () => certificate) };

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
 
@@ -203,7 +204,12 @@ public sealed record SslClientAuthentication(System.Net.Security.SslClientAuthen
     /// <summary>Null without an authority: the connection then has no TLS.</summary>
     public static SslClientAuthentication? From(string? authority, string? certificate, string? key)
     {
-        if (authority is null) return null;
+        if (authority is null)
+        {
+            SystemAuthorities.Require(); // for an endpoint with https
+            return null;
+        }
+
         var trust = PemFiles.LoadBundle(authority);
         var own = certificate is null ? null : PemFiles.LoadCertificate(certificate, key ?? certificate);
         return new SslClientAuthentication(ClientTls.Options(() => trust, own is null ? null : () => own));

@@ -128,13 +128,16 @@ public sealed class WebhookClient
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
             PooledConnectionLifetime = TimeSpan.FromMinutes(1), // endpoints come and go
             ConnectCallback = address.ConnectAsync,
-            SslOptions = ClientTls.Options(trust: null, user.Certificate),
         };
         if (authorities is { Length: > 0 })
         {
             var trust = new X509Certificate2Collection();
             trust.ImportFromPem(Encoding.UTF8.GetString(authorities));
             handler.SslOptions = ClientTls.Options(() => trust, user.Certificate);
+        }
+        else
+        {
+            handler.SslOptions = ClientTls.Options(trust: null, user.Certificate);
         }
         return new HttpMessageInvoker(handler.WithLimitedHandshakes());
     }

@@ -43,10 +43,12 @@ internal sealed class TransportSecurity
     {
         var name = string.IsNullOrEmpty(config.TlsServerName) ? config.Server.IdnHost : config.TlsServerName;
         var authorities = config.CertificateAuthority is { } source ? Authorities(source) : null;
+        if (authorities is null) SystemAuthorities.Require();
         return (_, peer, chain, errors) => peer is X509Certificate2 certificate && HasName(certificate, name)
             && (authorities is null
                 ? !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
-                : IsIssuedBy(certificate, authorities, chain));
+                : IsIssuedBy(certificate, authorities, chain)
+                    || (SystemAuthorities.Require() && IsIssuedBy(certificate, authorities, chain))); // they can include intermediates
     }
 
     /// <summary>As in Go, the name must be among the certificate's alternative names: the common name does not count.</summary>

@@ -13,11 +13,14 @@ public static class ClientTls
     /// <summary>A certificate that is refused ends the handshake with an <see cref="AuthenticationException"/> that says why.</summary>
     /// <param name="trust">The server's authorities, instead of those of the machine. Null trusts those of the machine.</param>
     /// <param name="certificate">Asked at every handshake; null presents none.</param>
-    public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection>? trust, Func<X509Certificate2>? certificate) =>
-        Create((tls, peer, chain, errors) =>
+    public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection>? trust, Func<X509Certificate2>? certificate)
+    {
+        if (trust is null) SystemAuthorities.Require();
+        return Create((tls, peer, chain, errors) =>
             ServerVerification.Problem(((SslStream)tls).TargetHostName, peer, chain, errors, trust?.Invoke()) is { } problem
                 ? throw new AuthenticationException($"tls: failed to verify certificate: {problem}")
                 : true, certificate);
+    }
 
     /// <summary>Accepts any server.</summary>
     public static SslClientAuthenticationOptions Unverified(Func<X509Certificate2>? certificate = null) =>

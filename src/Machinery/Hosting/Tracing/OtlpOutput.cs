@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Machinery.Portability;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
@@ -43,6 +44,7 @@ public sealed class OtlpOutput : IDisposable
     {
         var options = new OtlpExporterOptions { Endpoint = endpoint, Protocol = OtlpExportProtocol.Grpc };
         var hasTls = endpoint.Scheme == Uri.UriSchemeHttps;
+        if (hasTls) SystemAuthorities.Require();
         // Only the library's own client reads the certificates that these variables name.
         string[] certificates = ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE"];
         if (hasTls && certificates.Any(name => Environment.GetEnvironmentVariable(name) is { Length: > 0 })) return options;

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Cli.Mk.Resources.Reading;
 
@@ -104,6 +105,7 @@ public static partial class ManifestSources
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var address))
             throw new CommandException($"the URL passed to filename \"{url}\" is not valid");
+        SystemAuthorities.Require();
         using var client = new HttpClient(
             new SocketsHttpHandler { ConnectCallback = HttpConnections.ConnectAsync, Proxy = EnvironmentProxy.OfProcess });
         client.DefaultRequestHeaders.UserAgent.ParseAdd("mk");

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 using Tomlyn;
 using Tomlyn.Model;
 using Tomlyn.Serialization;
@@ -66,6 +67,7 @@ public sealed record RegistryHost(Uri Url)
     /// <summary>Includes the system's CA certificates, because a private registry may redirect to public storage.</summary>
     private X509Certificate2Collection Authorities()
     {
+        SystemAuthorities.Require();
         using var machine = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
         var authorities = machine.Certificates;
         foreach (var file in AuthorityFiles) authorities.ImportFromPemFile(file);

@@ -1,0 +1,58 @@
+using System.Diagnostics;
+using System.Reflection;
+
+namespace MiniKube.Machinery.Portability;
+
+/// <summary>Puts off reading the machine's certificate authorities until a client needs them. On Linux, .NET parses all of them for the
+/// first chain that it builds, and again every five minutes, even if the chain's policy names its own roots. It has no setting for that,
+/// so this class puts empty lists into its private cache. That can only remove trust. Thread-safe.</summary>
+public static class SystemAuthorities
+{
+    private const string InAssembly = ", System.Security.Cryptography";
+    private const string Provider = "System.Security.Cryptography.X509Certificates.OpenSslCachedSystemStoreProvider" + InAssembly;
+    private const string List = "Microsoft.Win32.SafeHandles.SafeX509StackHandle" + InAssembly;
+    private const string PairOfLists = "System.Tuple`2[[" + List + "],[" + List + "]], System.Private.CoreLib";
+    private const BindingFlags PrivateStatic = BindingFlags.NonPublic | BindingFlags.Static;
+
+    private static readonly Lock Gate = new();
+
+    /// <summary>.NET's cache, while it has the empty lists.</summary>
+    private static FieldInfo? _deferred;
+
+    /// <summary>For the start of a program, all of whose clients must then call <see cref="Require"/> unless they are given an authority.
+    /// Does nothing if the authorities have been read, or if this version of .NET keeps them in another way.</summary>
+    public static void Defer()
+    {
+        if (!Platform.UsesLinuxCalls) return;
+        var provider = Type.GetType(Provider);
+        var cache = provider?.GetField("s_nativeCollections", PrivateStatic);
+        // The stopwatch starts with the first reading. Until then, the cache does not expire.
+        if (provider?.GetField("s_recheckStopwatch", PrivateStatic)?.GetValue(null) is not Stopwatch { IsRunning: false }) return;
+        if (cache is not { IsInitOnly: false } || EmptyLists() is not { } empty || cache.FieldType != empty.GetType()) return;
+        lock (Gate)
+        {
+            cache.SetValue(null, empty);
+            _deferred = cache;
+        }
+    }
+
+    /// <summary>Undoes <see cref="Defer"/>: the next chain is built with the machine's authorities.</summary>
+    /// <returns>Whether they were deferred until now.</returns>
+    public static bool Require()
+    {
+        lock (Gate)
+        {
+            if (_deferred is null) return false;
+            _deferred.SetValue(null, null);
+            _deferred = null;
+            return true;
+        }
+    }
+
+    /// <summary>The roots and the intermediates. .NET treats a null handle as an empty list.</summary>
+    private static object? EmptyLists() =>
+        Type.GetType(List)?.GetConstructor(Type.EmptyTypes)?.Invoke(null) is { } list
+        && Type.GetType(PairOfLists)?.GetConstructors() is [var pair]
+            ? pair.Invoke([list, list])
+            : null;
+}
