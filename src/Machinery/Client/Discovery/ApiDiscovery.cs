@@ -61,7 +61,8 @@ public sealed class ApiDiscovery(KubeClient client)
             Categories = Strings(resource, "categories"),
             Verbs = Strings(resource, "verbs"),
         };
-        return found with { Schema = BuiltInResources.ForKind(found.ApiVersion, kind)?.Schema };
+        // Most commands need no schema, and so need not build the catalogue.
+        return found with { LazySchema = new(() => BuiltInResources.ForKind(found.ApiVersion, kind)?.Schema!) };
     }
 
     private static IEnumerable<JsonElement> Elements(JsonElement parent, string name) =>
