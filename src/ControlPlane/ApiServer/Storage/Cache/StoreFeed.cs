@@ -14,6 +14,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage.Cache;
 public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILogger log)
 {
     private static readonly ByteString AllKeys = ByteString.CopyFromUtf8("\0");
+    private static readonly TimeSpan ShortestRetry = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(1);
@@ -25,6 +26,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     private volatile CancellationTokenSource? _following;
     private volatile string _ended = "it has not started";
     private long _lost = time.GetTimestamp();
+    private bool _hasConnected;
     private long _missed;
     private long _revision;
 
@@ -60,6 +62,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = Retry;
+        long began = time.GetTimestamp();
         while (!cancellationToken.IsCancellationRequested)
         {
             StoreMember member = connection.Current;
@@ -84,7 +87,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
                 Lose(member, e.Message);
             }
             connection.Leave(member);
-            pause = Revision > before ? Retry : pause;
+            pause = !_hasConnected ? PauseAtStart(time.GetElapsedTime(began)) : Revision > before ? Retry : pause;
             await Task.Delay(pause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry;
         }
@@ -138,6 +141,9 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
         }
     }
 
+    /// <summary>The store often starts together with this server. A pause adds at most an eighth to the wait for it.</summary>
+    private static TimeSpan PauseAtStart(TimeSpan waited) => new(Math.Clamp(waited.Ticks / 8, ShortestRetry.Ticks, LongestRetry.Ticks));
+
     private static void Leave(CancellationTokenSource? member)
     {
         try
@@ -152,6 +158,8 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
 
     private void Lose(StoreMember member, string why)
     {
+        if (!_hasConnected && why == _ended && Absence < Stall)
+            return; // the first attempts follow each other too closely to log them all
         _ended = why;
         StorageLog.FeedEnded(log, member.Endpoint, why);
     }
@@ -208,6 +216,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     private void Connected(IClientStreamWriter<WatchRequest> requests, StoreMember member)
     {
         _stream = requests;
+        _hasConnected = true;
         connection.Health.Answered(); // the member was asked to refuse without a leader
         StorageLog.FeedStarted(log, member.Endpoint, Revision);
     }

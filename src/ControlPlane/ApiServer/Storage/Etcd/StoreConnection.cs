@@ -85,7 +85,7 @@ public sealed class StoreConnection : IDisposable
                         : new RpcException(telling.Status, telling.Trailers);
                 }
                 if (attempt % _members.Length == 0)
-                    await Task.Delay(Pause, _time, cancellationToken);
+                    await PauseAsync(cancellationToken);
             }
             catch (RpcException e)
             {
@@ -142,6 +142,13 @@ public sealed class StoreConnection : IDisposable
 
     internal CallOptions Options(TimeSpan patience, bool isLocal, CancellationToken cancellationToken) =>
         new(isLocal ? null : Headers(), (_time.GetUtcNow() + patience).UtcDateTime, cancellationToken);
+
+    /// <summary>While the store is starting, the pause ends as soon as another call or the watch reaches it.</summary>
+    private Task PauseAsync(CancellationToken cancellationToken)
+    {
+        var pause = Task.Delay(Pause, _time, cancellationToken);
+        return Health.FirstAnswer.IsCompleted ? pause : Task.WhenAny(pause, Health.FirstAnswer).Unwrap();
+    }
 
     private static Metadata Headers() =>
         TraceStep.Current is { } step ? [.. RequireLeader, new(Tracer.Header, step.Propagate())] : RequireLeader;

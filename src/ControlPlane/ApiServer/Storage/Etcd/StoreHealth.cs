@@ -7,6 +7,7 @@ public sealed class StoreHealth(TimeProvider time)
 {
     private sealed record Outage(long Since, string Reason);
 
+    private readonly TaskCompletionSource _firstAnswer = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Outage? _outage;
     private long _lastContact = time.GetTimestamp();
 
@@ -16,11 +17,15 @@ public sealed class StoreHealth(TimeProvider time)
     /// <summary>Time since the store last confirmed anything.</summary>
     public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _lastContact));
 
+    /// <summary>Completes when the store has responded with a quorum for the first time.</summary>
+    internal Task FirstAnswer => _firstAnswer.Task;
+
     internal void Answered()
     {
         Interlocked.Exchange(ref _lastContact, time.GetTimestamp());
         if (_outage is not null)
             _outage = null;
+        _firstAnswer.TrySetResult();
     }
 
     /// <summary>Records a response from one member, which may have no quorum.</summary>
