@@ -23,6 +23,7 @@ internal static class MemberHost
     private const int CompactionThresholdDivisor = 8;
     private const long MinCompactionThreshold = 48L << 20;
     private const long MaxCompactionThreshold = 256L << 20;
+    private const long AmpleSpace = 1L << 30;
     private const int UnsyncedSegmentBytes = 4 << 20;
     private const long UnsyncedSnapshotBytes = 32L << 20;
     private static readonly TimeSpan StartupDelay = TimeSpan.FromSeconds(1);
@@ -95,6 +96,9 @@ internal static class MemberHost
             ClusterId = identity.ClusterId,
             Self = identity.Self,
             Founders = identity.Founders,
+            CampaignsFirst = !identity.HasData && identity.Founders.MinBy(m => m.Id)?.Id == identity.Self.Id,
+            // On a small disk, the log claims its space before other files can.
+            Wal = new() { StartsSmall = new DriveInfo(Path.GetFullPath(options.DataFolder)).AvailableFreeSpace >= AmpleSpace },
             TickInterval = TimeSpan.FromMilliseconds(options.HeartbeatInterval),
             ElectionTicks = options.ElectionTimeout / options.HeartbeatInterval,
             SnapshotCount = (ulong)options.SnapshotCount,

@@ -29,6 +29,9 @@ public sealed record ConsensusOptions
     /// <summary>Ticks without a leader until an election.</summary>
     public int ElectionTicks { get; init; } = 10;
 
+    /// <summary>For one founder of a new cluster: it stands for the first election without waiting for the timeout.</summary>
+    public bool CampaignsFirst { get; init; }
+
     /// <summary>How reads are proved to be linearizable.</summary>
     public ReadMode ReadMode { get; init; }
 

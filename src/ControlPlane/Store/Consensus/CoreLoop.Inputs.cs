@@ -21,11 +21,19 @@ internal sealed partial class CoreLoop
         CheckDiskPace(ticks);
         _core.MinEntriesForFurtherRound = _pace.MinEntriesForFurtherRound;
         for (int i = 0; i < ticks; i++) _core.Tick();
+        if (_options.CampaignsFirst) SkipFirstElectionTimeout();
         _snapshotRequestTicks = Math.Max(0, _snapshotRequestTicks - ticks);
         ulong leader = _leadership.Now.LeaderId;
         _pending.Expire(leader);
         _reads.Expire(leader != 0);
         FailLeaderless();
+    }
+
+    /// <summary>A new cluster has no leader to wait for, so a whole election timeout passes with each tick. That only repeats the
+    /// pre-vote, which changes no member's state. The election itself begins a new term, and has the usual time.</summary>
+    private void SkipFirstElectionTimeout()
+    {
+        for (int i = 0; i < 2 * _options.ElectionTicks && _core.Term == _firstTerm && _core.Leader == 0; i++) _core.Tick();
     }
 
     /// <summary>What disk writer and applier have finished since the last turn.</summary>

@@ -25,6 +25,7 @@ internal sealed partial class CoreLoop : ITurnLoop
     private readonly TickClock _clock;
     private readonly PayloadOffloader _offloader;
     private readonly RoundPace _pace;
+    private readonly ulong _firstTerm;
 
     /// <summary>Given to the disk writer and not yet known to be durable, oldest first.</summary>
     private readonly Queue<DiskWork.Store> _underWay = new();
@@ -46,6 +47,7 @@ internal sealed partial class CoreLoop : ITurnLoop
         Leadership leadership, PendingProposals pending, ReadBarriers reads, ConsensusOptions options)
     {
         _core = core;
+        _firstTerm = core.Term;
         _inbox = inbox;
         _disk = disk;
         _applier = applier;

@@ -12,6 +12,9 @@ public sealed record WalOptions
     /// <summary>The minimum size of the first segment, even on a nearly full disk. The initial state must fit into it.</summary>
     public int FirstSegmentBytes { get; init; } = 8 << 20;
 
+    /// <summary>Whether the first segment has only its minimum size, so that a new member starts sooner.</summary>
+    public bool StartsSmall { get; init; }
+
     /// <summary>Receives the duration of every sync.</summary>
     public Action<TimeSpan>? Synced { get; init; }
 

@@ -122,7 +122,8 @@ public sealed partial class WriteAheadLog
 
     private void CreateLargest(int least, bool throttled)
     {
-        for (int size = Math.Max(_options.SegmentBytes, least); ; size = Math.Max(size / 2, least))
+        bool isSmall = _options.StartsSmall && _file is null; // there is no file until the first segment has begun
+        for (int size = isSmall ? least : Math.Max(_options.SegmentBytes, least); ; size = Math.Max(size / 2, least))
         {
             try
             {
