@@ -9,7 +9,6 @@ public sealed class ProbeLoop(
     ProbeTarget target, ProbeKind kind, Probe probe, DateTimeOffset startedAt, IProber prober, ProbeResults results,
     ProbeMetrics metrics, IEventRecorder events, TimeProvider time, Action changed)
 {
-    private static readonly TimeSpan StartupPoll = TimeSpan.FromSeconds(1);
     private readonly ProbeCounter _counter = new(probe);
     private readonly TraceStep? _cause = TraceStep.Current;
     private ProbeVerdict? _traced;
@@ -31,8 +30,7 @@ public sealed class ProbeLoop(
     private async Task WaitForStartAsync(CancellationToken cancellationToken)
     {
         if (kind == ProbeKind.Startup || target.Container.StartupProbe is null) return;
-        while (results.Get(target.ContainerId, ProbeKind.Startup) != ProbeVerdict.Success)
-            await Task.Delay(StartupPoll, time, cancellationToken);
+        await results.WaitForStartupAsync(target.ContainerId, cancellationToken);
     }
 
     /// <returns>False when there is nothing more to ask.</returns>

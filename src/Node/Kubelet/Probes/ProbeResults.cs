@@ -10,16 +10,30 @@ public sealed class ProbeResults : IPodHealth
 {
     private readonly ConcurrentDictionary<(string Id, ProbeKind Kind), ProbeVerdict> _results = new();
     private readonly ConcurrentDictionary<string, bool> _notStarted = new(StringComparer.Ordinal);
+    private TaskCompletionSource _nextStartup = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <returns>Whether this changed anything.</returns>
     public bool Set(string containerId, ProbeKind kind, ProbeVerdict verdict)
     {
         var before = Get(containerId, kind);
         _results[(containerId, kind)] = verdict;
+        if (kind == ProbeKind.Startup)
+            Interlocked.Exchange(ref _nextStartup, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         return before != verdict;
     }
 
     public ProbeVerdict Get(string containerId, ProbeKind kind) => _results.GetValueOrDefault((containerId, kind));
+
+    /// <summary>Completes when the container's startup probe has succeeded.</summary>
+    internal async Task WaitForStartupAsync(string containerId, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var next = Volatile.Read(ref _nextStartup).Task;
+            if (Get(containerId, ProbeKind.Startup) == ProbeVerdict.Success) return;
+            await next.WaitAsync(cancellationToken);
+        }
+    }
 
     /// <summary>A container whose postStart hook still runs has not started.</summary>
     public void SetStarting(string containerId, bool starting)

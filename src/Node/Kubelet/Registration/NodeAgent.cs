@@ -17,6 +17,7 @@ public sealed class NodeAgent(
 {
     private static readonly TimeSpan ReportEvery = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan FirstRetryPause = RetryPause / 8;
     private readonly Channel<bool> _wake =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly Lock _volumesGate = new();
@@ -85,14 +86,17 @@ public sealed class NodeAgent(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (settings.RegisterNode) await RegisterAsync(cancellationToken);
+        var retry = RetryPause;
         while (true)
         {
             var settled = await LookAsync(cancellationToken);
             using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            pause.CancelAfter(settled ? settings.StatusFrequency : RetryPause);
+            pause.CancelAfter(settled ? settings.StatusFrequency : retry);
             Task woken = _wake.Reader.ReadAsync(pause.Token).AsTask();
             await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
+            // The runtime loads its network configuration a moment after it is given the pod CIDR, and has no event for that.
+            retry = woken.IsCompletedSuccessfully ? FirstRetryPause : retry < RetryPause ? retry * 2 : RetryPause;
         }
     }
 
