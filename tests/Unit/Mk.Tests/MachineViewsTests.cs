@@ -41,6 +41,15 @@ public sealed partial class MachineViewsTests
         Assert.Contains("of memory.\nThis leaves out m3, which does not respond.\n", text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(30L << 20, "use 60Mi of memory.")]
+    [InlineData(null, "use 200Mi of memory, counting shared pages repeatedly.")]
+    public void The_status_counts_shared_memory_once_if_it_can(long? proportional, string expected)
+    {
+        var process = M1.Processes[0] with { ResidentBytes = 100 << 20, ProportionalBytes = proportional, CpuPercent = null };
+        Assert.Contains(expected, Cli.Mk.Commands.StatusTable.Full([process, process]), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Nothing_is_wrong_with_healthy_machines() => Assert.Empty(Find(Of(M1, M2, M3)));
 

@@ -21,14 +21,15 @@ public static class StatusTable
             processes.Select(p => Row(p, hidesReasons)));
         // The first view of `mk watch` has no CPU usage, which takes two readings.
         var cpu = processes.Any(p => p.CpuPercent is not null) ? $"{Cpu(processes.Sum(p => p.CpuPercent))} of one CPU and " : "";
-        var memory = Memory(processes.Sum(p => p.ResidentBytes ?? 0));
+        var memory = Memory(processes.Sum(p => p.ProportionalBytes ?? p.ResidentBytes ?? 0));
+        var note = processes.Any(p => p is { ProportionalBytes: null, ResidentBytes: > 0 }) ? ", counting shared pages repeatedly" : "";
         var healthy = processes.Count(p => p.IsHealthy);
-        return $"{table}{healthy} of {processes.Count} processes are healthy. In total they use {cpu}{memory} of memory.\n";
+        return $"{table}{healthy} of {processes.Count} processes are healthy. In total they use {cpu}{memory} of memory{note}.\n";
     }
 
     private static string[] Row(ProcessStatus p, bool hidesReason) =>
         [p.Process.Name, Pid(p), p.State, Age.Short(p.Uptime), p.Restarts.ToString(CultureInfo.InvariantCulture), Cpu(p.CpuPercent),
-            Memory(p.ResidentBytes), Role(p), hidesReason && !p.IsHealthy ? "not healthy" : Health(p)];
+            Memory(p.ProportionalBytes ?? p.ResidentBytes), Role(p), hidesReason && !p.IsHealthy ? "not healthy" : Health(p)];
 
     private static string Health(ProcessStatus p) =>
         !p.IsHealthy ? Installation.Hint(p.Reason)

@@ -73,6 +73,7 @@ internal static class ViewDocument
         ["restarts"] = status.Restarts,
         ["cpu"] = status.CpuPercent,
         ["memory"] = status.ResidentBytes,
+        ["pss"] = status.ProportionalBytes,
         ["role"] = status.Role,
         ["reason"] = status.Reason,
         ["numbers"] = new JsonObject(status.Numbers.Select(n => KeyValuePair.Create<string, JsonNode?>(n.Key, n.Value))),

@@ -11,9 +11,13 @@ namespace MiniKube.Machinery.Cluster.Observation;
 internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, KubeClient? client, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The kernel visits every page of a process to find its PSS.</summary>
+    private static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(5);
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ProcessReading _last = ProcessReading.None;
     private ProcessStat? _before;
+    private (long? Bytes, long At) _memory;
     private long _beforeAt;
 
     /// <summary>Where a proxy serves its metrics, if they are wanted. On a machine, the console cannot ask other proxies.</summary>
@@ -55,11 +59,13 @@ internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, K
     {
         var (now, at) = (process.Find(), time.GetTimestamp());
         var cpu = StatusReader.CpuPercent(_before, now, time.GetElapsedTime(_beforeAt, at));
+        if (now?.Pid != _before?.Pid || time.GetElapsedTime(_memory.At, at) >= MemoryInterval) _memory = (now?.ReadProportionalBytes(), at);
         (_before, _beforeAt) = (now, at);
         var reading = _last;
         return StatusReader.Describe(process, now, reading.Problem, faults, reading.Role, time.GetUtcNow()) with
         {
             CpuPercent = cpu,
+            ProportionalBytes = _memory.Bytes,
             Numbers = now is { IsPaused: false } ? reading.Numbers : ProcessReading.None.Numbers,
         };
     }

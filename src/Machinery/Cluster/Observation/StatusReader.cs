@@ -34,6 +34,7 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
             return Describe(p, now, problems[i], _faults, reported.Role, time.GetUtcNow()) with
             {
                 CpuPercent = CpuPercent(before[i], now, span),
+                ProportionalBytes = now?.ReadProportionalBytes(),
                 Numbers = reported.Numbers,
                 Machine = cluster.Spec.Topology.MachineName,
             };

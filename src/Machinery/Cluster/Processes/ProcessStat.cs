@@ -28,6 +28,20 @@ public sealed record ProcessStat(int Pid, char State, int ParentPid, long CpuTic
         }
     }
 
+    /// <summary>The proportional set size (PSS). Null if the process has ended, or if this user may not inspect it.</summary>
+    internal long? ReadProportionalBytes()
+    {
+        try
+        {
+            var line = File.ReadLines($"/proc/{Pid}/smaps_rollup").FirstOrDefault(l => l.StartsWith("Pss:", StringComparison.Ordinal));
+            return line?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var size, "kB"] ? Long(size) * 1024 : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     private static int Number(string s) => int.Parse(s, CultureInfo.InvariantCulture);
 
     private static long Long(string s) => long.Parse(s, CultureInfo.InvariantCulture);

@@ -45,6 +45,10 @@ public sealed record ProcessStatus
 
     public long? ResidentBytes { get; init; }
 
+    /// <summary>The resident memory, with each shared page divided among the processes that share it (PSS). Null if it cannot be read:
+    /// that takes root for the processes of another user.</summary>
+    public long? ProportionalBytes { get; init; }
+
     /// <summary><c>leader</c>, <c>standby</c>, <c>follower</c> or <c>learner</c>, of the store with its term: <c>leader (term 3)</c>. Empty
     /// if it has no role or the role is unknown.</summary>
     public string Role { get; init; } = "";

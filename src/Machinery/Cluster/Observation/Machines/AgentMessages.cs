@@ -67,9 +67,15 @@ public sealed record ProcessReport(ProcessKind Kind, string Address, string Stat
     IReadOnlyList<Fault> Faults, IReadOnlyDictionary<string, double> Numbers, int? Pid, int Restarts, DateTimeOffset? StateSince,
     TimeSpan? Uptime, double? CpuPercent, long? ResidentBytes)
 {
+    /// <summary>Null from an agent of an earlier version.</summary>
+    public long? ProportionalBytes { get; init; }
+
     public static ProcessReport Of(ProcessStatus status) => new(status.Process.Kind, status.Process.Address, status.State, status.Role,
         status.Reason, status.LastFailure, status.Faults, status.Numbers.Where(n => double.IsFinite(n.Value)).ToDictionary(), status.Pid,
-        status.Restarts, status.StateSince, status.Uptime, status.CpuPercent, status.ResidentBytes);
+        status.Restarts, status.StateSince, status.Uptime, status.CpuPercent, status.ResidentBytes)
+    {
+        ProportionalBytes = status.ProportionalBytes,
+    };
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,

@@ -58,6 +58,7 @@ internal static class MachineProcesses
                Uptime = report.Uptime,
                CpuPercent = report.CpuPercent is >= 0 and < int.MaxValue ? report.CpuPercent : null,
                ResidentBytes = report.ResidentBytes is >= 0 and < 1L << 50 ? report.ResidentBytes : null,
+               ProportionalBytes = report.ProportionalBytes is >= 0 and < 1L << 50 ? report.ProportionalBytes : null,
            },
     ];
 
