@@ -30,6 +30,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public TimeSpan TickInterval { get; init; } = TimeSpan.FromMilliseconds(40);
 
+    public Func<ConsensusOptions, ConsensusOptions> Adapt { get; init; } = options => options;
+
     public ImmutableArray<Member> Founders { get; }
 
     public Dictionary<ulong, ConsensusHost> Hosts { get; } = [];
@@ -58,7 +60,7 @@ internal sealed class TestCluster : IAsyncDisposable
             EntriesInMemory = 1,
             Wal = new WalOptions { SegmentBytes = 256 << 10, FirstSegmentBytes = 64 << 10 },
         };
-        ConsensusHost host = await ConsensusHost.StartAsync(options, machine, _transport(member), CancellationToken.None);
+        ConsensusHost host = await ConsensusHost.StartAsync(Adapt(options), machine, _transport(member), CancellationToken.None);
         Hosts[member.Id] = host;
         Machines[member.Id] = machine;
         return host;

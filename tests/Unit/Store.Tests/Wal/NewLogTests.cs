@@ -7,6 +7,17 @@ public sealed class NewLogTests
 {
     private static readonly WalOptions Options = new() { SegmentBytes = 64 << 10, FirstSegmentBytes = 16 << 10 };
 
+    [Fact]
+    public async Task Only_the_first_segment_of_a_log_that_starts_small_is_small()
+    {
+        var disk = new MemoryWalDisk();
+        using var log = WriteAheadLog.Create(disk, Options with { StartsSmall = true }, new WalOwner(7, 1),
+            RecoveredState.Bootstrap([(1, new byte[4 << 10])]));
+        await log.SettleAsync();
+
+        Assert.Equal([16L << 10, 64L << 10], disk.List().Select(name => disk.Open(name).Length).Order());
+    }
+
     /// <param name="memberBytes">With large entries, a part of the first write can survive.</param>
     [Theory]
     [InlineData(0)]
