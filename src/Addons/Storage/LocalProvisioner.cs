@@ -58,6 +58,7 @@ internal sealed class LocalProvisioner
     {
         _log.Starting(_options.Provisioner, _options.NodeName, _options.VolumesDir);
         await _informers.WaitForSyncAsync(cancellationToken);
+        _log.Synced();
         await ReconcileLoop.RunAsync(_queue, workers: 2, ReconcileAsync, _log, cancellationToken);
     }
 

@@ -37,7 +37,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     public Task<int> WaitForImportsAsync(Dictionary<int, Task<bool>> imports, CancellationToken cancellationToken) =>
         WaitAsync(async (client, limit) =>
         {
-            var nodes = await UntilAsync(() => FinishedNodesAsync(client, n => imports[n].IsCompleted, limit), limit).ConfigureAwait(false);
+            var nodes = await UntilAsync(() => FinishedNodesAsync(client, n => imports[n].IsCompleted, limit), limit,
+                wake: Task.WhenAll(imports.Values)).ConfigureAwait(false);
             return (await Task.WhenAll(nodes.Select(n => imports[n])).ConfigureAwait(false)).Count(isNew => isNew);
         }, cancellationToken);
 
@@ -158,7 +159,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
                 && kubelet.StartedAt - c.LastHeartbeatTime?.Value <= TimeResolution) == true;
 
     /// <summary>Repeats the check until it returns a value.</summary>
-    private async Task<T> UntilAsync<T>(Func<Task<T?>> ask, CancellationToken cancellationToken)
+    /// <param name="wake">Ends one pause early.</param>
+    private async Task<T> UntilAsync<T>(Func<Task<T?>> ask, CancellationToken cancellationToken, Task? wake = null)
         where T : class
     {
         while (true)
@@ -166,7 +168,9 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             T? answer = null;
             await RetryAsync(async () => answer = await ask().ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
             if (answer is not null) return answer;
-            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
+            var pause = Task.Delay(PollInterval, time, cancellationToken);
+            if (await Task.WhenAny(pause, wake ?? pause).ConfigureAwait(false) == wake) wake = null;
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 

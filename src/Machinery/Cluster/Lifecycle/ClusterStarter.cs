@@ -89,7 +89,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             p => p.Kind == ProcessKind.Store && !GrowingStore.HasNotJoined(cluster, cluster.Process(p.Name)), cancellationToken)
             .ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
-        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready })
+        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready } && !isNew)
             await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
     }
 

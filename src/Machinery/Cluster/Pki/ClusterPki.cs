@@ -25,13 +25,14 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
     {
         _issued = 0;
         ClusterKeys.RestoreDamaged(paths);
+        var tokenKey = BeginTokenKey();
         using var cluster = Authority("ca", "kubernetes");
         using var frontProxy = Authority("front-proxy-ca", "front-proxy-ca");
         using var store = Authority("etcd/ca", "etcd-ca");
         EnsureStore(store, plan);
         EnsureApiServer(cluster, frontProxy, store, plan);
         EnsureComponents(cluster, plan);
-        EnsureTokenKeys(paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
+        EnsureTokenKeys(tokenKey, paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
         if (!File.Exists(paths.EncryptionConfig)) PemFiles.WritePrivate(paths.EncryptionConfig, EncryptionConfiguration());
         foreach (var node in plan.Nodes)
         {
@@ -75,11 +76,24 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
 
         """;
 
-    /// <summary>The public key is derived from the private one if a power cut has fallen between the two files.</summary>
-    private static void EnsureTokenKeys(string privateFile, string publicFile)
+    /// <summary>Generates the key for tokens on another thread, because an RSA key takes long. Null if the cluster has one.</summary>
+    private Lazy<string>? BeginTokenKey()
     {
-        if (new FileInfo(privateFile) is not { Exists: true, Length: > 0 }) PemFiles.WriteRsaKeyPair(privateFile, publicFile);
-        if (new FileInfo(publicFile) is { Exists: true, Length: > 0 }) return;
+        if (new FileInfo(paths.PkiFile("sa.key")) is { Exists: true, Length: > 0 }) return null;
+        var pem = new Lazy<string>(() =>
+        {
+            using var key = RSA.Create(2048);
+            return key.ExportPkcs8PrivateKeyPem() + "\n";
+        });
+        _ = Task.Run(() => pem.Value);
+        return pem;
+    }
+
+    /// <summary>The public key is derived from the private one if a power cut has fallen between the two files.</summary>
+    private static void EnsureTokenKeys(Lazy<string>? newKey, string privateFile, string publicFile)
+    {
+        if (newKey is not null) PemFiles.WritePrivate(privateFile, newKey.Value);
+        else if (new FileInfo(publicFile) is { Exists: true, Length: > 0 }) return;
         using var key = RSA.Create();
         key.ImportFromPem(File.ReadAllText(privateFile));
         PemFiles.WritePublic(publicFile, key.ExportSubjectPublicKeyInfoPem() + "\n");

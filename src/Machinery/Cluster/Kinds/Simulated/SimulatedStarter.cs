@@ -14,6 +14,7 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
 {
     private const int Workers = 16;
 
+    private static readonly TimeSpan FileInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(4);
 
@@ -83,7 +84,7 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
             while (process.Find()?.Pid == pid)
             {
                 if (isReady(pid)) return wasStarted;
-                await PauseAsync(begin, process.Name, cancellationToken).ConfigureAwait(false);
+                await PauseAsync(FileInterval, begin, process.Name, cancellationToken).ConfigureAwait(false);
             }
 
             // It would be restarted, and fail again.
@@ -103,14 +104,15 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
         await Parallel.ForEachAsync(dead, limits, (name, stop) => new(nodes.SetDeadAsync(name, false, stop))).ConfigureAwait(false);
         while (all.FirstOrDefault(n => dead.Contains(n.Name) && !n.IsReady) is { } late)
         {
-            await PauseAsync(begin, late.Name, cancellationToken).ConfigureAwait(false);
+            await PauseAsync(PollInterval, begin, late.Name, cancellationToken).ConfigureAwait(false);
             all = await nodes.ListAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return all.Count;
     }
 
-    private Task PauseAsync(long begin, string name, CancellationToken cancellationToken) => time.GetElapsedTime(begin) < cluster.Timeout
-        ? Task.Delay(PollInterval, time, cancellationToken)
-        : throw new ClusterException($"{name} is not ready after {cluster.Timeout.TotalSeconds:0}s; the logs are in {_paths.Logs}");
+    private Task PauseAsync(TimeSpan pause, long begin, string name, CancellationToken cancellationToken) =>
+        time.GetElapsedTime(begin) < cluster.Timeout
+            ? Task.Delay(pause, time, cancellationToken)
+            : throw new ClusterException($"{name} is not ready after {cluster.Timeout.TotalSeconds:0}s; the logs are in {_paths.Logs}");
 }
