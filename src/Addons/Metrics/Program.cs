@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Addons.Metrics;
 
@@ -8,6 +9,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        SystemAuthorities.Defer();
         var flags = FlagBinder.Bind<MetricsOptions>("mk-metrics", args, "MK_METRICS");
         if (flags.Options is not { } options) return flags.Report();
 

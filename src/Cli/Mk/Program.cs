@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Cli.Mk;
 
@@ -8,6 +9,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        SystemAuthorities.Defer();
         Environment.SetEnvironmentVariable("PATH", LocalMachine.SearchPath(Environment.GetEnvironmentVariable("PATH")));
         EscapingWriter.Install();
         return await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), args);

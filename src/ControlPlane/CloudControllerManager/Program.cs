@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.CloudControllerManager;
 
@@ -8,6 +9,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        SystemAuthorities.Defer();
         const string Name = "mk-cloud-controller-manager";
         var flags = FlagBinder.Bind<CloudControllerManagerOptions>(Name, args, "MK_CLOUD_CONTROLLER_MANAGER");
         if (flags.Options is not { } options) return flags.Report();

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using MiniKube.ControlPlane.Store.Operations;
 using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store;
 
@@ -8,6 +9,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        SystemAuthorities.Defer();
         // Continue after socket operations on the thread that polls the sockets: nothing here blocks it, and a put needs two thread
         // switches less.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Node.Agent;
 
@@ -9,6 +10,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        SystemAuthorities.Defer();
         var flags = FlagBinder.Bind<AgentOptions>("mk-agent", args, "MK_AGENT");
         if (flags.Options is not { } options) return flags.Report();
 

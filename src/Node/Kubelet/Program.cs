@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Logging;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Node.Kubelet;
 
@@ -9,6 +10,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        SystemAuthorities.Defer();
         var flags = FlagBinder.Bind<KubeletOptions>("mk-kubelet", args, "MK_KUBELET");
         if (flags.Options is not { } options) return flags.Report();
 

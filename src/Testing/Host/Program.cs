@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Portability;
 using MiniKube.Testing.Host.Envtest;
 using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Standalone;
@@ -7,7 +8,13 @@ namespace MiniKube.Testing.Host;
 
 public static class Program
 {
-    public static async Task<int> Main(string[] args) => args switch
+    public static Task<int> Main(string[] args)
+    {
+        SystemAuthorities.Defer();
+        return RunAsync(args);
+    }
+
+    private static async Task<int> RunAsync(string[] args) => args switch
     {
         ["serve", .. var flags] => await ServeCommand.RunAsync(flags),
         ["envtest", .. var flags] => EnvtestCommand.Run(flags),
