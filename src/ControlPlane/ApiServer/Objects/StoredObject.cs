@@ -10,6 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Objects;
 public sealed class StoredObject : ITypedObject
 {
     private readonly DeferredJson? _deferred;
+    private readonly CompressedObjects? _owner;
     private object? _typed;
 
     public StoredObject()
@@ -28,10 +29,21 @@ public sealed class StoredObject : ITypedObject
         Fields = null!;
     }
 
+    /// <summary>A namespaced object that keeps only its compressed value. See <see cref="CompressedObjects"/>.</summary>
+    [SetsRequiredMembers]
+    internal StoredObject(StoredObject whole, CompressedObjects owner, byte[] compressed)
+    {
+        (Key, Namespace, ResourceVersion, Labels) = (whole.Key, whole.Namespace, whole.ResourceVersion, whole.Labels);
+        (Size, EncryptionKey, _owner, Compressed) = (whole.Size, whole.EncryptionKey, owner, compressed);
+        Name = null!;
+        Json = null!;
+        Fields = null!;
+    }
+
     /// <summary>Empty for cluster-scoped objects.</summary>
     public required string Namespace { get; init; }
 
-    public required string Name { get; init; }
+    public required string Name { get => field ?? Key[(Key.IndexOf('/') + 1)..]; init; }
 
     /// <summary><c>namespace/name</c>, or <c>name</c>: the tail of the store's key, whose ordinal order is the order of lists.</summary>
     public required string Key { get; init; }
@@ -42,12 +54,12 @@ public sealed class StoredObject : ITypedObject
     public required IReadOnlyDictionary<string, string> Labels { get; init; }
 
     /// <summary>Values of the kind's selectable fields, in the order of their names. Objects can share the array.</summary>
-    public required string[] Fields { get => field ?? _deferred!.Fields; init; }
+    public required string[] Fields { get => field ?? _owner?.Expand(this).Fields ?? _deferred!.Fields; init; }
 
-    public required byte[] Json { get => field ?? _deferred!.Value.Json; init; }
+    public required byte[] Json { get => field ?? _owner?.Expand(this).Json ?? _deferred!.Value.Json; init; }
 
     /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
-    public int Size { get => IsDeferred ? field : Json.Length; private init; }
+    public int Size { get => IsDeferred || Compressed is not null ? field : Json.Length; private init; }
 
     /// <summary>An estimate of the object's memory. A parsed label takes about 100 bytes, however short it is.</summary>
     internal long Footprint => field > 0 ? field : field = Size + (100L * Labels.Count);
@@ -56,9 +68,15 @@ public sealed class StoredObject : ITypedObject
     internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }
 
     /// <summary>The length of <see cref="Json"/>. Does not rebuild deferred JSON that has been released.</summary>
-    internal int JsonLength => _deferred?.Length ?? Json.Length;
+    internal int JsonLength => _deferred?.Length ?? Size;
 
     internal bool IsDeferred => _deferred is not null;
+
+    /// <summary>The stored value, if the object keeps it instead of its JSON and fields.</summary>
+    internal byte[]? Compressed { get; }
+
+    /// <summary>What <see cref="Compressed"/> was recently decoded to. Only <see cref="CompressedObjects"/> sets it.</summary>
+    internal StoredObject? Expanded { get; set; }
 
     /// <summary>Identifies the key that the stored value is encrypted with; empty if it is not encrypted.</summary>
     public string EncryptionKey { get; init; } = "";
@@ -87,6 +105,15 @@ public sealed class StoredObject : ITypedObject
         T decoded = ApiJson.Deserialize<T>(Json);
         _typed = decoded;
         return decoded;
+    }
+
+    /// <summary>This object at another revision, without decoding it. Null if it is not compressed.</summary>
+    internal StoredObject? CompressedAt(long revision)
+    {
+        return _owner is null ? null
+            : new(this, _owner, Compressed!) { ResourceVersion = revision, Size = Size - Digits(ResourceVersion) + Digits(revision) };
+
+        static int Digits(long number) => number.ToString(CultureInfo.InvariantCulture).Length;
     }
 
     /// <summary>Frees the typed record of an object that has been replaced or deleted, and is kept only for watches.</summary>

@@ -43,7 +43,10 @@ public static class ObjectCodec
     }
 
     /// <summary>The same object at another revision, as a delete event shows it.</summary>
-    public static StoredObject AtRevision(StoredObject obj, long revision) => obj.IsDeferred ? DeferredAt(obj, revision) : new()
+    public static StoredObject AtRevision(StoredObject obj, long revision) =>
+        obj.IsDeferred ? DeferredAt(obj, revision) : obj.CompressedAt(revision) ?? CopyAt(obj, revision);
+
+    private static StoredObject CopyAt(StoredObject obj, long revision) => new()
     {
         Key = obj.Key,
         Namespace = obj.Namespace,
@@ -163,8 +166,17 @@ public static class ObjectCodec
             int i = 0;
             foreach (Func<JsonElement, string> read in fields.Values)
                 values[i++] = read(document.RootElement);
-            return SharedValues.List(values);
+            return resource.TimeToLive is null ? Share(values) : values; // those of Events are all different, and are not kept
         }
+    }
+
+    /// <summary>Running pods differ in their addresses, so they can share only the other strings.</summary>
+    private static string[] Share(string[] values)
+    {
+        string[] shared = SharedValues.List(values);
+        for (int i = 0; ReferenceEquals(shared, values) && i < values.Length; i++)
+            values[i] = SharedValues.Of(values[i]);
+        return shared;
     }
 
     private static byte[] Splice(ReadOnlySpan<byte> value, int at, bool empty, long revision)

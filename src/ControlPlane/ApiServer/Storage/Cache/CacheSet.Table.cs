@@ -62,6 +62,8 @@ public sealed partial class CacheSet
         }
     }
 
+    private KindCache? TwinOf(KindCache cache) => _table.ByFolder.GetValueOrDefault(cache.Folder)?.Find(other => other != cache);
+
     private void DropRetired()
     {
         lock (_changes)

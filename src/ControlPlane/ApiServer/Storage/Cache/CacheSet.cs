@@ -33,7 +33,7 @@ public sealed partial class CacheSet
     {
         (_client, _time, _log) = (client, time, log);
         _root = Encoding.UTF8.GetBytes(keys.Root);
-        _create = resource => new KindCache(resource, client, Feed!, keys, encryption, log);
+        _create = resource => new KindCache(resource, client, Feed!, keys, encryption, log) { Twin = TwinOf };
         Encryption = encryption;
         Health = connection.Health;
         Feed = new StoreFeed(connection, time, log) { BeforeChanges = FetchKeysAsync, OnChange = Route, OnGap = InvalidateAll };

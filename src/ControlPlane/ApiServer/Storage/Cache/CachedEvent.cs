@@ -22,7 +22,8 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
     public StoredObject? Previous { get; } = previous;
 
     /// <summary>Whether labels and selectable fields are known to be unchanged. Equal ones usually share an instance.</summary>
-    public bool KeepsSelection { get; } = previous is { IsDeferred: false } && !obj.IsDeferred
+    public bool KeepsSelection { get; } =
+        previous is { IsDeferred: false, Compressed: null } && obj is { IsDeferred: false, Compressed: null }
         && ReferenceEquals(previous.Labels, obj.Labels) && ReferenceEquals(previous.Fields, obj.Fields);
 
     public long Revision => Object.ResourceVersion;

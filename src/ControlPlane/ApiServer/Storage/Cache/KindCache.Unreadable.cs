@@ -43,7 +43,8 @@ public sealed partial class KindCache
             if (Resource.IsCustom) return new Decoded(DeferredObjects.Of(Resource, Tail(kv), kv, _encryption, _log), null, false);
             Plaintext plain = _encryption.Decrypt(Resource, kv);
             ReadOnlyMemory<byte> value = ForeignValues.ToOwnForm(Resource, plain.Value);
-            return new Decoded(ObjectCodec.Decode(Resource, Tail(kv), value.Span, kv.ModRevision, plain.Key), null, false);
+            StoredObject obj = ObjectCodec.Decode(Resource, Tail(kv), value.Span, kv.ModRevision, plain.Key);
+            return new Decoded(_compressed?.Compress(obj, value.Span, Twin?.Invoke(this)?.Objects?.Find(obj.Key)) ?? obj, null, false);
         }
         catch (CryptographicException e)
         {

@@ -24,6 +24,7 @@ public sealed partial class KindCache
     private readonly StoreEncryption _encryption;
     private readonly ILogger _log;
     private readonly string _folder;
+    private readonly CompressedObjects? _compressed;
 
     private volatile Contents? _contents;
     private Task? _loading;
@@ -41,6 +42,8 @@ public sealed partial class KindCache
         _encryption = encryption;
         _log = log;
         _folder = keys.Folder(resource);
+        if (resource is { TimeToLive: not null, Namespaced: true })
+            _compressed = new((key, value, revision) => ObjectCodec.Decode(resource, key, value, revision));
     }
 
     public ResourceDescriptor Resource { get; }
@@ -67,6 +70,9 @@ public sealed partial class KindCache
     internal long? RetiredAt { get; set; }
 
     internal string Folder => _folder;
+
+    /// <summary>Finds another cache of the same stored objects, with which this one can share memory.</summary>
+    internal Func<KindCache, KindCache?>? Twin { get; init; }
 
     /// <summary>The readable objects. Null until the cache is loaded.</summary>
     internal SortedObjects? Objects => _contents?.Items;
