@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace MiniKube.ControlPlane.ApiServer.Objects;
 
 /// <summary>An immutable map from key to object in the store's key order, as a B-tree. A change copies the path to one leaf, so readers
@@ -11,6 +13,12 @@ public sealed class SortedObjects
     private readonly StoredObject[] _objects = [];
     private readonly SortedObjects[] _children = [];
     private readonly string _firstKey;
+
+    /// <summary>Only a root can have one.</summary>
+    private readonly FieldIndex? _index;
+
+    private SortedObjects(SortedObjects root, FieldIndex index) =>
+        (_objects, _children, Count, _firstKey, _index) = (root._objects, root._children, root.Count, root._firstKey, index);
 
     private SortedObjects(StoredObject[] objects) =>
         (_objects, Count, _firstKey) = (objects, objects.Length, objects is [var first, ..] ? first.Key : "");
@@ -55,16 +63,30 @@ public sealed class SortedObjects
     public SortedObjects With(StoredObject value)
     {
         SortedObjects root = Insert(value);
-        return root.IsOverfull ? new(root.Split()) : root;
+        root = root.IsOverfull ? new(root.Split()) : root;
+        return _index is null ? root : new(root, _index.Replace(Find(value.Key), value));
     }
 
     /// <summary>A map without the key; the same map if it has no such key.</summary>
-    public SortedObjects Without(string key)
+    public SortedObjects Without(string key) =>
+        _index is not null && Find(key) is { } old ? new(Remove(key), _index.Replace(old, null)) : Remove(key);
+
+    /// <summary>The same map with an index, which all maps that are derived from it keep up to date.</summary>
+    /// <param name="field">A position in <see cref="StoredObject.Fields"/>.</param>
+    internal SortedObjects IndexedBy(int field) => new(this, new FieldIndex(field,
+        Range().Where(o => o.Fields[field].Length > 0).GroupBy(o => o.Fields[field], StringComparer.Ordinal)
+            .ToImmutableDictionary(same => same.Key, same => From([.. same]), StringComparer.Ordinal)));
+
+    /// <summary>The objects whose field has this value if an index has them, and otherwise all.</summary>
+    internal SortedObjects Narrow(int field, string value) =>
+        _index?.Field == field && value.Length > 0 ? _index.Find(value) : this;
+
+    private SortedObjects Remove(string key)
     {
         if (IsLeaf)
             return Search(key) is >= 0 and var found ? new(Splice(_objects, found, 1, [])) : this;
         int at = ChildFor(key);
-        SortedObjects child = _children[at].Without(key);
+        SortedObjects child = _children[at].Remove(key);
         if (child == _children[at])
             return this;
         return Count == 1 ? Empty : new(Splice(_children, at, 1, child.Count == 0 ? [] : [child]), Count - 1);
@@ -138,5 +160,19 @@ public sealed class SortedObjects
         }
 
         return ~low;
+    }
+
+    /// <summary>The objects for each value of a field, except the empty one.</summary>
+    private sealed record FieldIndex(int Field, ImmutableDictionary<string, SortedObjects> ByValue)
+    {
+        public SortedObjects Find(string value) => ByValue.TryGetValue(value, out SortedObjects? found) ? found : Empty;
+
+        public FieldIndex Replace(StoredObject? old, StoredObject? now)
+        {
+            var (before, after, byValue) = (old?.Fields[Field] ?? "", now?.Fields[Field] ?? "", ByValue);
+            if (before.Length > 0 && before != after)
+                byValue = Find(before).Without(old!.Key) is { Count: > 0 } left ? byValue.SetItem(before, left) : byValue.Remove(before);
+            return new(Field, after.Length > 0 ? byValue.SetItem(after, Find(after).With(now!)) : byValue);
+        }
     }
 }

@@ -149,7 +149,7 @@ public sealed partial class KindCache
         long atLeast = Math.Max(_feed.Revision, _missing);
         await Task.Yield();
         var (items, unreadable, first, revision) = await ReadNowAsync(atLeast);
-        var listed = new Contents(SortedObjects.From(items), first, unreadable);
+        var listed = new Contents(IndexByNode(SortedObjects.From(items)), first, unreadable);
         bool feedHasCaughtUp = first == revision || await _feed.WaitForAsync(revision, FeedTimeout, CancellationToken.None);
         lock (_gate)
         {
@@ -165,6 +165,12 @@ public sealed partial class KindCache
         }
         StorageLog.CacheFilled(_log, Resource.QualifiedResource, items.Count, revision);
     }
+
+    /// <summary>Every node lists its own pods. The feed must not read the fields of <see cref="DeferredObjects"/>.</summary>
+    private SortedObjects IndexByNode(SortedObjects items) =>
+        !Resource.IsCustom && Resource.Strategy.SelectableFields.Keys.ToList().IndexOf("spec.nodeName") is >= 0 and var field
+            ? items.IndexedBy(field)
+            : items;
 
     /// <summary>Returns the contents with the changes, and adds these to the window. Guarded by the gate.</summary>
     /// <param name="applied">Receives the changes that were not yet in the contents.</param>

@@ -115,6 +115,8 @@ public sealed class ObjectFilter
                 yield return one;
             yield break;
         }
+        foreach ((int index, string value, bool negated) in _fields)
+            items = negated ? items : items.Narrow(index, value);
         foreach (StoredObject obj in items.Range(low, End))
             if (IsEverything || MatchesSelectors(obj))
                 yield return obj;
