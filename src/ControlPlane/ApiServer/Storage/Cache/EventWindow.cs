@@ -11,6 +11,8 @@ internal sealed class EventWindow
     /// all others, and informers that list again would never find their revision in the window.</summary>
     private const long MaxRecentBytes = 128 << 20;
 
+    private const int ManyObjects = 10_000, ObjectsPerEvent = 8, MaxReservedEvents = 20_000;
+
     private CachedEvent[] _ring = new CachedEvent[32];
     private int _first;
     private int _count;
@@ -22,6 +24,13 @@ internal sealed class EventWindow
 
     /// <summary>Whether the window still starts where it was reset: it has neither been full, nor been extended.</summary>
     public bool CanBeExtended { get; private set; }
+
+    /// <summary>The number of objects of the kind.</summary>
+    public int Objects { get; set; }
+
+    /// <summary>The changes that only <see cref="MaxRecentBytes"/> limits. A client needs a long time to read very many objects. If the
+    /// revision of its list had left the window by then, it would list again and again.</summary>
+    private int Reserved => Math.Clamp((Objects - ManyObjects) / ObjectsPerEvent, 0, MaxReservedEvents);
 
     public void Reset(long revision)
     {
@@ -44,7 +53,7 @@ internal sealed class EventWindow
     {
         change.Previous?.MarkOutdated();
         _bytes += change.Size;
-        while (_count > 0 && (_count >= MaxEvents || _bytes > MaxRecentBytes))
+        while (_count > 0 && (_count >= Math.Max(MaxEvents, Reserved) || _bytes > MaxRecentBytes))
             DropOldest();
         if (_count == _ring.Length)
             Grow();
@@ -54,7 +63,7 @@ internal sealed class EventWindow
     /// <summary>Must be called periodically. Changes that have been added since the previous call are recent, and are kept.</summary>
     public void Trim()
     {
-        while (_bytes > MaxBytes && _ring[_first].Revision <= _newestAtLastTrim)
+        while (_bytes > MaxBytes && _count > Reserved && _ring[_first].Revision <= _newestAtLastTrim)
             DropOldest();
         _newestAtLastTrim = _count == 0 ? 0 : _ring[(_first + _count - 1) % _ring.Length].Revision;
     }

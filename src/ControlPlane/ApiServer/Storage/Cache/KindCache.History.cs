@@ -14,6 +14,9 @@ public sealed partial class KindCache
 
     private readonly PastVersions _past = new();
 
+    /// <summary>Kept until the window is next trimmed, because all pages of a list ask for the same revision.</summary>
+    private (long Revision, Lazy<SortedObjects> Items)? _lastRemembered;
+
     /// <summary>
     /// The objects at an earlier revision: computed from the recent changes, or read from the store if these do not go back far enough.
     /// </summary>
@@ -90,15 +93,25 @@ public sealed partial class KindCache
     /// <summary>The current objects without the changes after the revision; null if the cache no longer has all of these changes.</summary>
     private SortedObjects? Remembered(long revision)
     {
-        SortedObjects items;
-        CachedEvent[] changes;
+        Lazy<SortedObjects> items;
         lock (_gate)
         {
             if (_contents is not { } now || revision < _window.Start || now.Unreadable.Count > 0)
                 return null;
-            items = now.Items;
-            changes = [.. _window.After(revision)];
+            if (revision >= now.LastChange)
+                return now.Items;
+            if (_lastRemembered?.Revision != revision)
+            {
+                CachedEvent[] changes = [.. _window.After(revision)];
+                _lastRemembered = (revision, new(() => Undo(now.Items, changes)));
+            }
+            items = _lastRemembered.Value.Items;
         }
+        return items.Value;
+    }
+
+    private static SortedObjects Undo(SortedObjects items, CachedEvent[] changes)
+    {
         foreach (CachedEvent change in changes.DistinctBy(c => c.Object.Key, StringComparer.Ordinal))
             items = change.Previous is { } before ? items.With(before) : items.Without(change.Object.Key);
         return items;

@@ -85,7 +85,10 @@ public sealed partial class KindCache
     internal void TrimWindow()
     {
         lock (_gate)
+        {
             _window.Trim();
+            _lastRemembered = null;
+        }
     }
 
     internal void EndWatchers()

@@ -116,6 +116,7 @@ public sealed partial class KindCache
             _missing = missing;
             _contents = null;
             _loading = null;
+            _lastRemembered = null;
             _gaps++;
             EndWatchers();
         }
@@ -195,6 +196,7 @@ public sealed partial class KindCache
             return Interrupt(contents, tail, revision, decoded, change.Kv);
         if (ToCachedEvent(change, decoded.Object, previous) is not { } cached)
             return contents;
+        _window.Objects = contents.Items.Count;
         _window.Add(cached);
         applied.Add(cached);
         return new Contents(isDelete ? contents.Items.Without(tail) : contents.Items.With(cached.Object), revision, contents.Unreadable);
