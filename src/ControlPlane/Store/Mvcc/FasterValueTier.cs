@@ -10,6 +10,8 @@ namespace MiniKube.ControlPlane.Store.Mvcc;
 /// </summary>
 internal sealed class FasterValueTier : IValueTier
 {
+    internal const int ManyValues = 10_000;
+
     private readonly string _folder;
     private readonly long _compactAt;
     private readonly Lock _gate = new();
@@ -79,6 +81,30 @@ internal sealed class FasterValueTier : IValueTier
         lock (_gate)
         {
             if (_compacting.IsCompleted) _compacting = Task.Run(() => engine.Compact(whole: false));
+        }
+    }
+
+    /// <summary>A compaction of a large cluster drops hundreds of thousands of values. All writes would wait for their removal.</summary>
+    public void RemoveAll(IReadOnlyList<(long Id, int Length)> values)
+    {
+        var engine = _engine;
+        if (values.Count < ManyValues || engine.Size < _compactAt || values.Any(value => value.Length > ValueEngine.LargestInPage))
+        {
+            foreach (var (id, length) in values) Remove(id, length);
+            return;
+        }
+
+        long[] ids = [.. values.Select(value => value.Id)];
+        var bytes = values.Sum(value => (long)value.Length + ValueEngine.RecordOverhead);
+        _live -= bytes;
+        lock (_gate)
+        {
+            _compacting = _compacting.ContinueWith(_ =>
+            {
+                engine.DeleteAll(ids);
+                Interlocked.Add(ref _removed, bytes);
+                if (engine == _engine && engine.Size >= 2 * Volatile.Read(ref _live)) engine.Compact(whole: false);
+            }, CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default);
         }
     }
 

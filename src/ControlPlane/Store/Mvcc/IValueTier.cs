@@ -23,6 +23,12 @@ internal interface IValueTier : IDisposable
     /// <param name="length">Length of the value as it was written.</param>
     void Remove(long id, int length);
 
+    /// <summary>Removes values, perhaps in the background. The caller may reuse the list.</summary>
+    void RemoveAll(IReadOnlyList<(long Id, int Length)> values)
+    {
+        foreach (var (id, length) in values) Remove(id, length);
+    }
+
     /// <summary>Returns the disk space of removed values, as far as there is any, while reads and writes continue. Any thread.</summary>
     Task FreeSpaceAsync() => Task.CompletedTask;
 

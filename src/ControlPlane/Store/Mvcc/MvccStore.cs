@@ -81,7 +81,7 @@ internal sealed class MvccStore : IDisposable
         if (revision > Revision) return StoreError.FutureRevision;
         CompactRevision = revision;
         long count = 0;
-        foreach (var key in _candidates.TakeUntil(revision))
+        foreach (var key in _candidates.TakeUntil(revision).Distinct()) // the versions of a key share its array
         {
             if (_tree.Root.Find(key) is not { } history) continue;
             var kept = history.Compact(revision, version =>

@@ -115,6 +115,13 @@ internal sealed class ValueEngine : IDisposable
         else _writer.Delete(ref id);
     }
 
+    /// <summary>Deletes values of at most <see cref="LargestInPage"/> bytes. Any thread.</summary>
+    public void DeleteAll(long[] ids)
+    {
+        using var session = _store.NewSession(_functions);
+        for (var i = 0; i < ids.Length; i++) session.Delete(ref ids[i]);
+    }
+
     /// <summary>
     /// Moves the live records of the older part of the log to its end and deletes the files before it. With <paramref name="whole"/> this
     /// includes the part that is still in memory.

@@ -27,7 +27,7 @@ internal sealed class ValuePins(IValueTier values)
         lock (_gate)
         {
             if (_pins > 0) return;
-            foreach (var (id, length) in _waiting) values.Remove(id, length);
+            values.RemoveAll(_waiting);
         }
 
         _waiting.Clear();
