@@ -55,7 +55,8 @@ internal static class ScaleBenchmark
             $"{Count(options.Nodes, "node")}, {Count(options.Pods, "pod")}, at most {Count(options.Rate, "pod")} a second "
                 + $"and {Count(options.MaxStarting)} at a time",
         ];
-        return (side, new RunResult(side.Name, settings) { Skipped = [.. options.Skip] });
+        var name = side.Key == "ours" ? $"{side.Name} ({ProgramForm.Of(side.ApiServer)})" : side.Name;
+        return (side, new RunResult(name, settings) { Skipped = [.. options.Skip] });
     }
 
     private static async Task<string> VersionAsync(string flag, string program)
@@ -67,7 +68,7 @@ internal static class ScaleBenchmark
     /// <returns>False if the user has interrupted it.</returns>
     private static async Task<bool> RunAsync(ScaleOptions options, Side side, RunResult result, OutputFolder output)
     {
-        Console.WriteLine(string.Join("\n  ", [side.Name, .. result.Settings]));
+        Console.WriteLine(string.Join("\n  ", [result.Name, .. result.Settings]));
         Console.WriteLine(Columns("time", "phase", "nodes", "running", "p99: calls", "lists", "starts", "memory"));
         using var run = new ScaleRun(options, side, result, output.Logs(side.Key), sample =>
         {

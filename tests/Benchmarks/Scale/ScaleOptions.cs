@@ -1,4 +1,5 @@
 using MiniKube.Benchmarks.Scale.Load;
+using MiniKube.Benchmarks.Scale.Results;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Benchmarks.Scale;
@@ -32,13 +33,13 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     [Flag("skip", "What to leave out: kill, rollout, delete.")]
     public IReadOnlyList<string> Skip { get; init; } = [];
 
-    [Flag("time-limit", "The longest time for each side, once it is ready. The verdict and the page cover what has been done.")]
-    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromHours(2);
+    [Flag("time-limit", "The longest time for each side, once it is ready. The default is enough for 20 pods a second, and at least 2h.")]
+    public TimeSpan? GivenTimeLimit { get; init; }
 
     [Flag("output", "The folder for the page, the results and the logs. The stores keep their data there during the run.")]
     public string Output { get; init; } = Path.Combine(Artifacts, "scale");
 
-    [Flag("bundle", "The folder with our executables.")]
+    [Flag("bundle", ProgramForm.BundleHelp)]
     public string Bundle { get; init; } = Path.Combine(Artifacts, "bundle");
 
     [Flag("only", "Run only one side: ours or originals.")]
@@ -57,6 +58,10 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     public string KubeControllerManager { get; init; } = "";
 
     public int Pods => GivenPods ?? Nodes * LoadPlan.PodsPerNode;
+
+    /// <summary>By default, the time of all phases at the lowest rate that passes, and half an hour for nodes and lists.</summary>
+    public TimeSpan TimeLimit => GivenTimeLimit
+        ?? TimeSpan.FromHours(Math.Clamp((Pods * (2 + Rollout) / Math.Min(Rate, Objective.Churn) / 3600) + 0.5, 2, 24));
 
     public bool RunsOurs => Only != "originals";
 

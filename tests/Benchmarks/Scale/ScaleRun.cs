@@ -30,7 +30,7 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
         result.Ending = "its results were last written before its end";
         await GuardAsync(async stop =>
         {
-            var layout = new ScaleLayout(side, paths);
+            var layout = new ScaleLayout(side, paths, options.Nodes);
             layout.WriteCredentials();
             RunningProcesses.DeleteLogs(layout, logs);
             await MeasureAsync(layout, stop);

@@ -13,9 +13,12 @@ internal sealed record Launch(string Name, string Component, string Program, IRe
 
 /// <summary>The processes of <c>mk up</c>, with their certificates, flags and runtime settings, on free ports of 127.0.0.1. Both sides get
 /// the same flags.</summary>
-internal sealed class ScaleLayout(Side side, ClusterPaths paths)
+internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNodes)
 {
     public const int Stores = 3;
+
+    /// <summary>From this many nodes on, the servers run with <see cref="LargeHeaps"/>.</summary>
+    private const int ManyNodes = 1000;
 
     /// <summary>Each simulator has its own range of node addresses, below that of the Services.</summary>
     public const int MaxSimulators = 90;
@@ -28,6 +31,15 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths)
     ];
 
     private static readonly string[] ClientRate = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
+
+    /// <summary>The settings of <c>mk up</c> keep idle processes small. With a heap of gigabytes, they would collect very often, and stop
+    /// the process for seconds to collect the old generation.</summary>
+    private static readonly Dictionary<string, string> LargeHeaps = new()
+    {
+        ["DOTNET_gcConcurrent"] = "1",
+        ["DOTNET_GCgen0size"] = "2000000", // hexadecimal: 32 MiB
+        ["DOTNET_GCConserveMemory"] = "6",
+    };
 
     private readonly ClusterSpec _spec = new() { Stores = Stores, PodCidr = "10.128.0.0/9" };
     private readonly int[] _ports = LoopbackPorts.Free(3 + (3 * Stores));
@@ -90,8 +102,9 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths)
     ];
 
     /// <param name="flags">They replace those of the same names.</param>
-    private static Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
-        [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags], usual.Environment);
+    private Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
+        [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags],
+        clusterNodes < ManyNodes ? usual.Environment : LargeHeaps.UnionBy(usual.Environment, setting => setting.Key).ToDictionary());
 
     private static string NameOf(string flag) => flag.Split('=')[0];
 

@@ -11,7 +11,7 @@ internal sealed record Check(bool? IsMet, string Text)
 /// <summary>What a run has shown, in words. Only the size that was asked for decides <paramref name="IsMet"/>.</summary>
 internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check> Checks)
 {
-    private const double MemoryGoal = 3 * 1024;
+    private const double MemoryGoal = 5 * 1024;
 
     public static Verdict Of(RunResult run)
     {

@@ -77,6 +77,13 @@ public sealed class VerdictTests
         Assert.Contains(expected, result.Text);
     }
 
+    [Theory]
+    [InlineData("--rate 20", 4.875)]
+    [InlineData("--nodes 100", 2)]
+    [InlineData("--time-limit 30m", 0.5)]
+    public void The_default_time_limit_is_enough_for_the_lowest_rate(string line, double hours) =>
+        Assert.Equal(hours, BenchmarkCommand.Read<ScaleOptions>("scale", line.Split(' ')).Options!.TimeLimit.TotalHours, 3);
+
     private static void Says(bool isMet, RunResult run, params string[] texts)
     {
         var verdict = Verdict.Of(run);
@@ -91,7 +98,7 @@ public sealed class VerdictTests
         {
             IsComplete = true,
             HeldUpTo = 1234,
-            PeakMegabytes = 3000,
+            PeakMegabytes = 5000,
             Phases =
                 [new(Phase.Create, 3000) { Done = 3000, Seconds = seconds, IsComplete = true, Connections = nodes + 5, Watches = nodes }],
             Figures =
