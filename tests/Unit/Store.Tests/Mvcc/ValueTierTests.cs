@@ -234,5 +234,22 @@ public sealed class FasterValueTierTests : ValueTierTests, IDisposable
 
     private static ByteString Bytes(int seed) => ByteString.CopyFrom([.. Enumerable.Repeat((byte)seed, 100_000)]);
 
+    [Fact]
+    public async Task Many_values_are_removed_while_others_are_written()
+    {
+        const int Many = FasterValueTier.ManyValues;
+        using var tier = new FasterValueTier(Path.Combine(_folder, "many"), compactAt: 0);
+        var value = ByteString.CopyFrom(new byte[1000]);
+        List<(long, int)> removed = [.. Enumerable.Range(1, Many).Select(id => ((long)id, value.Length))];
+        for (var id = 1; id <= Many + 1; id++) tier.Write(id, value);
+
+        tier.RemoveAll(removed);
+        removed.Clear();
+        for (var id = Many + 2; id <= Many + 3000; id++) tier.Write(id, value);
+        await tier.FreeSpaceAsync();
+
+        Assert.All(Enumerable.Range(1, Many + 3000), id => Assert.True(tier.Read(id) == (id > Many ? value : null)));
+    }
+
     private protected override IValueTier Create() => new FasterValueTier(Path.Combine(_folder, "values"), compactAt: 100 << 20);
 }

@@ -59,6 +59,23 @@ public sealed class BackfillTests
         Assert.Equal([.. earlier.Select(c => c.Revision), 12], window.After(expected).Select(c => c.Revision));
     }
 
+    [Theory]
+    [InlineData(10_000, 2048)]
+    [InlineData(50_000, 5000)]
+    public void A_kind_with_very_many_objects_keeps_more_changes(int objects, int kept)
+    {
+        var (window, json, labels) = (new EventWindow { Objects = objects }, new byte[4096], new Dictionary<string, string>());
+        for (int i = 1; i <= 6000; i++)
+        {
+            window.Add(new(ChangeType.Added,
+                new() { Key = "a", Namespace = "", Name = "a", ResourceVersion = i, Labels = labels, Fields = [], Json = json }, null));
+        }
+        window.Trim();
+        window.Trim();
+
+        Assert.Equal(6000 - kept, window.Start);
+    }
+
     private static CachedEvent Added(long revision) => new(ChangeType.Added, StoredObjects.ConfigMap("default", "a", revision), null);
 
     private static Event Put(long revision, int bytes = 1, long version = 1) =>
