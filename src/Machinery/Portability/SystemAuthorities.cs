@@ -24,6 +24,18 @@ public static class SystemAuthorities
     public static void Defer()
     {
         if (!Platform.UsesLinuxCalls) return;
+        try
+        {
+            FillCache();
+        }
+        catch (Exception e) when (e is NotSupportedException or MemberAccessException or TypeLoadException or TypeInitializationException)
+        {
+            // The authorities are read as usual.
+        }
+    }
+
+    private static void FillCache()
+    {
         var provider = Type.GetType(Provider);
         var cache = provider?.GetField("s_nativeCollections", PrivateStatic);
         // The stopwatch starts with the first reading. Until then, the cache does not expire.
