@@ -73,7 +73,7 @@ internal sealed partial class StoreStateMachine
         {
             _keys.RestoreKey(key.Key, key.Versions);
             var last = key.Versions[^1];
-            if (last.Lease != 0) _leases.Move(ByteString.CopyFrom(key.Key), 0, last.Lease);
+            if (last.Lease != 0) _leases.Move(UnsafeByteOperations.UnsafeWrap(key.Key), 0, last.Lease);
         }
 
         _keys.FinishRestore();
