@@ -70,7 +70,6 @@ public static class ServerTls
                 Intermediates.Keep(peer, [.. chain.ChainElements.Skip(1).Take(MostIntermediates).Select(Copy)]);
             return clients == ClientCertificates.Required
                 ? TlsTrust.IsIssuedBy(peer, trust!(), CertificateUsage.Client)
-                    || (SystemAuthorities.Require() && TlsTrust.IsIssuedBy(peer, trust!(), CertificateUsage.Client))
                 : CertificateSubject.Of(peer) is not null;
         };
     }

@@ -28,8 +28,6 @@ internal static class ServerVerification
             var isIssued = trust is null
                 ? errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch
                 : TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Server, sent);
-            // The machine's authorities can include an intermediate that the server does not send.
-            if (!isIssued && SystemAuthorities.Require()) return Problem(host, peer, chain, errors, trust);
             if (!isIssued) return ChainProblem(certificate, sent, trust);
 
             // The platform's own check also accepts the common name, which authorities and name constraints often do not restrict.

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -23,7 +24,9 @@ public static class TlsTrust
         X509Certificate2Collection? sent = null, DateTimeOffset? now = null) =>
         HasChain(certificate, authorities, usage, sent ?? VerifiedIntermediates(certificate, authorities, usage, now), now)
         || TrustAnchors.Include(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow())
-        || TrustAnchors.HaveSigned(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow());
+        || TrustAnchors.HaveSigned(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow())
+        // The machine's authorities are never roots here, but can include an intermediate that the peer does not send.
+        || (SystemAuthorities.Require() && IsIssuedBy(certificate, authorities, usage, sent, now));
 
     /// <summary>Verifies from the top down, so that a chain of forged authorities with slow keys is not followed in every
     /// request.</summary>
