@@ -36,6 +36,10 @@ public sealed class MachineImages(ClusterPaths paths, TimeProvider time)
     {
         var local = LocalImages.EnsureAsync(paths.Images, cancellationToken);
         var addons = await ProgramImage.OfAddonsAsync(paths.Binaries, cancellationToken).ConfigureAwait(false);
+        var socket = paths.ContainerdSocket(1);
+        string[] archives = [addons.EnsureArchive(paths.Images), await local.ConfigureAwait(false)];
+        var isNew = await NodeImages.ImportAsync(socket, archives, time, cancellationToken).ConfigureAwait(false);
+        // The image of one form cannot run with the folder of the other, so the link and the tag change together.
         var link = new FileInfo(MachineAddons.RuntimeLink(paths));
         if (link.LinkTarget != addons.DotnetRoot)
         {
@@ -43,9 +47,6 @@ public sealed class MachineImages(ClusterPaths paths, TimeProvider time)
             link.CreateAsSymbolicLink(addons.DotnetRoot);
         }
 
-        var socket = paths.ContainerdSocket(1);
-        string[] archives = [addons.EnsureArchive(paths.Images), await local.ConfigureAwait(false)];
-        var isNew = await NodeImages.ImportAsync(socket, archives, time, cancellationToken).ConfigureAwait(false);
         await NodeImages.TagAsync(socket, addons.Name, MachineAddons.Image, cancellationToken).ConfigureAwait(false);
         RegularFiles.Replace(CheckedFile, ProcessFinder.BootId ?? "");
         return isNew;
