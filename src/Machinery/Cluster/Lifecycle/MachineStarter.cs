@@ -37,7 +37,8 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         await cluster.Faults.HealAsync(null, cancellationToken).ConfigureAwait(false);
         // The other machines may be off, so a member starts all at once. The clients of a new API would only slow it down.
         await StartAsync("processes", p => !isFirstStart || IsServer(p.Kind), cancellationToken).ConfigureAwait(false);
-        await Task.WhenAll(ImportImagesAsync(cancellationToken), WaitForApiAsync(cancellationToken)).ConfigureAwait(false);
+        await Task.WhenAll(ImportImagesAsync(cancellationToken), StartControllersAsync(isFirstStart, cancellationToken))
+            .ConfigureAwait(false);
         await RestartUnregisteredKubeletAsync(isFirstStart, cancellationToken).ConfigureAwait(false);
         if (isFirstStart) await StartAsync("components", _ => true, cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(WaitForNodeAsync(cancellationToken), InstallAddonsAsync(isFirstStart, cancellationToken)).ConfigureAwait(false);
@@ -127,6 +128,15 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
             && record.Settings.CompareVersion(_machine.Version) < 0) return;
         foreach (var text in await MachineAddons.Installer(cluster, admin, time).ApplyAsync(cancellationToken).ConfigureAwait(false))
             progress.Lacks("add-ons", text);
+    }
+
+    /// <summary>Waits for the API. The scheduler and the controllers need nothing else, so they do not wait for the images.</summary>
+    private async Task StartControllersAsync(bool isFirstStart, CancellationToken cancellationToken)
+    {
+        await WaitForApiAsync(cancellationToken).ConfigureAwait(false);
+        if (!isFirstStart || !_machine.IsControlPlane) return;
+        await StartAsync("controllers", p => p.Kind is ProcessKind.Scheduler or ProcessKind.ControllerManager, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static bool IsServer(ProcessKind kind) =>

@@ -41,8 +41,9 @@ internal static class Preflight
         var missing = DebianPackages.Missing(cluster.Spec);
         MachineProblem.Report(await BasicProblemsAsync(cluster, missing, cancellationToken).ConfigureAwait(false), progress);
         if (Apt.IsPresent) await Apt.InstallAsync(missing, progress, cancellationToken).ConfigureAwait(false);
-        MachineProblem.Report(await KubectlSkew.FindAsync(Programs.Find("kubectl"), cancellationToken).ConfigureAwait(false), progress);
+        var skew = KubectlSkew.FindAsync(Programs.Find("kubectl"), cancellationToken);
         await LocalMachine.PrepareKernelAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
+        MachineProblem.Report(await skew.ConfigureAwait(false), progress);
     }
 
     /// <summary>The checks that need none of the packages.</summary>
