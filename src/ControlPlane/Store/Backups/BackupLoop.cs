@@ -67,7 +67,8 @@ internal sealed class BackupLoop
         var catalog = new BackupCatalog(options.BackupDir);
         var taker = new BackupTaker(parts.Consensus, parts.State, catalog, time);
         var schedule = new BackupSchedule(options.BackupInterval, BackupRetention.Parse(options.BackupRetention)!);
-        var drill = new DrillProcess(Environment.ProcessPath!, options.BackupDir, catalog);
+        var program = OwnProgram(Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]);
+        var drill = new DrillProcess(program, options.BackupDir, catalog);
         return new BackupLoop(
             parts.Consensus, taker, catalog, schedule,
             (file, cancellationToken) => options.BackupDrill
@@ -75,8 +76,17 @@ internal sealed class BackupLoop
                 : Task.FromResult(catalog.Read(file)), parts.Metrics, time, log)
         {
             Attachment = options.BackupAttachment,
-            Upload = UploadProcess.For(options, Environment.ProcessPath!),
+            Upload = UploadProcess.For(options, program),
         };
+    }
+
+    /// <summary>The command that starts another store. The native executable is one only if it is started by a link of that name.
+    /// </summary>
+    internal static string OwnProgram(string executable, string startedAs)
+    {
+        const string name = "mk-store";
+        var beside = Path.Join(Path.GetDirectoryName(executable), name);
+        return File.Exists(beside) ? beside : Path.GetFileName(startedAs) == name ? startedAs : executable;
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
