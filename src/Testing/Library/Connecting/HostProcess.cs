@@ -37,7 +37,24 @@ internal sealed class HostProcess
         lock (Gate) return _shared = _shared is { IsCompleted: false } starting ? starting : KeepOrStartAsync(_shared);
     }
 
+    /// <summary>Starts the portable host instead if this system cannot load the executable.</summary>
     public static async Task<HostProcess> StartAsync(string program)
+    {
+        try
+        {
+            return await LaunchAsync(program).ConfigureAwait(false);
+        }
+        catch (TestClusterException e) when (WasNotLoaded(e) && HostProgram.PortableBeside(program) is { } portable)
+        {
+            return await LaunchAsync(portable).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The kernel has refused the file or lacks its loader, or the loader has named a version of glibc that it lacks.</summary>
+    private static bool WasNotLoaded(TestClusterException failure) =>
+        failure.InnerException is Win32Exception || failure.Message.Contains("GLIBC_", StringComparison.Ordinal);
+
+    private static async Task<HostProcess> LaunchAsync(string program)
     {
         try
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
@@ -30,6 +31,7 @@ internal static class HostProgram
     private static string DotnetRoot => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
 
     /// <summary>The full path of an executable, or of an assembly that needs an installed .NET.</summary>
+    [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = "An empty location is replaced by the base directory.")]
     public static string Find()
     {
         if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } chosen)
@@ -47,6 +49,11 @@ internal static class HostProgram
             + $"another machine, build them with -p:MiniKubeCopyHosts={Runtime}. Otherwise restore the package again, or set {Variable}.");
     }
 
+    /// <summary>The portable host of the package that has this executable; null if there is none.</summary>
+    public static string? PortableBeside(string program) =>
+        Path.GetFullPath(Path.Combine(program, "..", "..", "portable", $"{Name}.dll")) is var portable
+        && !IsAssembly(program) && File.Exists(portable) ? portable : null;
+
     public static ProcessStartInfo Command(string program)
     {
         var dotnet = Path.Combine(DotnetRoot, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
@@ -63,8 +70,8 @@ internal static class HostProgram
     public static string Hint(string program) =>
         IsAssembly(program) ? $"\nOn {Runtime}, the host needs the ASP.NET Core 10 runtime in {DotnetRoot}." : "";
 
-    /// <summary>NuGet may leave a file without the permission to execute it, in a folder that cannot be changed. This copies the small
-    /// executable to another folder, beside a link to the assembly, which leads it to all other files.</summary>
+    /// <summary>NuGet may leave a file without the permission to execute it, in a folder that cannot be changed. This copies the
+    /// executable to another folder. One that is not native gets a link to its assembly, which leads it to all other files.</summary>
     /// <returns>The copy. It can be deleted as soon as it runs.</returns>
     [UnsupportedOSPlatform("windows")]
     public static string CopyExecutable(string program, string folder)
@@ -73,7 +80,7 @@ internal static class HostProgram
         // The copy is written by another process. If this one had it open, a child that another thread starts would keep it busy.
         using (var writer = Process.Start("/bin/sh", ["-c", "cat \"$0\" >\"$1\"", program, copy])) writer.WaitForExit();
         File.SetUnixFileMode(copy, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        File.CreateSymbolicLink($"{copy}.dll", $"{program}.dll");
+        if (File.Exists($"{program}.dll")) File.CreateSymbolicLink($"{copy}.dll", $"{program}.dll");
         return copy;
     }
 
