@@ -8,7 +8,7 @@ public sealed record ClusterPaths(string Root)
     public const string DefaultRoot = "/var/lib/mk";
 
     /// <summary>The folder with all executables; by default this program's own.</summary>
-    public string Binaries { get; init; } = AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar);
+    public string Binaries { get; init; } = ProgramForm.Current.Folder;
 
     public string SpecFile => Path.Combine(Root, "cluster.json");
 
@@ -45,6 +45,7 @@ public sealed record ClusterPaths(string Root)
     /// <summary>The key with which the API servers encrypt Secrets.</summary>
     public string EncryptionConfig => PkiFile("encryption.yaml");
 
+    /// <summary>Only a path, for plans. Whoever starts the program calls <see cref="ProgramForm.Provide"/> first.</summary>
     public string Binary(string name) => Path.Combine(Binaries, name);
 
     public string Log(string process) => Path.Combine(Logs, process + ".log");

@@ -52,6 +52,9 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     /// <summary>The link through which the .NET tool was started. Its target has a much longer path.</summary>
     public string? Launcher { get; init; }
 
+    /// <summary>The file that users start and the folder with the examples, if they are not found above the executables.</summary>
+    public (string Entry, string Examples)? Known { get; init; }
+
     public string Command => Entry is not { } entry || FolderOnPath(entry) is not null ? "mk" : Typed(Launcher ?? entry);
 
     public string RootCommand => !NeedsSudo || Entry is not { } entry ? Command : "sudo " + FolderOnPath(entry) switch
@@ -64,12 +67,14 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     public string Examples => Home is { } home ? Quote(Relative(home.Examples)) : "deploy/examples";
 
     /// <summary>The file that users start; null in a container and in the output folder of a single project.</summary>
-    private string? Entry => Home is { } home ? Path.Combine(home.Root, "mk") : null;
+    private string? Entry => Home?.Entry;
 
-    private (string Root, string Examples)? Home =>
-        Find("..", "examples") ?? Find("../..", "deploy/examples") ?? Find("../../..", "examples");
+    private (string Entry, string Examples)? Home =>
+        Known ?? Find("..", "examples") ?? Find("../..", "deploy/examples") ?? Find("../../..", "examples");
 
-    public static Invocation Current() => new(AppContext.BaseDirectory, CurrentFolder(), Environment.GetEnvironmentVariable("PATH") ?? "")
+    public static Invocation Current() => ProgramForm.Current.Describe(From(ProgramForm.Current.Folder));
+
+    private static Invocation From(string binaries) => new(binaries, CurrentFolder(), Environment.GetEnvironmentVariable("PATH") ?? "")
     {
         NeedsSudo = !Environment.IsPrivilegedProcess || Environment.GetEnvironmentVariable("SUDO_UID") is not (null or "" or "0"),
         Launcher = Environment.GetEnvironmentVariable("MK_LAUNCHER") is ['/', ..] launcher ? Path.GetFullPath(launcher) : null,
@@ -78,17 +83,17 @@ internal sealed partial record Invocation(string Binaries, string? Folder, strin
     public string Hint(string text) => CommandInText().Replace(text, match =>
         match.Groups["quoted"].Success ? match.Value : NeedsRoot(text[(match.Index + "mk ".Length)..]) ? RootCommand : Command);
 
-    private (string Root, string Examples)? Find(string up, string examples)
+    private (string Entry, string Examples)? Find(string up, string examples)
     {
         var root = Path.GetFullPath(up, Binaries);
-        var folder = Path.Combine(root, examples);
-        return File.Exists(Path.Combine(root, "mk")) && Directory.Exists(folder) ? (root, folder) : null;
+        var (entry, folder) = (Path.Combine(root, "mk"), Path.Combine(root, examples));
+        return File.Exists(entry) && Directory.Exists(folder) ? (entry, folder) : null;
     }
 
     /// <summary>Null if the shell would find no <c>mk</c>, or another one.</summary>
     private string? FolderOnPath(string entry) =>
         SearchPath.Split(':').FirstOrDefault(f => f.StartsWith('/') && File.Exists(Path.Combine(f, "mk"))) is { } folder
-        && string.Equals(Target(Path.Combine(folder, "mk")), Target(entry), StringComparison.Ordinal)
+        && File.Exists(entry) && string.Equals(Target(Path.Combine(folder, "mk")), Target(entry), StringComparison.Ordinal)
             ? folder
             : null;
 

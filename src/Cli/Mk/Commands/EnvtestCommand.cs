@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -24,7 +25,7 @@ internal static class EnvtestCommand
         {
             var path = result.GetValue(folder) is { Length: > 0 } given ? Path.GetFullPath(given)
                 : throw new CommandException("the name of the folder must not be empty");
-            var host = Path.Combine(AppContext.BaseDirectory, "mk-testing-host");
+            var host = ProgramForm.Current.Sibling("mk-testing-host");
             if (!File.Exists(host)) throw new CommandException($"{host} is missing from this installation");
             return ForegroundProgram.RunAsync(new ProcessStartInfo(host, ["envtest", path, "--print", result.GetValue(print)!]));
         });

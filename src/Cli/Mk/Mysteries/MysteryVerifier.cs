@@ -78,7 +78,7 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
         (string, string)[] environment =
         [
             ("MK_STATE", cluster.Paths.Root), ("KUBECONFIG", cluster.Paths.AdminKubeconfig),
-            ("PATH", $"{cluster.Paths.Binaries}:{Environment.GetEnvironmentVariable("PATH")}"),
+            ("PATH", $"{ProgramForm.Current.Provide(cluster.Paths.Binaries)}:{Environment.GetEnvironmentVariable("PATH")}"),
         ];
         try
         {

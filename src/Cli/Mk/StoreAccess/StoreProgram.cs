@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
@@ -10,7 +11,7 @@ internal static class StoreProgram
 
     /// <summary>The same without printing.</summary>
     public static Task<ToolResult> CallAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        Tool.RunAsync(Path.Combine(AppContext.BaseDirectory, "mk-store"), arguments, cancellationToken: cancellationToken);
+        Tool.RunAsync(ProgramForm.Current.Sibling("mk-store"), arguments, cancellationToken: cancellationToken);
 
     /// <returns>The exit code.</returns>
     public static async Task<int> PrintAsync(ToolResult result)

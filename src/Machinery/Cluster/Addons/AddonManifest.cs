@@ -10,7 +10,7 @@ internal static class AddonManifest
     public static IEnumerable<string> Names => ["nodes", .. Addon.All.Select(a => a.Name)];
 
     /// <summary>The objects of a manifest, in order. In its text, <c>$(IMAGE)</c> stands for the image of the add-ons,
-    /// <c>$(DOTNET_ROOT)</c> for the folder of the .NET runtime on the nodes, <c>$(VOLUMES_DIR)</c> for that of the volumes,
+    /// <c>$(DOTNET_ROOT)</c> for the folder of .NET or of the native executable, <c>$(VOLUMES_DIR)</c> for that of the volumes,
     /// <c>$(CLUSTER_DNS)</c> for the address of the DNS server, and <c>$(EXPOSURE)</c> for how clients reach the gateway.</summary>
     public static IReadOnlyList<JsonObject> Read(string name, ProgramImage image, string volumes,
         string clusterDns = ClusterNetwork.ClusterDns, bool hasLoadBalancers = true)

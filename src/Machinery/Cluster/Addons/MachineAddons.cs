@@ -20,7 +20,7 @@ internal static class MachineAddons
 
     private static readonly string[] FailureTaints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 
-    /// <summary>A link to the machine's .NET runtime, at a path that all machines have.</summary>
+    /// <summary>A link to the machine's .NET runtime or to the folder of its native executable, at a path that all machines have.</summary>
     public static string RuntimeLink(ClusterPaths paths) => Path.Combine(paths.Root, "dotnet");
 
     public static AddonInstaller Installer(LocalCluster cluster, KubeClient client, TimeProvider time)

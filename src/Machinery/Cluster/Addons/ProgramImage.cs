@@ -1,25 +1,28 @@
 using System.Formats.Tar;
-using System.Runtime.InteropServices;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Addons;
 
 /// <summary>
-/// An image with executables of the cluster, and the system libraries that these need. The .NET runtime is not in it. Pods mount that of
-/// the node, so that all processes of the machine share its pages, and the image stays small.
+/// An image with executables of the cluster, and the system libraries that these need. The .NET runtime or the native executable is not
+/// in it. Pods mount that of the node, so that all processes of the machine share its pages, and the image stays small.
 /// </summary>
 /// <param name="Name">Contains a hash of the files, so that a changed program replaces the running pods.</param>
+/// <param name="DotnetRoot">The folder of the node that the pods mount; see <see cref="PodPrograms"/>.</param>
 public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<LayerEntry> Files)
 {
     private const string Library = "docker.io/library/";
 
-    /// <summary>Where the pods find the .NET runtime.</summary>
+    /// <summary>Where the pods find the .NET runtime, or the native executable.</summary>
     public const string MountedRoot = "/usr/share/dotnet";
 
     /// <param name="binaries">The folder with the executables of the cluster.</param>
     public static Task<ProgramImage> OfAddonsAsync(string binaries, CancellationToken cancellationToken) =>
-        ReadAsync("mk-addons", Addon.All.Select(a => Path.Combine(binaries, a.Program)), [], [], cancellationToken);
+        OfAddonsAsync(ProgramForm.Current, binaries, cancellationToken);
+
+    internal static Task<ProgramImage> OfAddonsAsync(ProgramForm form, string binaries, CancellationToken cancellationToken) =>
+        ReadAsync(form, "mk-addons", Addon.All.Select(a => Path.Combine(binaries, a.Program)), [], [], cancellationToken);
 
     /// <summary>The image of the static pods. It also has a shell and etcdctl, which operators use in the pod of the store.</summary>
     /// <param name="programs">The paths of the executables.</param>
@@ -34,25 +37,23 @@ public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<
             tools.Add(found.Require().Trim());
         }
 
-        return await ReadAsync("mk-control-plane", programs, shell, tools, cancellationToken).ConfigureAwait(false);
+        return await ReadAsync(ProgramForm.Current, "mk-control-plane", programs, shell, tools, cancellationToken).ConfigureAwait(false);
     }
 
-    private static async Task<ProgramImage> ReadAsync(string name, IEnumerable<string> programs, IEnumerable<LayerEntry> shell,
-        List<string> tools, CancellationToken cancellationToken)
+    private static async Task<ProgramImage> ReadAsync(ProgramForm form, string name, IEnumerable<string> programs,
+        IEnumerable<LayerEntry> shell, List<string> tools, CancellationToken cancellationToken)
     {
-        var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
-        RequireReadable(root, RuntimeEnvironment.GetRuntimeDirectory());
-        var libraries = await SystemLibraries.FindAsync(RuntimeEnvironment.GetRuntimeDirectory(), tools, [], cancellationToken)
+        // This reads or copies large files, while the caller has other steps to start.
+        var own = await Task.Run(() => form.ForPods([.. programs]), cancellationToken).ConfigureAwait(false);
+        var libraries = await SystemLibraries.FindAsync(own.Libraries, [.. own.Executables, .. tools], [], cancellationToken)
             .ConfigureAwait(false);
-        var own = programs.Select(p => (Folder: Path.GetDirectoryName(p)!, Name: Path.GetFileName(p)))
-            .SelectMany(p => ProgramFiles.Of(p.Name, p.Folder).Select(file => Path.Combine(p.Folder, file)));
         List<LayerEntry> files =
         [
             .. shell.UnionBy(libraries.Select(l => Entry(l.InImage.TrimStart('/'), l.File)), entry => entry.Path),
             .. tools.Select(tool => Entry("app/" + Path.GetFileName(tool), tool)),
-            .. own.Distinct().Order(StringComparer.Ordinal).Select(p => Entry("app/" + Path.GetFileName(p), p)),
+            .. own.Entries,
         ];
-        return new ProgramImage($"{Library}{name}:{LayerDigest.Of(files)}", root, files);
+        return new ProgramImage($"{Library}{name}:{own.TagPrefix}{LayerDigest.Of(files)}", own.Mounted, files);
     }
 
     /// <summary>Writes the archive of the image into a folder unless it is there and intact, and removes those of older images.</summary>

@@ -87,8 +87,9 @@ public sealed class SystemdUnits
 
     /// <summary>Writes durably: after a power failure, a file could be empty, and systemd takes an empty unit for a masked one.</summary>
     /// <returns>Whether one has changed.</returns>
-    private static bool Write(UnitFile[] files)
+    private bool Write(UnitFile[] files)
     {
+        ProgramForm.Current.Provide(_files.Binaries);
         var changed = Array.FindAll(files, file => !File.Exists(file.Path) || File.ReadAllText(file.Path) != file.Text);
         if (changed.Length == 0) return false;
         if (Array.Find(changed, file => new FileInfo(file.Path).LinkTarget == "/dev/null") is { } masked)

@@ -14,7 +14,7 @@ public static class Tool
         string program, IEnumerable<string> arguments, string? input = null, IEnumerable<(string Name, string Value)>? environment = null,
         CancellationToken cancellationToken = default)
     {
-        var start = new ProcessStartInfo(program, arguments)
+        var start = new ProcessStartInfo(ProgramForm.Current.Provide(program), arguments)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -33,6 +33,9 @@ internal sealed class UnitFiles(ClusterPaths paths, SystemdHost host)
 
     public string Folder => Path.Combine(paths.Root, "systemd");
 
+    /// <summary>The folder with the programs that the units start.</summary>
+    public string Binaries => paths.Binaries;
+
     private string Script => Path.Combine(Folder, "supervise.sh");
 
     private string MachineEnvironment => Path.Combine(Folder, "machine.env");

@@ -56,7 +56,7 @@ internal static partial class RuntimeGuards
         {
             ["@RUNTIME@"] = runtime,
             ["@COPIES@"] = RuntimeCopies.Folder(paths),
-            ["@MK@"] = paths.Binary("mk"),
+            ["@MK@"] = ProgramForm.Current.Provide(paths.Binary("mk")),
             ["@COMMAND@"] = Command,
             ["@TERMINALS@"] = Terminals.Max.ToString(CultureInfo.InvariantCulture),
             ["@OLDER_VERSION@"] = runtime == Crun ? OlderVersion : "",

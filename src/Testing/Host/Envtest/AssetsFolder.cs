@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Text;
 using MiniKube.Machinery.Cluster;
@@ -20,7 +19,7 @@ internal sealed class AssetsFolder(string folder, IReadOnlyList<string> host)
     private static readonly string[] Servers = ["etcd", "kube-apiserver"];
 
     /// <summary>The .NET that runs this process. A suite may start the scripts in an environment in which it would not be found.</summary>
-    private static string DotnetRoot => Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
+    private static string DotnetSetting => ProgramForm.Current.DotnetRoot is { } root ? $"DOTNET_ROOT={Installation.Quote(root)} " : "";
 
     /// <param name="searchPath">The value of <c>PATH</c>, on which kubectl is looked for.</param>
     /// <returns>What the user should know about <c>kubectl</c>; null if it is the real one.</returns>
@@ -71,7 +70,7 @@ internal sealed class AssetsFolder(string folder, IReadOnlyList<string> host)
     /// <summary>An upgrade moves the programs. Diagnostics are off, because their sockets would remain after a kill.</summary>
     private static string Starting(string program, IEnumerable<string> command) => $$"""
         [ -e {{Installation.Quote(program)}} ] || { {{Failing($"{program} no longer exists; run mk envtest again")}}; }
-        export DOTNET_ROOT={{Installation.Quote(DotnetRoot)}} DOTNET_EnableDiagnostics="${DOTNET_EnableDiagnostics:-0}"
+        export {{DotnetSetting}}DOTNET_EnableDiagnostics="${DOTNET_EnableDiagnostics:-0}"
         exec {{string.Join(' ', command.Select(Installation.Quote))}} "$@"
 
         """;

@@ -5,6 +5,7 @@ namespace MiniKube.Testing.Host.Envtest;
 /// <summary><c>envtest DIR</c> writes an <see cref="AssetsFolder"/>. Standard output has only the line for the shell.</summary>
 internal static class EnvtestCommand
 {
+    private const string Name = "mk-testing-host";
     private const string Usage = "Usage: mk-testing-host envtest DIR [--print env|path]";
 
     public static int Run(string[] args) => args switch
@@ -25,16 +26,16 @@ internal static class EnvtestCommand
                 Console.Error.WriteLine(note);
             return Report(Console.Out, format == "path" ? folder : $"export KUBEBUILDER_ASSETS={Installation.Quote(folder)}", 0);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ClusterException)
         {
             return Report(Console.Error, $"error: {e.Message}", 1);
         }
     }
 
-    /// <summary>The package for tests has no executable, only the assembly for <c>dotnet</c>.</summary>
-    private static string[] OwnCommand() => Path.GetFileName(Environment.ProcessPath) is "mk-testing-host"
-        ? [Environment.ProcessPath!]
-        : [Environment.ProcessPath!, typeof(EnvtestCommand).Assembly.Location];
+    /// <summary>The native executable is the host only under that name. The portable host is an assembly for <c>dotnet</c>.</summary>
+    private static string[] OwnCommand() => Path.GetFileName(Environment.ProcessPath) is Name ? [Environment.ProcessPath!]
+        : ProgramForm.Current.DotnetRoot is null ? [ProgramForm.Current.Sibling(Name)]
+        : [Environment.ProcessPath!, ProgramForm.Current.Sibling($"{Name}.dll")];
 
     private static int Report(TextWriter output, string line, int exitCode)
     {

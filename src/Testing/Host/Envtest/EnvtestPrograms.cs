@@ -1,6 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer;
-using MiniKube.ControlPlane.Store;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Testing.Host.Clusters;
@@ -13,7 +13,8 @@ namespace MiniKube.Testing.Host.Envtest;
 internal static class EnvtestPrograms
 {
     /// <summary>This is <c>mk-store</c>, whose executable the package for tests does not have.</summary>
-    public static int RunStore(string[] args) => (int)typeof(StoreOptions).Assembly.EntryPoint!.Invoke(null, [args])!;
+    [SuppressMessage("Usage", "VSTHRD002", Justification = "The main thread waits, as it does for any entry point.")]
+    public static int RunStore(string[] args) => ControlPlane.Store.Program.Main(args).GetAwaiter().GetResult();
 
     public static async Task<int> RunApiServerAsync(string[] args)
     {

@@ -88,6 +88,7 @@ public static class SshCommand
     private static void WriteTool(string file, ClusterPaths paths)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        ProgramForm.Current.Provide(paths.Binaries);
         File.WriteAllText(file, $"""
             #!/bin/sh
             exec nsenter --target "$MK_MACHINE" --mount --net --uts "{paths.Binary("mk")}" {Path.GetFileName(file)} "$@"

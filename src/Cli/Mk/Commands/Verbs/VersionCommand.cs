@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Reflection;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -59,9 +60,7 @@ public static class VersionCommand
     internal static string OwnVersion() =>
         "v" + typeof(VersionCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 
-    /// <summary>Empty if it is unknown. It is in a file, so that a new commit compiles nothing.</summary>
-    private static string Commit() =>
-        Path.Combine(AppContext.BaseDirectory, "mk.commit") is var file && File.Exists(file) ? File.ReadAllText(file).Trim() : "";
+    private static string Commit() => ProgramForm.Current.Commit;
 
     private static async Task<JsonObject> ServerAsync(string? kubeconfig, CancellationToken cancellationToken)
     {
@@ -71,16 +70,18 @@ public static class VersionCommand
 
     private static async Task WriteAsync(string? format, JsonObject? server)
     {
-        var client = Client();
+        var (client, build) = (Client(), ProgramForm.Current.NativeBuild);
         if (string.IsNullOrEmpty(format))
         {
             await Console.Out.WriteLineAsync($"MiniKube Version: {OwnVersion()} (commit {(Commit() is [_, ..] id ? id : "unknown")})");
             await Console.Out.WriteLineAsync($"Client Version: {(string?)client["gitVersion"]}");
+            if (build is not null) await Console.Out.WriteLineAsync($"Native Build: {build}");
             if (server is not null) await Console.Out.WriteLineAsync($"Server Version: {(string?)server["gitVersion"]}");
             return;
         }
 
         var own = new JsonObject { ["gitVersion"] = OwnVersion(), ["gitCommit"] = Commit() };
+        if (build is not null) own["nativeBuild"] = build;
         var document = new JsonObject { ["clientVersion"] = client, ["minikubeVersion"] = own };
         if (server is not null) document["serverVersion"] = server;
         await Console.Out.WriteAsync(OutputOption.Format(format, document, _ => throw new CommandException("a version has no name")));

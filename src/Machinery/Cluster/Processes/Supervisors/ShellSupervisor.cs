@@ -37,6 +37,7 @@ internal sealed class ShellSupervisor(ClusterProcess process, ClusterPaths paths
         // Not cancelled after this: a process without a record could not be found again.
         cancellationToken.ThrowIfCancellationRequested();
         process.RequireData();
+        ProgramForm.Current.Provide(paths.Binaries);
         Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
         var scope = Spec.IsUnprivileged ? [] : LoginScope.Leave(Path.Exists);
         List<string> command = ["--fork", .. scope, "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, process.StoppedFile,
