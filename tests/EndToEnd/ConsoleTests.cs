@@ -31,6 +31,6 @@ public sealed class ConsoleTests(LocalClusterFixture cluster)
         await page.WaitForSelectorAsync("[data-client=writes][data-state=ok]");
         await page.WaitForSelectorAsync("[data-service='default/web'][data-flows] [data-state=ok]");
         Assert.Empty(console.Errors);
-        await cluster.HealAsync();
+        await LocalClusterFixture.UntilHealthyAsync();
     }
 }

@@ -17,7 +17,7 @@ public sealed class FailoverTests(LocalClusterFixture cluster)
         (await cluster.MkAsync($"kill {leader}")).MustSucceed();
         await cluster.RollOutSomethingNewAsync($"after-{kind}".ToLowerInvariant());
         Assert.NotEqual(leader, await cluster.LeaderAsync(kind));
-        await cluster.HealAsync();
+        await cluster.StartAgainAsync(leader);
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class FailoverTests(LocalClusterFixture cluster)
         (await cluster.MkAsync("kill apiserver-1")).MustSucceed();
         (await cluster.KubectlAsync("get nodes")).MustSucceed();
         await cluster.RollOutSomethingNewAsync("after-apiserver");
-        await cluster.HealAsync();
+        await cluster.StartAgainAsync("apiserver-1");
     }
 
     /// <summary><see cref="MachinesTests"/> has what the cluster does about a dead node.</summary>
@@ -83,6 +83,6 @@ public sealed class FailoverTests(LocalClusterFixture cluster)
         (await cluster.MkAsync("cut scheduler-1 --from scheduler-2")).MustSucceed();
         (await cluster.MkAsync("status")).MustFail().MustSay("cut off from scheduler-2");
         (await cluster.MkAsync("heal")).MustSucceed().MustSay("scheduler-1 healed");
-        await cluster.HealAsync();
+        await LocalClusterFixture.UntilHealthyAsync();
     }
 }

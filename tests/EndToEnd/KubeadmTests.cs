@@ -20,6 +20,7 @@ public sealed class KubeadmTests : IAsyncLifetime
         (await Shell.RunAsync($"{Mk} up --layout kubeadm --dual-stack --proxy-mode nftables --stores 1 --nodes 1 --console-port 0 "
             + $"{LocalClusterFixture.Networks} "
             + "--cloud-controller-managers 0", _environment, Shell.BuildTimeout)).MustSucceed();
+        _environment["MK_NO_BUILD"] = "1";
     }
 
     public Task DisposeAsync() => RunAsync($"{Mk} down --wipe");

@@ -47,6 +47,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
 
         await TheFirstReturnsAsync();
         await NothingIsLostAsync("m1", acknowledged);
+        await OnlyTheOrdersStayAsync();
         await TwoOfThreeAreLostAndReturnAsync();
         await NothingIsLostAsync("m1", acknowledged);
         await AMemberLosesItsDataAsync();
@@ -145,6 +146,10 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         await _lab.UntilOutsideAsync($"curl -sS -m 20 '{First}:{port.Output}/?orders'", "order-cake", "order-tea");
         await _lab.UntilAsync("m1", "mk doctor", "carries small and large packets between all machines");
     }
+
+    /// <summary>The later steps only read orders. The other 14 pods would poll, be probed, and move with every lost machine.</summary>
+    private Task<ToolResult> OnlyTheOrdersStayAsync() => _lab.UntilOutsideAsync(
+        "kubectl -n shop delete hpa,deployment,service catalog cache prices checkout payments queue worker --ignore-not-found");
 
     private async Task OneMachineLeavesAsync()
     {

@@ -65,9 +65,12 @@ public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
     public async Task End_restores_the_cluster_after_start_was_killed()
     {
         (await cluster.ShellAsync($"""
+            seen=$(mktemp)
+            {Taints} --watch >$seen &
+            trap "kill $!; rm $seen" EXIT
             {LocalClusterFixture.Root}/mk mystery start blind-spot &
-            until {Taints} | grep -q example.com; do kill -0 $! || exit 1; sleep 0.1; done
-            kill -9 $!; wait
+            until grep -q example.com $seen; do kill -0 $! || exit 1; sleep 0.1; done
+            kill -9 $!; wait $! || true
             """)).MustSucceed();
         (await cluster.MkAsync("mystery check")).MustFail();
 

@@ -15,8 +15,11 @@ public sealed class ConsolePage(IPlaywright playwright, IBrowser browser, IPage 
     {
         var (address, timeout) = ((await cluster.MkAsync("console")).MustSucceed().Output.Trim(), (float)Shell.Timeout.TotalMilliseconds);
         var playwright = await Playwright.CreateAsync();
-        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = "/usr/bin/chromium", Timeout = timeout });
-        var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = 1440, Height = 810 } });
+        // Without these two settings, an emulated graphics card would draw the moving lines ten times a second.
+        var browser = await playwright.Chromium.LaunchAsync(
+            new() { ExecutablePath = "/usr/bin/chromium", Timeout = timeout, Args = ["--disable-gpu"] });
+        var page = await browser.NewPageAsync(
+            new() { ViewportSize = new() { Width = 1440, Height = 810 }, ReducedMotion = ReducedMotion.Reduce });
         var console = new ConsolePage(playwright, browser, page);
         page.SetDefaultTimeout(timeout);
         page.PageError += (_, error) => console.Errors.Enqueue(error);

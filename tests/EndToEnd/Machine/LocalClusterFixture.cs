@@ -48,7 +48,19 @@ public sealed class LocalClusterFixture : IAsyncLifetime
     /// <summary>Starts what is not running, and waits until every process is healthy.</summary>
     public async Task HealAsync()
     {
-        await Cluster.StartAsync(new Progress(TextWriter.Null, TimeProvider.System), default);
+        (await Shell.RunAsync($"{Root}/mk up --timeout 10m", _environment, Shell.BuildTimeout)).MustSucceed();
+        await UntilHealthyAsync();
+    }
+
+    /// <summary>Heals the cluster after the end of one process of the control plane, without the other steps of <c>mk up</c>.</summary>
+    public async Task StartAgainAsync(string process)
+    {
+        (await MkAsync($"start {process}")).MustSucceed();
+        await UntilHealthyAsync();
+    }
+
+    public static async Task UntilHealthyAsync()
+    {
         await Shell.UntilAsync("every process healthy", async () =>
         {
             var problems = (await StatusAsync()).Where(p => !p.IsHealthy).Select(p => $"{p.Process.Name}: {p.Reason}").ToList();

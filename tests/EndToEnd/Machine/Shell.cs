@@ -11,8 +11,12 @@ public static class Shell
     /// <summary>The same for scripts that build images.</summary>
     public static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(15);
 
-    /// <summary>The longest pause between two checks, each of which may start programs.</summary>
+    /// <summary>The longest pause between two quick checks, each of which may start programs.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>A check that takes long, such as <c>mk doctor</c>, is followed by a pause of twice that time, up to this limit. Otherwise
+    /// it would take the processors from what it waits for.</summary>
+    private static readonly TimeSpan MaxPauseAfterSlowCheck = TimeSpan.FromSeconds(6);
 
     public static async Task<ToolResult> RunAsync(string script, IReadOnlyDictionary<string, string>? environment = null,
         TimeSpan? timeout = null, string? input = null)
@@ -34,10 +38,12 @@ public static class Shell
         var begin = Stopwatch.GetTimestamp();
         for (var pause = TimeSpan.FromMilliseconds(200); ; pause = pause * 1.3 < LongestPause ? pause * 1.3 : LongestPause)
         {
+            var asked = Stopwatch.GetTimestamp();
             var (holds, seen) = await ask();
             if (holds) return;
             if (Stopwatch.GetElapsedTime(begin) > (timeout ?? Timeout)) Assert.Fail($"never: {condition}; last seen:\n{seen}");
-            await Task.Delay(pause);
+            var twice = 2 * Stopwatch.GetElapsedTime(asked);
+            await Task.Delay(TimeSpan.FromTicks(Math.Clamp(twice.Ticks, pause.Ticks, MaxPauseAfterSlowCheck.Ticks)));
         }
     }
 
