@@ -11,6 +11,9 @@ public sealed class IntegrityTests : IAsyncLifetime
     private const string Genuine = "the-genuine-value";
     private const string Forged = "the-altered-value";
 
+    /// <summary>A member skips those that do not answer within five election timeouts.</summary>
+    private const string Patiently = "--election-timeout=50000";
+
     private static readonly string[] Names = ["a", "b", "c"];
 
     private readonly TemporaryFolder _folder = new();
@@ -50,11 +53,15 @@ public sealed class IntegrityTests : IAsyncLifetime
     [Fact]
     public async Task A_changed_copy_does_not_start_when_it_looks_first_and_raises_the_alarm_when_it_does_not()
     {
+        await _members[2].GetAsync("k19"); // Waits until it has applied the last write.
         await _members[2].Maintenance.DefragmentAsync(new DefragmentRequest());
         await _members[2].KillAsync();
         await ForgeAsync(_folder["c"]);
-        var refusal = await UntilSaidAsync("this member's keys differ from those of a, b", "--feature-gates=InitialCorruptCheck=true", 2);
-        Assert.Contains("found data inconsistency with peers: at revision", refusal, StringComparison.Ordinal);
+        await using var refused = ChildProcess.Start(OurMember.Binary,
+            [.. _members[2].Listening, .. Flags(2), Patiently, "--feature-gates=InitialCorruptCheck=true"]);
+        Assert.NotEqual(0, await refused.WaitForExitAsync());
+        Assert.Matches(@"found data inconsistency with peers: at revision \d+ this member's keys differ from those of a, b",
+            refused.Output);
         await _members[2].StartAsync(Flags(2));
         Assert.Equal(Forged, (await _members[2].GetAsync("k3")).Kvs[0].Value.ToStringUtf8());
         var id = (await _members[2].Maintenance.StatusAsync(new StatusRequest())).Header.MemberId;
@@ -68,25 +75,12 @@ public sealed class IntegrityTests : IAsyncLifetime
     public async Task A_genuine_copy_starts_when_it_looks_first()
     {
         await _members[1].KillAsync();
-        await _members[0].PutAsync("meanwhile", "1");
-        await UntilSaidAsync("are the same on 2 other members", "--experimental-initial-corrupt-check=true", 1);
-        await _members[1].StartAsync([.. Flags(1), "--experimental-initial-corrupt-check=true"]);
+        await _members[0].PutUntilDoneAsync("meanwhile", "1");
+        await _members[1].StartAsync([.. Flags(1), Patiently, "--experimental-initial-corrupt-check=true"]);
+        var process = _members[1].Process;
+        await process.WaitUntilAsync(() => Task.FromResult(process.Output.Contains("Serving clients", StringComparison.Ordinal)));
+        Assert.Contains("are the same on 2 other members", process.Output, StringComparison.Ordinal);
         Assert.Equal("1", (await _members[1].GetAsync("meanwhile")).Kvs[0].Value.ToStringUtf8());
-    }
-
-    /// <summary>
-    /// Starts a member repeatedly until it logs a text. It does not compare itself with members that it cannot reach in time.
-    /// </summary>
-    private async Task<string> UntilSaidAsync(string words, string flag, int member)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            var process = ChildProcess.Start(OurMember.Binary, [.. _members[member].Listening, .. Flags(member), flag]);
-            while (!process.HasEnded && !process.Output.Contains("Serving clients", StringComparison.Ordinal)) await Task.Delay(50);
-            await process.DisposeAsync();
-            if (process.Output.Contains(words, StringComparison.Ordinal)) return process.Output;
-            Assert.True(attempt < 10, process.Output);
-        }
     }
 
     private string[] Flags(int i) =>

@@ -13,6 +13,9 @@ public sealed partial class ConsensusHost
 
     Task IPeerComparison.Replayed => _applier.Replayed;
 
+    TimeSpan IPeerComparison.AnswerTimeout =>
+        5 * TimeSpan.FromSeconds(Math.Max(1, _options.TickInterval.TotalSeconds * _options.ElectionTicks));
+
     Task<HistoryHash?> IPeerComparison.HashOfAsync(ulong memberId, long revision, CancellationToken cancellationToken) =>
         _peers.HashAsync(memberId, revision, cancellationToken);
 

@@ -33,6 +33,9 @@ internal interface IPeerComparison
     /// <summary>Completes when everything that was known to be committed when this member stopped is applied again.</summary>
     Task Replayed { get; }
 
+    /// <summary>How long a comparison waits for a member. It grows with the election timeout, which is raised on slow machines.</summary>
+    TimeSpan AnswerTimeout { get; }
+
     /// <summary>Another member's hash; null if it cannot be reached or does not know.</summary>
     Task<HistoryHash?> HashOfAsync(ulong memberId, long revision, CancellationToken cancellationToken);
 }

@@ -9,12 +9,10 @@ namespace MiniKube.ControlPlane.Store.Integrity;
 /// </summary>
 internal sealed class InitialCorruptCheck(IConsensus consensus, IPeerComparison peers, IHashedState state, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan ReplayTimeout = TimeSpan.FromSeconds(5);
-
     /// <exception cref="InvalidDataException">This member's data differs from the others'.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(ReplayTimeout, time);
+        using var timeout = new CancellationTokenSource(peers.AnswerTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await peers.Replayed.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();

@@ -7,7 +7,6 @@ namespace MiniKube.ControlPlane.Store.Integrity;
 /// <summary>Asks the other members for the hashes of their keys. As in etcd, members that do not answer in time are skipped.</summary>
 internal sealed class PeerHashes(IConsensus consensus, IPeerComparison peers, IHashedState state, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Compares the keys at this member's newest revision; null if there are no other members or nothing was written.</summary>
@@ -21,7 +20,7 @@ internal sealed class PeerHashes(IConsensus consensus, IPeerComparison peers, IH
         if (others.Length == 0 || own.Revision <= 1) return null;
 
         // The others have to read all their values too.
-        using var timeout = new CancellationTokenSource(AnswerTimeout + (2 * time.GetElapsedTime(began)), time);
+        using var timeout = new CancellationTokenSource(peers.AnswerTimeout + (2 * time.GetElapsedTime(began)), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var answers = await Task.WhenAll(others.Select(m => AskAsync(m, own.Revision, either.Token)));
         cancellationToken.ThrowIfCancellationRequested();

@@ -112,6 +112,8 @@ public sealed class PeriodicCorruptCheckTests
 
         public int ClusterProtocol => throw new NotSupportedException();
 
+        public TimeSpan AnswerTimeout => TimeSpan.FromSeconds(5);
+
         public Task Replayed => Task.CompletedTask;
 
         public Task<HistoryHash?> HashOfAsync(ulong memberId, long revision, CancellationToken cancellationToken)
