@@ -2,6 +2,7 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using MiniKube.EndToEnd.Tests.Machine;
+using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests;
 
@@ -9,7 +10,7 @@ namespace MiniKube.EndToEnd.Tests;
 public sealed class ComposeImageTests : IDisposable
 {
     private static readonly string Scripts = $"{LocalClusterFixture.Root}/deploy/images";
-    private static readonly string Bundle = $"{LocalClusterFixture.Root}/artifacts/bundle";
+    private static readonly string Bundle = TestedPrograms.OrdinaryBundle;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-image-").FullName;
 

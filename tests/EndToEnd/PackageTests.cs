@@ -1,4 +1,5 @@
 using MiniKube.EndToEnd.Tests.Machine;
+using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests;
 
@@ -14,9 +15,11 @@ public sealed class PackageTests(PackageFixture packages) : IDisposable
     public async Task The_tarball_and_the_tool_work_where_they_are_installed()
     {
         var version = (await RunAsync($"{LocalClusterFixture.Root}/mk version --client")).MustSucceed().Output;
-        Assert.Matches(@"^MiniKube Version: v[\d.]+ \(commit \w+\)\nClient Version: v1\.36\.0\n$", version);
+        var build = TestedPrograms.AreNative ? @"Native Build: [0-9a-f]{12}\n" : "";
+        Assert.Matches($@"^MiniKube Version: v[\d.]+ \(commit \w+\)\nClient Version: v1\.36\.0\n{build}$", version);
         await CheckTarballAsync(version);
-        await CheckToolAsync(version);
+        await CheckFormAsync();
+        await CheckToolAsync(version.Split("Native Build")[0]); // The tool always has the ordinary form.
     }
 
     [Theory]
@@ -24,22 +27,31 @@ public sealed class PackageTests(PackageFixture packages) : IDisposable
     [InlineData("deb --arch=mips", "--arch must be x64 or arm64, not \"mips\"")]
     [InlineData("testing --runtime=win-x86", "--runtime must be linux-x64, linux-arm64, osx-arm64, win-x64 or portable, not \"win-x86\"")]
     [InlineData("deb --runtime win-x64", "--runtime only applies to the package testing")]
+    [InlineData("executable", "--quick cannot build the native executable")]
     [InlineData("--output", "--output needs a folder")]
     public async Task A_wrong_selection_is_refused(string arguments, string error) =>
-        (await RunAsync($"{LocalClusterFixture.Root}/mk package {arguments}")).MustFail().MustSay(error);
+        (await RunAsync($"{LocalClusterFixture.Root}/mk package --quick {arguments}")).MustFail().MustSay(error);
 
     private async Task CheckTarballAsync(string version)
     {
-        Assert.InRange(new FileInfo(packages.Tarball).Length, 0, 80_000_000);
+        Assert.InRange(new FileInfo(packages.Tarball).Length, 0, TestedPrograms.AreNative ? 50_000_000 : 80_000_000);
         Assert.Equal("", (await RunAsync($"tar -xpf {packages.Tarball} && find minikube-mk ! -perm -o=r")).MustSucceed().Output);
         // The executables would fail if they used this installation of .NET, which is empty.
         var alone = $"env -i DOTNET_ROOT={_folder}";
         (await RunAsync($"{alone} minikube-mk/mk version --client")).MustSucceed().MustSay(version);
-        (await RunAsync($"for file in minikube-mk/lib/mk-*.runtimeconfig.json; do {alone} ${{file%%.*}} --version || exit; done"))
-            .MustSucceed();
+        foreach (var program in TestedPrograms.Names) (await RunAsync($"{alone} minikube-mk/lib/{program} --version")).MustSucceed();
         (await RunAsync($"{alone} minikube-mk/mk status --state none")).MustFail().MustSay("`minikube-mk/mk up`");
         (await RunAsync("cd minikube-mk; grep -l mk completions/mk.bash completions/_mk completions/mk.fish; cat examples/web.yaml"))
             .MustSucceed().MustSay("mk.bash").MustSay("_mk").MustSay("mk.fish");
+    }
+
+    private async Task CheckFormAsync()
+    {
+        Assert.Equal(!TestedPrograms.AreNative, Directory.Exists($"{_folder}/minikube-mk/dotnet"));
+        if (!TestedPrograms.AreNative) return;
+        var files = new DirectoryInfo($"{_folder}/minikube-mk/lib").GetFileSystemInfos().OrderBy(file => file.Name, StringComparer.Ordinal);
+        Assert.Equal(TestedPrograms.Names.Select(name => (name, name == "mk" ? null : "mk")), files.Select(f => (f.Name, f.LinkTarget)));
+        (await RunAsync("cat minikube-mk/licenses/NOTICES.txt")).MustSay("The gRPC Authors");
     }
 
     private async Task CheckToolAsync(string version)

@@ -1,6 +1,6 @@
 using System.IO.Compression;
-using System.Runtime.InteropServices;
 using MiniKube.EndToEnd.Tests.Machine;
+using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests;
 
@@ -14,15 +14,15 @@ public sealed class TestingPackageTests : IDisposable
     [Fact]
     public async Task An_ordinary_user_runs_twenty_clusters_at_once_and_nothing_is_left()
     {
-        var runtime = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
-        await RunAsync($"{LocalClusterFixture.Root}/mk package testing --runtime {runtime} --output feed");
+        await PackageFixture.ProvideTestingAsync($"{_folder}/feed");
         CheckContents(Directory.GetFiles($"{_folder}/feed").Single());
         await InstallAsync();
         Assert.Empty(Directory.GetFiles($"{_folder}/project", "mk-*", SearchOption.AllDirectories));
 
         // Root has installed the package, so this user can neither execute its files nor change them.
         await RunAsync("chmod -R a+rX . && find cache -name mk-testing-host -exec chmod 644 {} + && install -d -o nobody home home/tmp");
-        (await RunAsync("cd home && setpriv --reuid nobody --regid 65534 --clear-groups env HOME=$PWD TMPDIR=$PWD/tmp "
+        (await RunAsync("cd home && setpriv --reuid nobody --regid 65534 --clear-groups env -u MK_TESTING_HOST "
+            + "HOME=$PWD TMPDIR=$PWD/tmp "
             + "DOTNET_GENERATE_ASPNET_CERTIFICATE=false dotnet test ../project/bin/Debug/net8.0/Outside.dll")).MustSay("Passed:     1");
 
         await Shell.UntilAsync("the host has ended and deleted its files", async () =>
@@ -38,7 +38,9 @@ public sealed class TestingPackageTests : IDisposable
         Assert.DoesNotContain("<dependency ", Read("MiniKube.Testing.nuspec"), StringComparison.Ordinal);
         Assert.Contains("TestCluster.StartAsync", Read("lib/net8.0/MiniKube.Testing.xml"), StringComparison.Ordinal);
         Assert.Contains("The gRPC Authors", Read("licenses/NOTICES.txt"), StringComparison.Ordinal);
-        Assert.Contains(archive.Entries, entry => entry.Name == "System.Private.CoreLib.dll");
+        var host = archive.Entries.Where(entry => entry.FullName.StartsWith("hosts/", StringComparison.Ordinal)).Select(e => e.Name);
+        if (TestedPrograms.AreNative) Assert.Equal("mk-testing-host", Assert.Single(host));
+        else Assert.Contains("System.Private.CoreLib.dll", host);
         // Four hosts and the portable one must fit into 250 MB.
         Assert.InRange(new FileInfo(package).Length, 0, 58_000_000);
 

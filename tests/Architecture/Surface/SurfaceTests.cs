@@ -1,3 +1,5 @@
+using MiniKube.Integration.Tests.Parts;
+
 namespace MiniKube.Architecture.Tests.Surface;
 
 /// <summary>Programs and scripts that work with a release keep working: nothing in the lists of <c>released</c> is gone.</summary>
@@ -20,10 +22,10 @@ public sealed class SurfaceTests
     [MemberData(nameof(Components))]
     public async Task Commands_and_flags_of_components_stay(string component)
     {
+        var folder = TestedPrograms.Chosen ?? Path.GetDirectoryName(Built(component))!;
         foreach (var command in (await ReleasedAsync(component)).GroupBy(e => e.Owner, e => e.Member))
         {
-            var (exitCode, text) =
-                await CommandLines.AskForHelpAsync(Path.GetDirectoryName(Built(component))!, command.Key, command.Where(f => f.Length > 0));
+            var (exitCode, text) = await CommandLines.AskForHelpAsync(folder, command.Key, command.Where(f => f.Length > 0));
             Assert.True(exitCode == 0, $"{command.Key}: {text}");
         }
     }

@@ -1,3 +1,4 @@
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.EndToEnd.Tests.Machine;
@@ -14,7 +15,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
     /// <summary>The root of the source tree.</summary>
     public static string Root { get; } = FindRoot();
 
-    public static ClusterPaths Paths { get; } = new("/var/lib/mk-e2e") { Binaries = $"{Root}/artifacts/bundle" };
+    public static ClusterPaths Paths { get; } = new("/var/lib/mk-e2e") { Binaries = TestedPrograms.Bundle };
 
     public static LocalCluster Cluster => LocalCluster.Open(Paths, TimeProvider.System);
 

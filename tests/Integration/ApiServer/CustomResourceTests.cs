@@ -62,7 +62,7 @@ public sealed class CustomResourceTests : IAsyncLifetime
 
         await DefineAsync(); // makes the history readable again
         Assert.Equal(["left"], (await _server.GetAsync($"{Tabs}?resourceVersion={left.Version}&resourceVersionMatch=Exact")).Names);
-        Assert.Empty(_server.Errors.Lines);
+        Assert.Empty(_server.Errors);
     }
 
     [Fact]

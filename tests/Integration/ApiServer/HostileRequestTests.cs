@@ -172,7 +172,7 @@ public sealed class HostileRequestTests : IAsyncLifetime
 
         Assert.Equal(200, (await server.GetAsync("/api/v1/namespaces/default")).Code);
         await server.DisposeAsync();
-        Assert.Empty(server.Errors.Lines);
+        Assert.Empty(server.Errors);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class LostWriteTests : IAsyncLifetime
         _etcd = await EtcdProcess.StartAsync();
         _relay = new LossyRelay(_etcd.Address);
         _other = await RunningApiServer.StartAsync(_etcd.Address);
-        _relayed = await RunningApiServer.StartAsync(_relay.Address,
+        _relayed = await RunningApiServer.StartInProcessAsync(_relay.Address,
             o => o with { Store = o.Store with { AttemptTimeout = Limit, WriteBudget = Limit, ReadBudget = Limit } });
         // Without managedFields, which contain the time, equal changes give equal objects.
         await _other.CreateConfigMapAsync("counter");

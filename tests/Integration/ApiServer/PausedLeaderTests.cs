@@ -66,7 +66,7 @@ public sealed class PausedLeaderTests : IAsyncLifetime
                   disabled:
                   - name: {{disabledFilter}}
             """);
-        return ChildProcess.Start(Path.Combine(AppContext.BaseDirectory, "mk-scheduler"),
+        return ChildProcess.Start(TestedPrograms.PathOf("mk-scheduler"),
         [
             $"--kubeconfig={_server.Kubeconfig}", $"--config={config}", "--secure-port=0", "--kube-api-qps=5", "--kube-api-burst=10",
             $"--leader-elect-identity={name}",

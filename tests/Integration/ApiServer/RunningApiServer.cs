@@ -15,16 +15,18 @@ using MiniKube.Machinery.Hosting;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>
-/// An API server in this process, with the store of a test and a client for the administrator.
+/// An API server with the store of a test, and a client for the administrator. It runs in this process unless programs were chosen.
 /// </summary>
 public sealed class RunningApiServer : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly TemporaryFolder _folder = new();
     private readonly HttpClient _http;
-    private readonly Task _running;
+    private readonly CollectedLog _errors = new(LogLevel.Error);
+    private readonly Task _running = Task.CompletedTask;
+    private readonly ChildProcess? _process;
 
-    private RunningApiServer(string store, Func<ApiServerOptions, ApiServerOptions>? configure)
+    private RunningApiServer(string? programs, string store, Func<ApiServerOptions, ApiServerOptions>? configure)
     {
         int port = Port = Ports.Take();
         File.WriteAllText(_folder["tokens.csv"], $"{UserToken},alice,1\n");
@@ -47,7 +49,13 @@ public sealed class RunningApiServer : IAsyncDisposable
             Authentication = new AuthenticationOptions { ClientCaFile = _folder["ca.crt"], TokenAuthFile = _folder["tokens.csv"] },
         };
         options = configure?.Invoke(options) ?? options;
-        ILoggerFactory loggers = LoggerFactory.Create(logs => logs.AddProvider(Errors));
+        if (programs is not null)
+        {
+            _process = ChildProcess.Start(Path.Combine(programs, "mk-apiserver"), ChangedFlags.Of(options, new ApiServerOptions()));
+            return;
+        }
+
+        ILoggerFactory loggers = LoggerFactory.Create(logs => logs.AddProvider(_errors));
         var host = Host.CreateEmptyApplicationBuilder(settings: null);
         host.Services.AddSingleton(loggers).LeaveSignalsToProcess().AddApiServer(options);
         _running = host.Build().RunAsync(_stop.Token);
@@ -65,15 +73,26 @@ public sealed class RunningApiServer : IAsyncDisposable
     public string Kubeconfig => _folder["admin.conf"];
 
     /// <summary>The errors that the server has logged.</summary>
-    public CollectedLog Errors { get; } = new(LogLevel.Error);
+    public IEnumerable<string> Errors =>
+        _process?.Output.Split('\n').Where(line => line is ['E' or 'F', '0' or '1', ..]) ?? _errors.Lines;
 
-    public static async Task<RunningApiServer> StartAsync(string store, Func<ApiServerOptions, ApiServerOptions>? configure = null)
+    public static Task<RunningApiServer> StartAsync(string store, Func<ApiServerOptions, ApiServerOptions>? configure = null) =>
+        StartFromAsync(TestedPrograms.Chosen, store, configure);
+
+    /// <summary>For tests of exceptions, and of options that have no flag.</summary>
+    public static Task<RunningApiServer> StartInProcessAsync(string store, Func<ApiServerOptions, ApiServerOptions> configure) =>
+        StartFromAsync(programs: null, store, configure);
+
+    /// <param name="programs">The folder with mk-apiserver; null for a server in this process.</param>
+    public static async Task<RunningApiServer> StartFromAsync(string? programs, string store,
+        Func<ApiServerOptions, ApiServerOptions>? configure = null)
     {
-        var server = new RunningApiServer(store, configure);
+        var server = new RunningApiServer(programs, store, configure);
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         while (!await IsReadyAsync(server._http))
         {
             if (server._running.IsCompleted) await server._running;
+            if (server._process is { HasEnded: true } ended) Assert.Fail(ended.Output);
             await Task.Delay(50, patience.Token);
         }
 
@@ -142,6 +161,7 @@ public sealed class RunningApiServer : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _running.WaitAsync(TimeSpan.FromMinutes(5));
+        if (_process is not null) await StopAsync(_process);
         _http.Dispose();
         _stop.Dispose();
         _folder.Dispose();
@@ -157,6 +177,15 @@ public sealed class RunningApiServer : IAsyncDisposable
         catch (HttpRequestException)
         {
             return false;
+        }
+    }
+
+    private static async Task StopAsync(ChildProcess process)
+    {
+        await using (process)
+        {
+            if (!process.HasEnded) Signal.Terminate.Send(process.Id);
+            Assert.True(await process.WaitForExitAsync() == 0, process.Output);
         }
     }
 }

@@ -79,7 +79,7 @@ public sealed class TracingTests
         await File.WriteAllTextAsync(folder["tracing.yaml"], yaml);
 
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(
-            () => RunningApiServer.StartAsync("http://127.0.0.1:1", o => o with { TracingConfigFile = folder["tracing.yaml"] }));
+            () => RunningApiServer.StartInProcessAsync("http://127.0.0.1:1", o => o with { TracingConfigFile = folder["tracing.yaml"] }));
 
         Assert.StartsWith($"--tracing-config-file {folder["tracing.yaml"]}: {message}", refusal.Message, StringComparison.Ordinal);
     }

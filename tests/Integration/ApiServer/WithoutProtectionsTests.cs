@@ -26,7 +26,7 @@ public sealed class WithoutProtectionsTests
         await CheckKindsAsync(server, protections);
         await CheckWritesAsync(server, protections);
         await CheckNodesAsync(server, protections);
-        Assert.Empty(server.Errors.Lines);
+        Assert.Empty(server.Errors);
     }
 
     private static async Task CheckKindsAsync(RunningApiServer server, bool protections)

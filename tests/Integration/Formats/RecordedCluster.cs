@@ -15,7 +15,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
 
     public static string Recordings { get; } = Path.Combine(AppContext.BaseDirectory, "Formats", "testdata");
 
-    public ClusterPaths Paths => new(_folder["state"]);
+    public ClusterPaths Paths => new(_folder["state"]) { Binaries = TestedPrograms.Folder };
 
     public string Snapshot => _folder["snapshot.db"];
 

@@ -31,6 +31,7 @@ public sealed class BucketRestoreTests : IDisposable
         (await _options.CheckAsync(flags, paths, mustBeEmpty: true, default))!.Save(paths);
         Assert.Empty(s3.Objects);
         await BackUpAsync(paths);
+        await DownloadAsync(paths, s3);
 
         var fresh = new ClusterPaths(_folder["new"]);
         var refusal = await Assert.ThrowsAsync<CommandException>(() => _options.CheckAsync(flags, fresh, mustBeEmpty: true, default));
@@ -66,6 +67,16 @@ public sealed class BucketRestoreTests : IDisposable
             environment: [("HTTP_PROXY", proxy.Endpoint), ("NO_PROXY", ".example.com,127.0.0.0/8")]);
 
         Assert.Contains(expected, run.Require(), StringComparison.Ordinal);
+    }
+
+    /// <summary>The steps of mk run in this process, and start the mk-store beside it. This runs the tested one.</summary>
+    private async Task DownloadAsync(ClusterPaths paths, FakeS3 s3)
+    {
+        var folder = Directory.CreateDirectory(_folder["downloads"]);
+        (await Tool.RunAsync(OurMember.Binary,
+            ["fetch", Url, $"--backup-dir={folder.FullName}", $"--backup-s3-config={BucketAccess.FileOf(paths)}"])).Require();
+        var file = Assert.Single(folder.GetFiles("*.db"));
+        Assert.Equal(s3.Objects[$"lab/{file.Name}"], await File.ReadAllBytesAsync(file.FullName));
     }
 
     private async Task BackUpAsync(ClusterPaths paths)

@@ -84,10 +84,10 @@ public sealed class MkStoreTests : IDisposable
         Assert.Equal($"lease {lease} revoked\n", await MkAsync(address, "lease", "revoke", lease));
         Assert.Equal("0\n", await MkAsync(address, "get", "leased", "--only=count"));
         Assert.Equal("held\n",
-            (await Tool.RunAsync(Path.Combine(AppContext.BaseDirectory, "mk"),
+            (await Tool.RunAsync(TestedPrograms.PathOf("mk"),
                 ["store", "lock", Patiently, $"--endpoints={address}", "l", "--", "echo", "held"])).Require());
         Assert.Equal("0\n", await MkAsync(address, "get", "l", "--prefix", "--only=count"));
-        await using var leader = ChildProcess.Start(Path.Combine(AppContext.BaseDirectory, "mk"),
+        await using var leader = ChildProcess.Start(TestedPrograms.PathOf("mk"),
             ["store", "elect", "e", "me", Patiently, $"--endpoints={address}"]);
         await leader.WaitUntilAsync(() => Task.FromResult(leader.Output.Contains("me leads", StringComparison.Ordinal)));
         Assert.Equal("me leads\n", await MkAsync(address, "elect", "e"));
@@ -136,7 +136,7 @@ public sealed class MkStoreTests : IDisposable
         await File.WriteAllBytesAsync(_folder["in"], value);
         const string script = $""" "$0" store put k - {Patiently} "$1" <"$2" && "$0" store get k {Patiently} --only=values "$1" >"$3" """;
         (await Tool.RunAsync("sh",
-            ["-c", script, Path.Combine(AppContext.BaseDirectory, "mk"), $"--endpoints={etcd.Address}", _folder["in"], _folder["out"]]))
+            ["-c", script, TestedPrograms.PathOf("mk"), $"--endpoints={etcd.Address}", _folder["in"], _folder["out"]]))
             .Require();
         Assert.Equal(value.Append((byte)'\n'), await File.ReadAllBytesAsync(_folder["out"]));
     }
@@ -160,10 +160,12 @@ public sealed class MkStoreTests : IDisposable
     }
 
     /// <summary>
-    /// Runs the command in this process, because starting <c>mk</c> a hundred times takes too long. No other test writes to the console.
+    /// Unless programs were chosen, runs the command in this process, because starting <c>mk</c> a hundred times takes too long.
+    /// No other test writes to the console.
     /// </summary>
     private static async Task<ToolResult> RunAsync(params string[] arguments)
     {
+        if (TestedPrograms.Chosen is not null) return await Tool.RunAsync(TestedPrograms.PathOf("mk"), arguments);
         var (output, error) = (Console.Out, Console.Error);
         using var printed = new StringWriter();
         using var complained = new StringWriter();

@@ -114,7 +114,7 @@ public sealed class OurCluster : IStoreUnderTest
     /// <summary>Runs another command of mk-store, such as a restore.</summary>
     public Task<ToolResult> RunBinaryAsync(IEnumerable<string> arguments) => Tool.RunAsync(Binary, arguments);
 
-    private static string Binary => Path.Combine(AppContext.BaseDirectory, "mk-store");
+    private static string Binary => TestedPrograms.PathOf("mk-store");
 
     private string[] Flags(int member) =>
     [

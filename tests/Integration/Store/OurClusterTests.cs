@@ -110,7 +110,7 @@ public sealed class OurClusterTests : IAsyncLifetime
             $"--initial-advertise-peer-urls={peer}"];
         (await _cluster.RunBinaryAsync(["snapshot", "restore", folder["s.db"], .. identity])).Require();
         await using var member = ChildProcess.Start(
-            Path.Combine(AppContext.BaseDirectory, "mk-store"),
+            TestedPrograms.PathOf("mk-store"),
             [.. identity, "--listen-peer-urls", peer, "--listen-client-urls", client]);
         using var channel = GrpcChannels.Open(client);
         var kv = new KV.KVClient(channel);

@@ -20,7 +20,7 @@ public sealed class OurMember : IAsyncDisposable
         Channel = GrpcChannels.Open(Address);
     }
 
-    public static string Binary => Path.Combine(AppContext.BaseDirectory, "mk-store");
+    public static string Binary => TestedPrograms.PathOf("mk-store");
 
     public string DataFolder { get; }
 

@@ -1,23 +1,32 @@
 using Etcdserverpb;
 using Grpc.Net.Client;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Store.Tests;
 
 namespace MiniKube.Integration.Tests.Store;
 
-/// <summary>Runs the suites against our store in this process.</summary>
+/// <summary>Runs the suites against our store: the chosen program, or else one in this process.</summary>
 public sealed class OurStore : IStoreUnderTest
 {
+    private readonly TemporaryFolder _folder = new();
     private LocalStore? _store;
+    private OurMember? _member;
 
-    public GrpcChannel Channel => _store!.Channel;
+    public GrpcChannel Channel => _member?.Channel ?? _store!.Channel;
 
-    public string Address => _store!.Address;
+    public string Address => _member?.Address ?? _store!.Address;
 
-    public async Task InitializeAsync() => _store = await LocalStore.StartAsync();
+    public async Task InitializeAsync()
+    {
+        if (TestedPrograms.Chosen is null) _store = await LocalStore.StartAsync();
+        else await (_member = new OurMember(_folder["data"])).StartAsync();
+    }
 
     public async Task DisposeAsync()
     {
         if (_store is not null) await _store.DisposeAsync();
+        if (_member is not null) await _member.DisposeAsync();
+        _folder.Dispose();
     }
 }
 

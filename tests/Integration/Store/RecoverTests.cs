@@ -72,7 +72,7 @@ public sealed class RecoverTests : IAsyncLifetime
         (await Tool.RunAsync(OurMember.Binary, ["inspect", $"--data-dir={_members[0].DataFolder}", "--write-out=json"])).Require();
 
     private Task<ToolResult> RecoverAsync(params string[] more) => Tool.RunAsync(
-        Path.Combine(AppContext.BaseDirectory, "mk"),
+        TestedPrograms.PathOf("mk"),
         ["store", "recover", .. _members.SelectMany(m => new[] { "--data-dir", m.DataFolder }), .. more]);
 
     private static async Task AssertAllThereAsync(OurMember member)

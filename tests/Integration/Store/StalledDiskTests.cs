@@ -54,7 +54,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
                 return false;
             }
         });
-        var status = await Tool.RunAsync(Path.Combine(AppContext.BaseDirectory, "mk"),
+        var status = await Tool.RunAsync(TestedPrograms.PathOf("mk"),
             ["store", "status", $"--endpoints={string.Join(',', _members.Select(m => m.Address))}"]);
         Assert.Contains("this member handed over leadership because its disk has been stalled for", status.Output,
             StringComparison.Ordinal);

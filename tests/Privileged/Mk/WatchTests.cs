@@ -1,3 +1,4 @@
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -46,7 +47,7 @@ public sealed class WatchTests : IDisposable
             current-context: a
             """);
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        var watch = $"'{Path.Combine(AppContext.BaseDirectory, "mk")}' watch --state '{_folder}'";
+        var watch = $"'{TestedPrograms.PathOf("mk")}' watch --state '{_folder}'";
         return await Tool.RunAsync("sh", ["-c", script(watch)], input, cancellationToken: limit.Token);
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Completion;
 using MiniKube.Client.Tests;
+using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Mk.Tests;
 
@@ -50,7 +51,7 @@ public sealed class CompletionTests : ApiCommandTests
             new ProcessStartInfo("/bin/bash", ["-c", Script, "bash", "./mk"])
             {
                 RedirectStandardOutput = true,
-                WorkingDirectory = AppContext.BaseDirectory,
+                WorkingDirectory = TestedPrograms.Folder,
             })!;
         Assert.Equal("yaml\n", await bash.StandardOutput.ReadToEndAsync());
     }

@@ -2,13 +2,14 @@ using System.Diagnostics;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Handover;
+using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Mk.Tests;
 
 /// <summary>Which command lines go to kubectl, and how it is started.</summary>
 public sealed class HandoverTests : IDisposable
 {
-    private static readonly string Mk = Path.Combine(AppContext.BaseDirectory, "mk");
+    private static readonly string Mk = TestedPrograms.PathOf("mk");
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-handover-").FullName;
 

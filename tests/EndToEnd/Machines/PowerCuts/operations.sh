@@ -106,12 +106,23 @@ prepare_backup() { command="sudo mk store backups create"; }
 
 finish_backup() { grep -q '^saved and proven: ' cluster/output || fail "the command names no backup"; }
 
-# .NET ignores bytes at the end of an assembly. With them, the package has other programs, another folder to run from, and another image of the add-ons.
+# .NET ignores bytes at the end of an assembly. The native executable is known by the build that it names.
+change_programs() { # folder
+  local each build
+  if [ -e "$1/mk.dll" ]; then
+    for each in "$1"/mk*.dll; do echo "$id" >>"$each"; done
+  else
+    build=$("$1/mk" version --client | sed -n 's/^Native Build: //p')
+    LC_ALL=C sed -i "s/${build:?}/$(sha1sum <<<"$id" | cut -c1-12)/" "$1/mk"
+  fi
+}
+
+# The new package has other programs, another folder to run from, and another image of the add-ons.
 prepare_upgrade() {
-  local home=tree/usr/lib/minikube-mk old each
+  local home=tree/usr/lib/minikube-mk old
   [ -d tree ] || dpkg-deb --raw-extract "$package" tree
   old=$(readlink $home/mk | cut -d/ -f2)
-  for each in "$home"/lib/mk*.dll; do echo "$id" >>"$each"; done
+  change_programs $home/lib
   ln -sfn "builds/$id/lib/mk" $home/mk
   sed -i "s/$old/$id/" tree/DEBIAN/{postinst,prerm,postrm}
   rm -f tree/DEBIAN/md5sums

@@ -13,7 +13,7 @@ internal sealed class ApiServerSeat(int number, IReadOnlyList<string> flags, Htt
     public string Url => $"https://127.0.0.1:{_port}";
 
     public void Start() => Process = ChildProcess.Start(
-        Path.Combine(AppContext.BaseDirectory, "mk-apiserver"), ["--bind-address", "127.0.0.1", "--secure-port", $"{_port}", .. flags]);
+        TestedPrograms.PathOf("mk-apiserver"), ["--bind-address", "127.0.0.1", "--secure-port", $"{_port}", .. flags]);
 
     public Task WaitUntilReadyAsync() => Process!.WaitUntilAsync(IsReadyAsync);
 

@@ -1,9 +1,11 @@
+using MiniKube.Integration.Tests.Parts;
+
 namespace MiniKube.Integration.Tests.Chaos.Members;
 
 /// <summary>The program that a member runs.</summary>
 public sealed record StoreProgram(string Name, string File, params string[] Flags)
 {
-    public static StoreProgram Ours { get; } = new("ours", Path.Combine(AppContext.BaseDirectory, "mk-store"));
+    public static StoreProgram Ours { get; } = new("ours", TestedPrograms.PathOf("mk-store"));
 
     /// <summary>An older release: the program in MK_OLDER_STORE, or this one with the older peer protocol.</summary>
     public static StoreProgram Older { get; } = Environment.GetEnvironmentVariable("MK_OLDER_STORE") is { Length: > 0 } file

@@ -58,7 +58,7 @@ internal sealed class EnvtestSuite : IDisposable
     public static async Task<int> StopAsync(Process program)
     {
         using var kill = Process.Start("/bin/sh", ["-c", string.Create(CultureInfo.InvariantCulture, $"kill {program.Id}")]);
-        await program.WaitForExitAsync();
+        await program.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(5));
         return program.ExitCode;
     }
 

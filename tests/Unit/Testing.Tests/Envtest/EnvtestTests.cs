@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Testing.Host.Envtest;
 
 namespace MiniKube.Testing.Tests.Envtest;
@@ -21,7 +22,7 @@ public sealed class EnvtestTests : IDisposable
     [Fact]
     public async Task The_programs_serve_a_suite_alone_and_with_nodes_and_leave_nothing()
     {
-        var host = Path.Combine(AppContext.BaseDirectory, "mk-testing-host");
+        var host = TestedPrograms.PathOf("mk-testing-host");
         Assert.Equal(Assets, await ShellAsync("""eval "$("$1" envtest "$2")" && printenv KUBEBUILDER_ASSETS""", host, Assets));
         Assert.Matches(@"(?m)^\s*--unsafe-no-fsync\b", await ShellAsync("\"$1/etcd\" --help", Assets));
         Assert.DoesNotContain("--insecure-port", await ShellAsync("\"$1/kube-apiserver\" --help", Assets), StringComparison.Ordinal);

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Testing.Connecting;
 using Outside;
 
@@ -105,6 +106,10 @@ public sealed class ClusterTests
             (await Assert.ThrowsAsync<TestClusterException>(() => TestCluster.StartAsync(options))).Message, StringComparison.Ordinal);
     }
 
+    /// <summary>The library does not know <c>MK_BUNDLE</c>, so <c>MK_TESTING_HOST</c> must agree with it.</summary>
+    [Fact]
+    public void The_host_is_one_of_the_tested_programs() => Assert.Equal(TestedPrograms.PathOf("mk-testing-host"), HostProgram.Find());
+
     [Fact]
     public async Task A_host_that_has_died_is_reported_and_replaced()
     {
@@ -123,7 +128,7 @@ public sealed class ClusterTests
         static async Task EndAsync(HostProcess host)
         {
             using Process process = Process.GetProcessById(host.Id), kill = Process.Start("/bin/sh", ["-c", $"kill {host.Id}"]);
-            await process.WaitForExitAsync();
+            await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(5));
         }
     }
 
