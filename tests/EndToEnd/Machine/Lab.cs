@@ -19,10 +19,12 @@ public sealed class Lab
 
     public static string AddressOf(string machine) => $"192.168.{(machine is "m1" or "m2" ? 1 : 2)}.1{machine[1..]}";
 
-    public async Task StartAsync(string package, int machines)
+    /// <param name="package">Null for machines without MiniKube.</param>
+    public async Task StartAsync(string? package, int machines)
     {
-        _logs = $"{LocalClusterFixture.Root}/artifacts/test-results/lab-of-{machines}";
-        (await Shell.RunAsync($"{Script} start --economize --package {package} {machines} && mkdir {Home}", _environment,
+        var (option, suffix) = package is null ? ("", "-without-package") : ($"--package {package}", "");
+        _logs = $"{LocalClusterFixture.Root}/artifacts/test-results/lab-of-{machines}{suffix}";
+        (await Shell.RunAsync($"{Script} start --economize {option} {machines} && mkdir {Home}", _environment,
             Shell.BuildTimeout)).MustSucceed();
     }
 
