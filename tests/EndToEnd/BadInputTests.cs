@@ -138,8 +138,7 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
         var status = System.Text.Json.Nodes.JsonNode.Parse((await cluster.EtcdctlAsync("endpoint status -w json")).MustSucceed().Output)!;
         (await cluster.EtcdctlAsync($"compaction {status[0]!["Status"]!["header"]!["revision"]}")).MustSucceed();
         (await cluster.MkAsync("kill apiserver-1 apiserver-2")).MustSucceed();
-        (await cluster.MkAsync("start apiserver-1 apiserver-2")).MustSucceed();
-        await cluster.HealAsync();
+        await cluster.StartAgainAsync("apiserver-1 apiserver-2");
         (await cluster.KubectlAsync("get --raw '/api/v1/pods?watch=true&resourceVersion=1&timeoutSeconds=300'"))
             .MustSay("too old resource version")
             .MustSay("\"code\":410")

@@ -53,10 +53,10 @@ public sealed class LocalClusterFixture : IAsyncLifetime
         await UntilHealthyAsync();
     }
 
-    /// <summary>Heals the cluster after the end of one process of the control plane, without the other steps of <c>mk up</c>.</summary>
-    public async Task StartAgainAsync(string process)
+    /// <summary>Heals the cluster after the end of processes of the control plane, without the other steps of <c>mk up</c>.</summary>
+    public async Task StartAgainAsync(string names)
     {
-        (await MkAsync($"start {process}")).MustSucceed();
+        (await MkAsync($"start {names}")).MustSucceed();
         await UntilHealthyAsync();
     }
 

@@ -163,6 +163,7 @@ public sealed class RunningApiServer : IAsyncDisposable
         await _running.WaitAsync(TimeSpan.FromMinutes(5));
         if (_process is not null) await StopAsync(_process);
         _http.Dispose();
+        _errors.Dispose();
         _stop.Dispose();
         _folder.Dispose();
     }
