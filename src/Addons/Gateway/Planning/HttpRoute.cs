@@ -6,7 +6,7 @@ namespace MiniKube.Addons.Gateway.Planning;
 
 /// <summary>The kind <c>HTTPRoute</c>. These records have only the members that are honored, so whatever is in their
 /// <see cref="ApiRecord.UnknownFields"/> is refused.</summary>
-public sealed record HttpRoute : ApiRecord, IKubeObject
+public sealed partial record HttpRoute : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -24,7 +24,7 @@ public sealed record HttpRoute : ApiRecord, IKubeObject
     public RouteStatus? Status { get; init; }
 }
 
-public sealed record HttpRouteSpec : ApiRecord
+public sealed partial record HttpRouteSpec : ApiRecord
 {
     [JsonPropertyName("parentRefs")]
     public IReadOnlyList<ParentRef> ParentRefs { get => field ?? []; init; }
@@ -36,7 +36,7 @@ public sealed record HttpRouteSpec : ApiRecord
     public IReadOnlyList<RouteRule> Rules { get => field ?? []; init; }
 }
 
-public sealed record ParentRef : ApiRecord
+public sealed partial record ParentRef : ApiRecord
 {
     [JsonPropertyName("group")]
     public string? Group { get; init; }
@@ -57,7 +57,7 @@ public sealed record ParentRef : ApiRecord
     public int? Port { get; init; }
 }
 
-public sealed record RouteRule : ApiRecord
+public sealed partial record RouteRule : ApiRecord
 {
     [JsonPropertyName("name")]
     public string? Name { get; init; }
@@ -75,7 +75,7 @@ public sealed record RouteRule : ApiRecord
     public RouteTimeouts? Timeouts { get; init; }
 }
 
-public sealed record RouteMatch : ApiRecord
+public sealed partial record RouteMatch : ApiRecord
 {
     [JsonPropertyName("path")]
     public ValueMatch? Path { get; init; }
@@ -91,7 +91,7 @@ public sealed record RouteMatch : ApiRecord
 }
 
 /// <summary>The match of a path, a header or a query parameter.</summary>
-public sealed record ValueMatch : ApiRecord
+public sealed partial record ValueMatch : ApiRecord
 {
     [JsonPropertyName("type")]
     public string? Type { get; init; }
@@ -103,7 +103,7 @@ public sealed record ValueMatch : ApiRecord
     public string? Value { get; init; }
 }
 
-public sealed record BackendRef : ApiRecord
+public sealed partial record BackendRef : ApiRecord
 {
     [JsonPropertyName("group")]
     public string Group { get => field ?? ""; init; }
@@ -127,7 +127,7 @@ public sealed record BackendRef : ApiRecord
     public IReadOnlyList<RouteFilter> Filters { get => field ?? []; init; }
 }
 
-public sealed record RouteTimeouts : ApiRecord
+public sealed partial record RouteTimeouts : ApiRecord
 {
     [JsonPropertyName("request")]
     public string? Request { get; init; }
@@ -136,13 +136,13 @@ public sealed record RouteTimeouts : ApiRecord
     public string? BackendRequest { get; init; }
 }
 
-public sealed record RouteStatus : ApiRecord
+public sealed partial record RouteStatus : ApiRecord
 {
     [JsonPropertyName("parents")]
     public IReadOnlyList<ParentStatus> Parents { get => field ?? []; init; }
 }
 
-public sealed record ParentStatus : ApiRecord
+public sealed partial record ParentStatus : ApiRecord
 {
     [JsonPropertyName("parentRef")]
     public ParentRef? ParentRef { get; init; }

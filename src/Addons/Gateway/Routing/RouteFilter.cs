@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.Addons.Gateway.Routing;
 
 /// <summary>A filter of an HTTPRoute.</summary>
-public sealed record RouteFilter : ApiRecord
+public sealed partial record RouteFilter : ApiRecord
 {
     [JsonPropertyName("type")]
     public string Type { get => field ?? ""; init; }
@@ -22,7 +22,7 @@ public sealed record RouteFilter : ApiRecord
     public UrlFilter? UrlRewrite { get; init; }
 }
 
-public sealed record HeaderFilter : ApiRecord
+public sealed partial record HeaderFilter : ApiRecord
 {
     [JsonPropertyName("set")]
     public IReadOnlyList<HeaderValue> Set { get => field ?? []; init; }
@@ -34,7 +34,7 @@ public sealed record HeaderFilter : ApiRecord
     public IReadOnlyList<string> Remove { get => field ?? []; init; }
 }
 
-public sealed record HeaderValue : ApiRecord
+public sealed partial record HeaderValue : ApiRecord
 {
     [JsonPropertyName("name")]
     public string Name { get => field ?? ""; init; }
@@ -44,7 +44,7 @@ public sealed record HeaderValue : ApiRecord
 }
 
 /// <summary>A redirect, or a rewrite, which has only a hostname and a path.</summary>
-public sealed record UrlFilter : ApiRecord
+public sealed partial record UrlFilter : ApiRecord
 {
     [JsonPropertyName("scheme")]
     public string? Scheme { get; init; }
@@ -62,7 +62,7 @@ public sealed record UrlFilter : ApiRecord
     public int? StatusCode { get; init; }
 }
 
-public sealed record PathModifier : ApiRecord
+public sealed partial record PathModifier : ApiRecord
 {
     [JsonPropertyName("type")]
     public string Type { get => field ?? ""; init; }

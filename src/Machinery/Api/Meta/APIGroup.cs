@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Api.Meta;
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup")]
 [ApiKind("", "v1", "APIGroup")]
-public sealed record APIGroup : ApiRecord
+public sealed partial record APIGroup : ApiRecord
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -28,7 +28,7 @@ public sealed record APIGroup : ApiRecord
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.APIGroupList")]
 [ApiKind("", "v1", "APIGroupList")]
-public sealed record APIGroupList : ApiRecord
+public sealed partial record APIGroupList : ApiRecord
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -41,7 +41,7 @@ public sealed record APIGroupList : ApiRecord
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.GroupVersionForDiscovery")]
-public sealed record GroupVersionForDiscovery : ApiRecord
+public sealed partial record GroupVersionForDiscovery : ApiRecord
 {
     [JsonPropertyName("groupVersion"), Field(1, Required = true)]
     public string GroupVersion { get => field ?? ""; init; }
@@ -51,7 +51,7 @@ public sealed record GroupVersionForDiscovery : ApiRecord
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.ServerAddressByClientCIDR")]
-public sealed record ServerAddressByClientCIDR : ApiRecord
+public sealed partial record ServerAddressByClientCIDR : ApiRecord
 {
     [JsonPropertyName("clientCIDR"), Field(1, Required = true)]
     public string ClientCIDR { get => field ?? ""; init; }
@@ -62,7 +62,7 @@ public sealed record ServerAddressByClientCIDR : ApiRecord
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.APIVersions")]
 [ApiKind("", "v1", "APIVersions")]
-public sealed record APIVersions : ApiRecord
+public sealed partial record APIVersions : ApiRecord
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

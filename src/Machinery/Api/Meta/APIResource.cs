@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Meta;
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.APIResource")]
-public sealed record APIResource : ApiRecord
+public sealed partial record APIResource : ApiRecord
 {
     [JsonPropertyName("kind"), Field(3, Required = true)]
     public string Kind { get => field ?? ""; init; }
@@ -39,7 +39,7 @@ public sealed record APIResource : ApiRecord
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList")]
 [ApiKind("", "v1", "APIResourceList")]
-public sealed record APIResourceList : ApiRecord
+public sealed partial record APIResourceList : ApiRecord
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Api.Meta;
 
 [Doc("One aspect of an object's state.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.Condition")]
-public sealed record Condition : ApiRecord
+public sealed partial record Condition : ApiRecord
 {
     [Doc("Name of the condition.")]
     [JsonPropertyName("type"), Field(1, Required = true)]

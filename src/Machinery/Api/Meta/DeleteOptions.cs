@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Meta;
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions")]
-public sealed record DeleteOptions : ApiRecord
+public sealed partial record DeleteOptions : ApiRecord
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -36,7 +36,7 @@ public sealed record DeleteOptions : ApiRecord
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.Preconditions")]
-public sealed record Preconditions : ApiRecord
+public sealed partial record Preconditions : ApiRecord
 {
     [Doc("The uid the object must have.")]
     [JsonPropertyName("uid"), Field(1)]

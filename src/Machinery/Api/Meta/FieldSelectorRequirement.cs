@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Meta;
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement")]
-public sealed record FieldSelectorRequirement : ApiRecord
+public sealed partial record FieldSelectorRequirement : ApiRecord
 {
     [JsonPropertyName("key"), Field(1, Required = true)]
     public string Key { get => field ?? ""; init; }

@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Api.Meta;
 
 [Doc("Selects objects by labels; all terms must hold. Empty selects all.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", MapType = "atomic")]
-public sealed record LabelSelector : ApiRecord
+public sealed partial record LabelSelector : ApiRecord
 {
     [Doc("Labels with exactly these values.")]
     [JsonPropertyName("matchLabels"), Field(1)]
@@ -17,7 +17,7 @@ public sealed record LabelSelector : ApiRecord
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement")]
-public sealed record LabelSelectorRequirement : ApiRecord
+public sealed partial record LabelSelectorRequirement : ApiRecord
 {
     [Doc("Key of the label.")]
     [JsonPropertyName("key"), Field(1, Required = true)]

@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Api.Meta;
 
 [Doc("Metadata of lists.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta")]
-public sealed record ListMeta : ApiRecord
+public sealed partial record ListMeta : ApiRecord
 {
     [JsonPropertyName("selfLink"), Field(1)]
     public string? SelfLink { get; init; }
@@ -27,7 +27,7 @@ public sealed record ListMeta : ApiRecord
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.ShardInfo")]
-public sealed record ShardInfo : ApiRecord
+public sealed partial record ShardInfo : ApiRecord
 {
     [JsonPropertyName("selector"), Field(1, Required = true)]
     public string Selector { get => field ?? ""; init; }

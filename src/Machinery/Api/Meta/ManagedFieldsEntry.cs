@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Meta;
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry")]
-public sealed record ManagedFieldsEntry : ApiRecord
+public sealed partial record ManagedFieldsEntry : ApiRecord
 {
     [JsonPropertyName("apiVersion"), Field(3)]
     public string? ApiVersion { get; init; }

@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Api.Meta;
 
 [Doc("Metadata that every stored object has.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")]
-public sealed record ObjectMeta : ApiRecord
+public sealed partial record ObjectMeta : ApiRecord
 {
     [Doc("Name of the object, unique among its kind in the namespace; cannot change.")]
     [JsonPropertyName("name"), Field(1)]

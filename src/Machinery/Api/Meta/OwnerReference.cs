@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Api.Meta;
 
 [Doc("An object that another belongs to.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference", MapType = "atomic")]
-public sealed record OwnerReference : ApiRecord
+public sealed partial record OwnerReference : ApiRecord
 {
     [Doc("API version of the owner.")]
     [JsonPropertyName("apiVersion"), Field(5, Required = true)]

@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Meta;
 /// <summary>The Status kind of v1.</summary>
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.Status")]
 [ApiKind("", "v1", "Status")]
-public sealed record Status : ApiRecord
+public sealed partial record Status : ApiRecord
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -34,7 +34,7 @@ public sealed record Status : ApiRecord
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails")]
-public sealed record StatusDetails : ApiRecord
+public sealed partial record StatusDetails : ApiRecord
 {
     [JsonPropertyName("kind"), Field(3)]
     public string? Kind { get; init; }
@@ -56,7 +56,7 @@ public sealed record StatusDetails : ApiRecord
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause")]
-public sealed record StatusCause : ApiRecord
+public sealed partial record StatusCause : ApiRecord
 {
     [JsonPropertyName("reason"), Field(1)]
     public string? Reason { get; init; }

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Meta;
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent")]
-public sealed record WatchEvent : ApiRecord
+public sealed partial record WatchEvent : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }

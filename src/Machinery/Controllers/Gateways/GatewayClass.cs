@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.Machinery.Controllers.Gateways;
 
 /// <summary>Names the controller that serves the Gateways of this class.</summary>
-public sealed record GatewayClass : ApiRecord, IKubeObject
+public sealed partial record GatewayClass : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -22,7 +22,7 @@ public sealed record GatewayClass : ApiRecord, IKubeObject
     public GatewayClassStatus? Status { get; init; }
 }
 
-public sealed record GatewayClassSpec : ApiRecord
+public sealed partial record GatewayClassSpec : ApiRecord
 {
     [JsonPropertyName("controllerName")]
     public string ControllerName { get => field ?? ""; init; }
@@ -31,7 +31,7 @@ public sealed record GatewayClassSpec : ApiRecord
     public string? Description { get; init; }
 }
 
-public sealed record GatewayClassStatus : ApiRecord
+public sealed partial record GatewayClassStatus : ApiRecord
 {
     [JsonPropertyName("conditions")]
     public IReadOnlyList<Condition> Conditions { get => field ?? []; init; }

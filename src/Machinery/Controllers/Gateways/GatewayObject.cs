@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Controllers.Gateways;
 
 /// <summary>The kind <c>Gateway</c>, whose name the namespace of the add-on hides. These records have only the members that are
 /// honored, so whatever is in their <see cref="ApiRecord.UnknownFields"/> is refused.</summary>
-public sealed record GatewayObject : ApiRecord, IKubeObject
+public sealed partial record GatewayObject : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record GatewayObject : ApiRecord, IKubeObject
     public GatewayStatus? Status { get; init; }
 }
 
-public sealed record GatewaySpec : ApiRecord
+public sealed partial record GatewaySpec : ApiRecord
 {
     [JsonPropertyName("gatewayClassName")]
     public string GatewayClassName { get => field ?? ""; init; }
@@ -35,7 +35,7 @@ public sealed record GatewaySpec : ApiRecord
     public IReadOnlyList<GatewayAddress>? Addresses { get; init; }
 }
 
-public sealed record GatewayAddress : ApiRecord
+public sealed partial record GatewayAddress : ApiRecord
 {
     [JsonPropertyName("type")]
     public string? Type { get; init; }
@@ -44,7 +44,7 @@ public sealed record GatewayAddress : ApiRecord
     public string? Value { get; init; }
 }
 
-public sealed record Listener : ApiRecord
+public sealed partial record Listener : ApiRecord
 {
     [JsonPropertyName("name")]
     public string Name { get => field ?? ""; init; }
@@ -65,7 +65,7 @@ public sealed record Listener : ApiRecord
     public AllowedRoutes? AllowedRoutes { get; init; }
 }
 
-public sealed record ListenerTls : ApiRecord
+public sealed partial record ListenerTls : ApiRecord
 {
     [JsonPropertyName("mode")]
     public string? Mode { get; init; }
@@ -74,7 +74,7 @@ public sealed record ListenerTls : ApiRecord
     public IReadOnlyList<SecretRef> CertificateRefs { get => field ?? []; init; }
 }
 
-public sealed record SecretRef : ApiRecord
+public sealed partial record SecretRef : ApiRecord
 {
     [JsonPropertyName("group")]
     public string Group { get => field ?? ""; init; }
@@ -89,7 +89,7 @@ public sealed record SecretRef : ApiRecord
     public string Name { get => field ?? ""; init; }
 }
 
-public sealed record AllowedRoutes : ApiRecord
+public sealed partial record AllowedRoutes : ApiRecord
 {
     [JsonPropertyName("namespaces")]
     public RouteNamespaces? Namespaces { get; init; }
@@ -98,7 +98,7 @@ public sealed record AllowedRoutes : ApiRecord
     public IReadOnlyList<RouteKind>? Kinds { get; init; }
 }
 
-public sealed record RouteNamespaces : ApiRecord
+public sealed partial record RouteNamespaces : ApiRecord
 {
     [JsonPropertyName("from")]
     public string? From { get; init; }
@@ -107,7 +107,7 @@ public sealed record RouteNamespaces : ApiRecord
     public LabelSelector? Selector { get; init; }
 }
 
-public sealed record RouteKind : ApiRecord
+public sealed partial record RouteKind : ApiRecord
 {
     [JsonPropertyName("group")]
     public string? Group { get; init; }
@@ -116,7 +116,7 @@ public sealed record RouteKind : ApiRecord
     public string Kind { get => field ?? ""; init; }
 }
 
-public sealed record GatewayStatus : ApiRecord
+public sealed partial record GatewayStatus : ApiRecord
 {
     [JsonPropertyName("addresses")]
     public IReadOnlyList<GatewayAddress> Addresses { get => field ?? []; init; }
@@ -128,7 +128,7 @@ public sealed record GatewayStatus : ApiRecord
     public IReadOnlyList<ListenerStatus> Listeners { get => field ?? []; init; }
 }
 
-public sealed record ListenerStatus : ApiRecord
+public sealed partial record ListenerStatus : ApiRecord
 {
     [JsonPropertyName("name")]
     public string Name { get => field ?? ""; init; }

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.Machinery.Controllers.Gateways;
 
 /// <summary>Lets objects of other namespaces refer to objects in the namespace of the grant.</summary>
-public sealed record ReferenceGrant : ApiRecord, IKubeObject
+public sealed partial record ReferenceGrant : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -19,7 +19,7 @@ public sealed record ReferenceGrant : ApiRecord, IKubeObject
     public ReferenceGrantSpec? Spec { get; init; }
 }
 
-public sealed record ReferenceGrantSpec : ApiRecord
+public sealed partial record ReferenceGrantSpec : ApiRecord
 {
     [JsonPropertyName("from")]
     public IReadOnlyList<GrantSource> From { get => field ?? []; init; }
@@ -28,7 +28,7 @@ public sealed record ReferenceGrantSpec : ApiRecord
     public IReadOnlyList<GrantTarget> To { get => field ?? []; init; }
 }
 
-public sealed record GrantSource : ApiRecord
+public sealed partial record GrantSource : ApiRecord
 {
     [JsonPropertyName("group")]
     public string Group { get => field ?? ""; init; }
@@ -40,7 +40,7 @@ public sealed record GrantSource : ApiRecord
     public string Namespace { get => field ?? ""; init; }
 }
 
-public sealed record GrantTarget : ApiRecord
+public sealed partial record GrantTarget : ApiRecord
 {
     [JsonPropertyName("group")]
     public string Group { get => field ?? ""; init; }

@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 [Doc("The requests that a policy is for.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MatchResources", MapType = "atomic")]
-public sealed record MatchResources : ApiRecord
+public sealed partial record MatchResources : ApiRecord
 {
     [Doc("The labels of the namespace.")]
     [Default("{}")]
@@ -33,7 +33,7 @@ public sealed record MatchResources : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.NamedRuleWithOperations", MapType = "atomic")]
-public sealed record NamedRuleWithOperations : ApiRecord, IRequestRule
+public sealed partial record NamedRuleWithOperations : ApiRecord, IRequestRule
 {
     [Doc("Empty for all names.")]
     [JsonPropertyName("resourceNames"), Field(1, List = "atomic")]
@@ -60,7 +60,7 @@ public sealed record NamedRuleWithOperations : ApiRecord, IRequestRule
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.MatchCondition")]
-public sealed record MatchCondition : ApiRecord
+public sealed partial record MatchCondition : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }

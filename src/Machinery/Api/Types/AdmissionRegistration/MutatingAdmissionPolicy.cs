@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 [Doc("Mutates objects during admission, using expressions.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy")]
 [ApiKind("admissionregistration.k8s.io", "v1", "MutatingAdmissionPolicy")]
-public sealed record MutatingAdmissionPolicy : ApiRecord, IKubeObject
+public sealed partial record MutatingAdmissionPolicy : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record MutatingAdmissionPolicy : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec")]
-public sealed record MutatingAdmissionPolicySpec : ApiRecord, IPolicySpec
+public sealed partial record MutatingAdmissionPolicySpec : ApiRecord, IPolicySpec
 {
     [Doc("The kind of the parameter objects, which expressions can read as params.")]
     [JsonPropertyName("paramKind"), Field(1)]
@@ -57,7 +57,7 @@ public sealed record MutatingAdmissionPolicySpec : ApiRecord, IPolicySpec
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.Mutation")]
-public sealed record Mutation : ApiRecord
+public sealed partial record Mutation : ApiRecord
 {
     [Doc("Which of the two kinds of patches the expression makes.")]
     [JsonPropertyName("patchType"), Field(2, Required = true)]
@@ -71,7 +71,7 @@ public sealed record Mutation : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ApplyConfiguration")]
-public sealed record ApplyConfiguration : ApiRecord
+public sealed partial record ApplyConfiguration : ApiRecord
 {
     [Doc("Makes an Object with the fields that are set: Object{spec: Object.spec{replicas: 3}}.")]
     [JsonPropertyName("expression"), Field(1)]
@@ -79,7 +79,7 @@ public sealed record ApplyConfiguration : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.JSONPatch")]
-public sealed record JSONPatch : ApiRecord
+public sealed partial record JSONPatch : ApiRecord
 {
     [Doc("Makes a list of operations: [JSONPatch{op: \"add\", path: \"/spec/replicas\", value: 3}].")]
     [JsonPropertyName("expression"), Field(1)]
@@ -88,7 +88,7 @@ public sealed record JSONPatch : ApiRecord
 
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyList")]
 [ApiKind("admissionregistration.k8s.io", "v1", "MutatingAdmissionPolicyList")]
-public sealed record MutatingAdmissionPolicyList : ApiRecord, IKubeList<MutatingAdmissionPolicy>
+public sealed partial record MutatingAdmissionPolicyList : ApiRecord, IKubeList<MutatingAdmissionPolicy>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -106,7 +106,7 @@ public sealed record MutatingAdmissionPolicyList : ApiRecord, IKubeList<Mutating
 [Doc("Puts a policy into effect, with parameters and for a part of the cluster.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding")]
 [ApiKind("admissionregistration.k8s.io", "v1", "MutatingAdmissionPolicyBinding")]
-public sealed record MutatingAdmissionPolicyBinding : ApiRecord, IKubeObject
+public sealed partial record MutatingAdmissionPolicyBinding : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -122,7 +122,7 @@ public sealed record MutatingAdmissionPolicyBinding : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec")]
-public sealed record MutatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBindingSpec
+public sealed partial record MutatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBindingSpec
 {
     [JsonPropertyName("policyName"), Field(1)]
     public string? PolicyName { get; init; }
@@ -138,7 +138,7 @@ public sealed record MutatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBind
 
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingList")]
 [ApiKind("admissionregistration.k8s.io", "v1", "MutatingAdmissionPolicyBindingList")]
-public sealed record MutatingAdmissionPolicyBindingList : ApiRecord, IKubeList<MutatingAdmissionPolicyBinding>
+public sealed partial record MutatingAdmissionPolicyBindingList : ApiRecord, IKubeList<MutatingAdmissionPolicyBinding>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 [Doc("Webhooks that may change objects before they are stored.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration")]
 [ApiKind("admissionregistration.k8s.io", "v1", "MutatingWebhookConfiguration")]
-public sealed record MutatingWebhookConfiguration : ApiRecord, IKubeObject
+public sealed partial record MutatingWebhookConfiguration : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record MutatingWebhookConfiguration : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingWebhook")]
-public sealed record MutatingWebhook : ApiRecord, IAdmissionWebhook
+public sealed partial record MutatingWebhook : ApiRecord, IAdmissionWebhook
 {
     [Doc("A domain name with at least three parts.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
@@ -81,7 +81,7 @@ public sealed record MutatingWebhook : ApiRecord, IAdmissionWebhook
 
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingWebhookConfigurationList")]
 [ApiKind("admissionregistration.k8s.io", "v1", "MutatingWebhookConfigurationList")]
-public sealed record MutatingWebhookConfigurationList : ApiRecord, IKubeList<MutatingWebhookConfiguration>
+public sealed partial record MutatingWebhookConfigurationList : ApiRecord, IKubeList<MutatingWebhookConfiguration>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

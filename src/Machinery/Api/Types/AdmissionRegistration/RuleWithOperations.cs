@@ -22,7 +22,7 @@ public interface IRequestRule
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.RuleWithOperations")]
-public sealed record RuleWithOperations : ApiRecord, IRequestRule
+public sealed partial record RuleWithOperations : ApiRecord, IRequestRule
 {
     [Doc("CREATE, UPDATE, DELETE, CONNECT or * for all.")]
     [JsonPropertyName("operations"), Field(1, List = "atomic")]

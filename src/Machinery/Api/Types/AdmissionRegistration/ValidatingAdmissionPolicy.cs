@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 [Doc("Rules that refuse objects, written as expressions.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy")]
 [ApiKind("admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicy")]
-public sealed record ValidatingAdmissionPolicy : ApiRecord, IKubeObject
+public sealed partial record ValidatingAdmissionPolicy : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record ValidatingAdmissionPolicy : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec")]
-public sealed record ValidatingAdmissionPolicySpec : ApiRecord, IPolicySpec
+public sealed partial record ValidatingAdmissionPolicySpec : ApiRecord, IPolicySpec
 {
     [Doc("The kind of the parameter objects, which expressions can read as params.")]
     [JsonPropertyName("paramKind"), Field(1)]
@@ -59,7 +59,7 @@ public sealed record ValidatingAdmissionPolicySpec : ApiRecord, IPolicySpec
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.Validation")]
-public sealed record Validation : ApiRecord
+public sealed partial record Validation : ApiRecord
 {
     [Doc("Has to be true for an object to be accepted.")]
     [JsonPropertyName("expression"), Field(1, Required = true)]
@@ -79,7 +79,7 @@ public sealed record Validation : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.Variable", MapType = "atomic")]
-public sealed record Variable : ApiRecord
+public sealed partial record Variable : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
@@ -89,7 +89,7 @@ public sealed record Variable : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.AuditAnnotation")]
-public sealed record AuditAnnotation : ApiRecord
+public sealed partial record AuditAnnotation : ApiRecord
 {
     [JsonPropertyName("key"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Key { get => field ?? ""; init; }
@@ -100,7 +100,7 @@ public sealed record AuditAnnotation : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ParamKind", MapType = "atomic")]
-public sealed record ParamKind : ApiRecord
+public sealed partial record ParamKind : ApiRecord
 {
     [JsonPropertyName("apiVersion"), Field(1)]
     public string? ApiVersion { get; init; }
@@ -110,7 +110,7 @@ public sealed record ParamKind : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus")]
-public sealed record ValidatingAdmissionPolicyStatus : ApiRecord
+public sealed partial record ValidatingAdmissionPolicyStatus : ApiRecord
 {
     [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
@@ -124,14 +124,14 @@ public sealed record ValidatingAdmissionPolicyStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.TypeChecking")]
-public sealed record TypeChecking : ApiRecord
+public sealed partial record TypeChecking : ApiRecord
 {
     [JsonPropertyName("expressionWarnings"), Field(1, List = "atomic")]
     public IReadOnlyList<ExpressionWarning>? ExpressionWarnings { get; init; }
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ExpressionWarning")]
-public sealed record ExpressionWarning : ApiRecord
+public sealed partial record ExpressionWarning : ApiRecord
 {
     [Doc("The field with the expression.")]
     [JsonPropertyName("fieldRef"), Field(2, Required = true)]
@@ -143,7 +143,7 @@ public sealed record ExpressionWarning : ApiRecord
 
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyList")]
 [ApiKind("admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicyList")]
-public sealed record ValidatingAdmissionPolicyList : ApiRecord, IKubeList<ValidatingAdmissionPolicy>
+public sealed partial record ValidatingAdmissionPolicyList : ApiRecord, IKubeList<ValidatingAdmissionPolicy>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

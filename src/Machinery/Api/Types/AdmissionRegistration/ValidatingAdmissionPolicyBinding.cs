@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 [Doc("Puts a policy into effect, with parameters and for a part of the cluster.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding")]
 [ApiKind("admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicyBinding")]
-public sealed record ValidatingAdmissionPolicyBinding : ApiRecord, IKubeObject
+public sealed partial record ValidatingAdmissionPolicyBinding : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record ValidatingAdmissionPolicyBinding : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec")]
-public sealed record ValidatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBindingSpec
+public sealed partial record ValidatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBindingSpec
 {
     [JsonPropertyName("policyName"), Field(1, Required = true)]
     public string PolicyName { get => field ?? ""; init; }
@@ -42,7 +42,7 @@ public sealed record ValidatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBi
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ParamRef", MapType = "atomic")]
-public sealed record ParamRef : ApiRecord
+public sealed partial record ParamRef : ApiRecord
 {
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
@@ -61,7 +61,7 @@ public sealed record ParamRef : ApiRecord
 
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingList")]
 [ApiKind("admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicyBindingList")]
-public sealed record ValidatingAdmissionPolicyBindingList : ApiRecord, IKubeList<ValidatingAdmissionPolicyBinding>
+public sealed partial record ValidatingAdmissionPolicyBindingList : ApiRecord, IKubeList<ValidatingAdmissionPolicyBinding>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

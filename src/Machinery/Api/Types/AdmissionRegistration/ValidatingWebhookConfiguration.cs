@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 [Doc("Webhooks that may refuse requests.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration")]
 [ApiKind("admissionregistration.k8s.io", "v1", "ValidatingWebhookConfiguration")]
-public sealed record ValidatingWebhookConfiguration : ApiRecord, IKubeObject
+public sealed partial record ValidatingWebhookConfiguration : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record ValidatingWebhookConfiguration : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingWebhook")]
-public sealed record ValidatingWebhook : ApiRecord, IAdmissionWebhook
+public sealed partial record ValidatingWebhook : ApiRecord, IAdmissionWebhook
 {
     [Doc("A domain name with at least three parts.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
@@ -76,7 +76,7 @@ public sealed record ValidatingWebhook : ApiRecord, IAdmissionWebhook
 
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingWebhookConfigurationList")]
 [ApiKind("admissionregistration.k8s.io", "v1", "ValidatingWebhookConfigurationList")]
-public sealed record ValidatingWebhookConfigurationList : ApiRecord, IKubeList<ValidatingWebhookConfiguration>
+public sealed partial record ValidatingWebhookConfigurationList : ApiRecord, IKubeList<ValidatingWebhookConfiguration>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -27,7 +27,7 @@ public interface IWebhookService
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.WebhookClientConfig")]
-public sealed record AdmissionClientConfig : ApiRecord, IWebhookClientConfig
+public sealed partial record AdmissionClientConfig : ApiRecord, IWebhookClientConfig
 {
     [Doc("The Service with the webhook. It has to serve HTTPS with a certificate for NAME.NAMESPACE.svc.")]
     [JsonPropertyName("service"), Field(1)]
@@ -45,7 +45,7 @@ public sealed record AdmissionClientConfig : ApiRecord, IWebhookClientConfig
 }
 
 [ApiType("io.k8s.api.admissionregistration.v1.ServiceReference")]
-public sealed record AdmissionServiceReference : ApiRecord, IWebhookService
+public sealed partial record AdmissionServiceReference : ApiRecord, IWebhookService
 {
     [JsonPropertyName("namespace"), Field(1, Required = true)]
     public string Namespace { get => field ?? ""; init; }

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 namespace MiniKube.Machinery.Api.Types.ApiExtensions;
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion")]
-public sealed record CustomResourceConversion : ApiRecord
+public sealed partial record CustomResourceConversion : ApiRecord
 {
     [Doc("None changes only apiVersion; Webhook calls a service.")]
     [JsonPropertyName("strategy"), Field(1, Required = true)]
@@ -17,7 +17,7 @@ public sealed record CustomResourceConversion : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookConversion")]
-public sealed record WebhookConversion : ApiRecord
+public sealed partial record WebhookConversion : ApiRecord
 {
     [JsonPropertyName("clientConfig"), Field(2)]
     public WebhookClientConfig? ClientConfig { get; init; }
@@ -27,7 +27,7 @@ public sealed record WebhookConversion : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig")]
-public sealed record WebhookClientConfig : ApiRecord, IWebhookClientConfig
+public sealed partial record WebhookClientConfig : ApiRecord, IWebhookClientConfig
 {
     [JsonPropertyName("service"), Field(1)]
     public ServiceReference? Service { get; init; }
@@ -42,7 +42,7 @@ public sealed record WebhookClientConfig : ApiRecord, IWebhookClientConfig
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference")]
-public sealed record ServiceReference : ApiRecord, IWebhookService
+public sealed partial record ServiceReference : ApiRecord, IWebhookService
 {
     [JsonPropertyName("namespace"), Field(1, Required = true)]
     public string Namespace { get => field ?? ""; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.ApiExtensions;
 [Doc("Adds a kind to the API.")]
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition")]
 [ApiKind("apiextensions.k8s.io", "v1", "CustomResourceDefinition")]
-public sealed record CustomResourceDefinition : ApiRecord, IKubeObject
+public sealed partial record CustomResourceDefinition : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -27,7 +27,7 @@ public sealed record CustomResourceDefinition : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionList")]
 [ApiKind("apiextensions.k8s.io", "v1", "CustomResourceDefinitionList")]
-public sealed record CustomResourceDefinitionList : ApiRecord, IKubeList<CustomResourceDefinition>
+public sealed partial record CustomResourceDefinitionList : ApiRecord, IKubeList<CustomResourceDefinition>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -43,7 +43,7 @@ public sealed record CustomResourceDefinitionList : ApiRecord, IKubeList<CustomR
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec")]
-public sealed record CustomResourceDefinitionSpec : ApiRecord
+public sealed partial record CustomResourceDefinitionSpec : ApiRecord
 {
     [Doc("The group that serves the kind; the name of the definition is <plural>.<group>.")]
     [JsonPropertyName("group"), Field(1, Required = true)]
@@ -71,7 +71,7 @@ public sealed record CustomResourceDefinitionSpec : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames")]
-public sealed record CustomResourceDefinitionNames : ApiRecord
+public sealed partial record CustomResourceDefinitionNames : ApiRecord
 {
     [Doc("The kind, in CamelCase and singular.")]
     [JsonPropertyName("kind"), Field(4, Required = true)]
@@ -99,7 +99,7 @@ public sealed record CustomResourceDefinitionNames : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus")]
-public sealed record CustomResourceDefinitionStatus : ApiRecord
+public sealed partial record CustomResourceDefinitionStatus : ApiRecord
 {
     [Doc("NamesAccepted, Established and Terminating.")]
     [JsonPropertyName("conditions"), Field(1, List = "map", Keys = ["type"], Zero = Zero.Null)]
@@ -118,7 +118,7 @@ public sealed record CustomResourceDefinitionStatus : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition")]
-public sealed record CustomResourceDefinitionCondition : ApiRecord
+public sealed partial record CustomResourceDefinitionCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }

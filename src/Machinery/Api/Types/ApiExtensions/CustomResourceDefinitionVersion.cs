@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.ApiExtensions;
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion")]
-public sealed record CustomResourceDefinitionVersion : ApiRecord
+public sealed partial record CustomResourceDefinitionVersion : ApiRecord
 {
     [Doc("The version in paths and in apiVersion, such as v1 or v2beta1.")]
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -46,14 +46,14 @@ public sealed record CustomResourceDefinitionVersion : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation")]
-public sealed record CustomResourceValidation : ApiRecord
+public sealed partial record CustomResourceValidation : ApiRecord
 {
     [JsonPropertyName("openAPIV3Schema"), Field(1)]
     public JSONSchemaProps? OpenAPIV3Schema { get; init; }
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources")]
-public sealed record CustomResourceSubresources : ApiRecord
+public sealed partial record CustomResourceSubresources : ApiRecord
 {
     [JsonPropertyName("status"), Field(1, As = UntypedValues.SubresourceStatus)]
     public JsonElement? Status { get; init; }
@@ -63,7 +63,7 @@ public sealed record CustomResourceSubresources : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale")]
-public sealed record CustomResourceSubresourceScale : ApiRecord
+public sealed partial record CustomResourceSubresourceScale : ApiRecord
 {
     [Doc("A path under .spec without arrays.")]
     [JsonPropertyName("specReplicasPath"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -79,7 +79,7 @@ public sealed record CustomResourceSubresourceScale : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition")]
-public sealed record CustomResourceColumnDefinition : ApiRecord
+public sealed partial record CustomResourceColumnDefinition : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
@@ -103,7 +103,7 @@ public sealed record CustomResourceColumnDefinition : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField")]
-public sealed record SelectableField : ApiRecord
+public sealed partial record SelectableField : ApiRecord
 {
     [Doc("A path without arrays to a string, an integer or a boolean, such as .spec.color.")]
     [JsonPropertyName("jsonPath"), Field(1, Required = true, Zero = Zero.Implied)]

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.ApiExtensions;
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps")]
-public sealed record JSONSchemaProps : ApiRecord
+public sealed partial record JSONSchemaProps : ApiRecord
 {
     [JsonPropertyName("id"), Field(1)]
     public string? Id { get; init; }
@@ -142,7 +142,7 @@ public sealed record JSONSchemaProps : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation")]
-public sealed record ExternalDocumentation : ApiRecord
+public sealed partial record ExternalDocumentation : ApiRecord
 {
     [JsonPropertyName("description"), Field(1)]
     public string? Description { get; init; }
@@ -152,7 +152,7 @@ public sealed record ExternalDocumentation : ApiRecord
 }
 
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule")]
-public sealed record ValidationRule : ApiRecord
+public sealed partial record ValidationRule : ApiRecord
 {
     [Doc("An expression in CEL; self is the value that the rule applies to.")]
     [JsonPropertyName("rule"), Field(1, Required = true, Zero = Zero.Implied)]

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.ApiRegistration;
 [Doc("Says which server serves a version of an API group. The name is <version>.<group>.")]
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService")]
 [ApiKind("apiregistration.k8s.io", "v1", "APIService")]
-public sealed record APIService : ApiRecord, IKubeObject
+public sealed partial record APIService : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record APIService : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec")]
-public sealed record APIServiceSpec : ApiRecord
+public sealed partial record APIServiceSpec : ApiRecord
 {
     [Doc("The Service of the server. Not set if this API server serves the group itself.")]
     [JsonPropertyName("service"), Field(1)]
@@ -56,7 +56,7 @@ public sealed record APIServiceSpec : ApiRecord
 }
 
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference")]
-public sealed record ApiServiceReference : ApiRecord
+public sealed partial record ApiServiceReference : ApiRecord
 {
     [JsonPropertyName("namespace"), Field(1)]
     public string? Namespace { get; init; }
@@ -71,7 +71,7 @@ public sealed record ApiServiceReference : ApiRecord
 }
 
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus")]
-public sealed record APIServiceStatus : ApiRecord
+public sealed partial record APIServiceStatus : ApiRecord
 {
     [Doc("Available says whether the group can be used.")]
     [JsonPropertyName("conditions"), Field(1, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
@@ -79,7 +79,7 @@ public sealed record APIServiceStatus : ApiRecord
 }
 
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition")]
-public sealed record APIServiceCondition : ApiRecord
+public sealed partial record APIServiceCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -99,7 +99,7 @@ public sealed record APIServiceCondition : ApiRecord
 
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceList")]
 [ApiKind("apiregistration.k8s.io", "v1", "APIServiceList")]
-public sealed record APIServiceList : ApiRecord, IKubeList<APIService>
+public sealed partial record APIServiceList : ApiRecord, IKubeList<APIService>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Apps;
 [Doc("A snapshot of a controller's state, for rollback.")]
 [ApiType("io.k8s.api.apps.v1.ControllerRevision")]
 [ApiKind("apps", "v1", "ControllerRevision")]
-public sealed record ControllerRevision : ApiRecord, IKubeObject
+public sealed partial record ControllerRevision : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -30,7 +30,7 @@ public sealed record ControllerRevision : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.apps.v1.ControllerRevisionList")]
 [ApiKind("apps", "v1", "ControllerRevisionList")]
-public sealed record ControllerRevisionList : ApiRecord, IKubeList<ControllerRevision>
+public sealed partial record ControllerRevisionList : ApiRecord, IKubeList<ControllerRevision>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Apps;
 [Doc("Keeps one pod on each fitting node.")]
 [ApiType("io.k8s.api.apps.v1.DaemonSet")]
 [ApiKind("apps", "v1", "DaemonSet")]
-public sealed record DaemonSet : ApiRecord, IKubeObject
+public sealed partial record DaemonSet : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record DaemonSet : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.apps.v1.DaemonSetSpec")]
-public sealed record DaemonSetSpec : ApiRecord
+public sealed partial record DaemonSetSpec : ApiRecord
 {
     [Doc("The pods that belong to the set; cannot change.")]
     [JsonPropertyName("selector"), Field(1, Required = true)]
@@ -53,7 +53,7 @@ public sealed record DaemonSetSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.DaemonSetStatus")]
-public sealed record DaemonSetStatus : ApiRecord
+public sealed partial record DaemonSetStatus : ApiRecord
 {
     [JsonPropertyName("currentNumberScheduled"), Field(1, Required = true)]
     public int CurrentNumberScheduled { get; init; }
@@ -87,7 +87,7 @@ public sealed record DaemonSetStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.DaemonSetCondition")]
-public sealed record DaemonSetCondition : ApiRecord
+public sealed partial record DaemonSetCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -107,7 +107,7 @@ public sealed record DaemonSetCondition : ApiRecord
 
 [ApiType("io.k8s.api.apps.v1.DaemonSetList")]
 [ApiKind("apps", "v1", "DaemonSetList")]
-public sealed record DaemonSetList : ApiRecord, IKubeList<DaemonSet>
+public sealed partial record DaemonSetList : ApiRecord, IKubeList<DaemonSet>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -123,7 +123,7 @@ public sealed record DaemonSetList : ApiRecord, IKubeList<DaemonSet>
 }
 
 [ApiType("io.k8s.api.apps.v1.DaemonSetUpdateStrategy")]
-public sealed record DaemonSetUpdateStrategy : ApiRecord
+public sealed partial record DaemonSetUpdateStrategy : ApiRecord
 {
     [Doc("When pods are replaced.")]
     [Enum("OnDelete", "RollingUpdate")]
@@ -135,7 +135,7 @@ public sealed record DaemonSetUpdateStrategy : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.RollingUpdateDaemonSet")]
-public sealed record RollingUpdateDaemonSet : ApiRecord
+public sealed partial record RollingUpdateDaemonSet : ApiRecord
 {
     [JsonPropertyName("maxUnavailable"), Field(1)]
     public IntOrString? MaxUnavailable { get; init; }

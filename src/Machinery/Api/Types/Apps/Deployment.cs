@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Apps;
 [Doc("Keeps a set of equal pods and rolls out changes of their template step by step.")]
 [ApiType("io.k8s.api.apps.v1.Deployment")]
 [ApiKind("apps", "v1", "Deployment")]
-public sealed record Deployment : ApiRecord, IKubeObject
+public sealed partial record Deployment : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record Deployment : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.apps.v1.DeploymentSpec")]
-public sealed record DeploymentSpec : ApiRecord
+public sealed partial record DeploymentSpec : ApiRecord
 {
     [Doc("Number of pods.")]
     [Default("1")]
@@ -68,7 +68,7 @@ public sealed record DeploymentSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.DeploymentStatus")]
-public sealed record DeploymentStatus : ApiRecord
+public sealed partial record DeploymentStatus : ApiRecord
 {
     [Doc("The generation the controller has seen.")]
     [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
@@ -106,7 +106,7 @@ public sealed record DeploymentStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.DeploymentCondition")]
-public sealed record DeploymentCondition : ApiRecord
+public sealed partial record DeploymentCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -129,7 +129,7 @@ public sealed record DeploymentCondition : ApiRecord
 
 [ApiType("io.k8s.api.apps.v1.DeploymentList")]
 [ApiKind("apps", "v1", "DeploymentList")]
-public sealed record DeploymentList : ApiRecord, IKubeList<Deployment>
+public sealed partial record DeploymentList : ApiRecord, IKubeList<Deployment>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -145,7 +145,7 @@ public sealed record DeploymentList : ApiRecord, IKubeList<Deployment>
 }
 
 [ApiType("io.k8s.api.apps.v1.DeploymentStrategy")]
-public sealed record DeploymentStrategy : ApiRecord
+public sealed partial record DeploymentStrategy : ApiRecord
 {
     [Doc("Replace all at once or step by step.")]
     [Enum("Recreate", "RollingUpdate")]
@@ -158,7 +158,7 @@ public sealed record DeploymentStrategy : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.RollingUpdateDeployment")]
-public sealed record RollingUpdateDeployment : ApiRecord
+public sealed partial record RollingUpdateDeployment : ApiRecord
 {
     [Doc("Pods that may be missing during the rollout, as a number or percentage.")]
     [JsonPropertyName("maxUnavailable"), Field(1)]

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Apps;
 [Doc("Keeps a number of equal pods running.")]
 [ApiType("io.k8s.api.apps.v1.ReplicaSet")]
 [ApiKind("apps", "v1", "ReplicaSet")]
-public sealed record ReplicaSet : ApiRecord, IKubeObject
+public sealed partial record ReplicaSet : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record ReplicaSet : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.apps.v1.ReplicaSetSpec")]
-public sealed record ReplicaSetSpec : ApiRecord
+public sealed partial record ReplicaSetSpec : ApiRecord
 {
     [Doc("Number of pods.")]
     [Default("1")]
@@ -50,7 +50,7 @@ public sealed record ReplicaSetSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.ReplicaSetStatus")]
-public sealed record ReplicaSetStatus : ApiRecord
+public sealed partial record ReplicaSetStatus : ApiRecord
 {
     [Doc("Pods in all.")]
     [JsonPropertyName("replicas"), Field(1, Required = true)]
@@ -78,7 +78,7 @@ public sealed record ReplicaSetStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.ReplicaSetCondition")]
-public sealed record ReplicaSetCondition : ApiRecord
+public sealed partial record ReplicaSetCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -98,7 +98,7 @@ public sealed record ReplicaSetCondition : ApiRecord
 
 [ApiType("io.k8s.api.apps.v1.ReplicaSetList")]
 [ApiKind("apps", "v1", "ReplicaSetList")]
-public sealed record ReplicaSetList : ApiRecord, IKubeList<ReplicaSet>
+public sealed partial record ReplicaSetList : ApiRecord, IKubeList<ReplicaSet>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Apps;
 [Doc("Keeps pods with stable names and storage.")]
 [ApiType("io.k8s.api.apps.v1.StatefulSet")]
 [ApiKind("apps", "v1", "StatefulSet")]
-public sealed record StatefulSet : ApiRecord, IKubeObject
+public sealed partial record StatefulSet : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record StatefulSet : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.apps.v1.StatefulSetSpec")]
-public sealed record StatefulSetSpec : ApiRecord
+public sealed partial record StatefulSetSpec : ApiRecord
 {
     [Doc("Number of pods.")]
     [Default("1")]
@@ -77,7 +77,7 @@ public sealed record StatefulSetSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.StatefulSetStatus")]
-public sealed record StatefulSetStatus : ApiRecord
+public sealed partial record StatefulSetStatus : ApiRecord
 {
     [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
@@ -111,7 +111,7 @@ public sealed record StatefulSetStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.StatefulSetCondition")]
-public sealed record StatefulSetCondition : ApiRecord
+public sealed partial record StatefulSetCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -131,7 +131,7 @@ public sealed record StatefulSetCondition : ApiRecord
 
 [ApiType("io.k8s.api.apps.v1.StatefulSetList")]
 [ApiKind("apps", "v1", "StatefulSetList")]
-public sealed record StatefulSetList : ApiRecord, IKubeList<StatefulSet>
+public sealed partial record StatefulSetList : ApiRecord, IKubeList<StatefulSet>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -147,7 +147,7 @@ public sealed record StatefulSetList : ApiRecord, IKubeList<StatefulSet>
 }
 
 [ApiType("io.k8s.api.apps.v1.StatefulSetUpdateStrategy")]
-public sealed record StatefulSetUpdateStrategy : ApiRecord
+public sealed partial record StatefulSetUpdateStrategy : ApiRecord
 {
     [Doc("When pods are replaced.")]
     [Enum("OnDelete", "RollingUpdate")]
@@ -159,7 +159,7 @@ public sealed record StatefulSetUpdateStrategy : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy")]
-public sealed record RollingUpdateStatefulSetStrategy : ApiRecord
+public sealed partial record RollingUpdateStatefulSetStrategy : ApiRecord
 {
     [JsonPropertyName("partition"), Field(1)]
     public int? Partition { get; init; }
@@ -169,14 +169,14 @@ public sealed record RollingUpdateStatefulSetStrategy : ApiRecord
 }
 
 [ApiType("io.k8s.api.apps.v1.StatefulSetOrdinals")]
-public sealed record StatefulSetOrdinals : ApiRecord
+public sealed partial record StatefulSetOrdinals : ApiRecord
 {
     [JsonPropertyName("start"), Field(1, Zero = Zero.Implied)]
     public int? Start { get; init; }
 }
 
 [ApiType("io.k8s.api.apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy")]
-public sealed record StatefulSetPersistentVolumeClaimRetentionPolicy : ApiRecord
+public sealed partial record StatefulSetPersistentVolumeClaimRetentionPolicy : ApiRecord
 {
     [Doc("What happens to the claims when the set is deleted.")]
     [Default("\"Retain\""), Enum("Delete", "Retain")]

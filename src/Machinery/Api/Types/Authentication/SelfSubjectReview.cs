@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Authentication;
 [Doc("Asks who the caller is.")]
 [ApiType("io.k8s.api.authentication.v1.SelfSubjectReview")]
 [ApiKind("authentication.k8s.io", "v1", "SelfSubjectReview")]
-public sealed record SelfSubjectReview : ApiRecord, IKubeObject
+public sealed partial record SelfSubjectReview : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record SelfSubjectReview : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.authentication.v1.SelfSubjectReviewStatus")]
-public sealed record SelfSubjectReviewStatus : ApiRecord
+public sealed partial record SelfSubjectReviewStatus : ApiRecord
 {
     [JsonPropertyName("userInfo"), Field(1, Zero = Zero.Implied)]
     public UserInfo? UserInfo { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Authentication;
 [Doc("Asks for a token of a service account.")]
 [ApiType("io.k8s.api.authentication.v1.TokenRequest")]
 [ApiKind("authentication.k8s.io", "v1", "TokenRequest")]
-public sealed record TokenRequest : ApiRecord, IKubeObject
+public sealed partial record TokenRequest : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record TokenRequest : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.authentication.v1.TokenRequestSpec")]
-public sealed record TokenRequestSpec : ApiRecord
+public sealed partial record TokenRequestSpec : ApiRecord
 {
     [Doc("Whom the token is meant for.")]
     [JsonPropertyName("audiences"), Field(1, List = "atomic")]
@@ -42,7 +42,7 @@ public sealed record TokenRequestSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.authentication.v1.TokenRequestStatus")]
-public sealed record TokenRequestStatus : ApiRecord
+public sealed partial record TokenRequestStatus : ApiRecord
 {
     [JsonPropertyName("token"), Field(1)]
     public string? Token { get; init; }
@@ -52,7 +52,7 @@ public sealed record TokenRequestStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.authentication.v1.BoundObjectReference")]
-public sealed record BoundObjectReference : ApiRecord
+public sealed partial record BoundObjectReference : ApiRecord
 {
     [JsonPropertyName("apiVersion"), Field(2)]
     public string? ApiVersion { get; init; }

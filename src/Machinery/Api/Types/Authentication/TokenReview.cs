@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Authentication;
 [Doc("Asks whether a token is good, and whose it is.")]
 [ApiType("io.k8s.api.authentication.v1.TokenReview")]
 [ApiKind("authentication.k8s.io", "v1", "TokenReview")]
-public sealed record TokenReview : ApiRecord, IKubeObject
+public sealed partial record TokenReview : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record TokenReview : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.authentication.v1.TokenReviewSpec")]
-public sealed record TokenReviewSpec : ApiRecord
+public sealed partial record TokenReviewSpec : ApiRecord
 {
     [JsonPropertyName("token"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Token { get => field ?? ""; init; }
@@ -36,7 +36,7 @@ public sealed record TokenReviewSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.authentication.v1.TokenReviewStatus")]
-public sealed record TokenReviewStatus : ApiRecord
+public sealed partial record TokenReviewStatus : ApiRecord
 {
     [JsonPropertyName("authenticated"), Field(1, Zero = Zero.Omitted)]
     public bool? Authenticated { get; init; }
@@ -52,7 +52,7 @@ public sealed record TokenReviewStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.authentication.v1.UserInfo")]
-public sealed record UserInfo : ApiRecord
+public sealed partial record UserInfo : ApiRecord
 {
     [JsonPropertyName("username"), Field(1)]
     public string? Username { get; init; }

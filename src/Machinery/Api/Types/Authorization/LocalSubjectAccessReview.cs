@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Authorization;
 [Doc("Asks whether a user may do something in a namespace.")]
 [ApiType("io.k8s.api.authorization.v1.LocalSubjectAccessReview")]
 [ApiKind("authorization.k8s.io", "v1", "LocalSubjectAccessReview")]
-public sealed record LocalSubjectAccessReview : ApiRecord, IKubeObject
+public sealed partial record LocalSubjectAccessReview : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Authorization;
 [Doc("Asks whether the caller may do something.")]
 [ApiType("io.k8s.api.authorization.v1.SelfSubjectAccessReview")]
 [ApiKind("authorization.k8s.io", "v1", "SelfSubjectAccessReview")]
-public sealed record SelfSubjectAccessReview : ApiRecord, IKubeObject
+public sealed partial record SelfSubjectAccessReview : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record SelfSubjectAccessReview : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec")]
-public sealed record SelfSubjectAccessReviewSpec : ApiRecord
+public sealed partial record SelfSubjectAccessReviewSpec : ApiRecord
 {
     [JsonPropertyName("resourceAttributes"), Field(1)]
     public ResourceAttributes? ResourceAttributes { get; init; }

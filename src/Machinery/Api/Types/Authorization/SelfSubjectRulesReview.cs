@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Authorization;
 [Doc("Asks what the caller may do in a namespace.")]
 [ApiType("io.k8s.api.authorization.v1.SelfSubjectRulesReview")]
 [ApiKind("authorization.k8s.io", "v1", "SelfSubjectRulesReview")]
-public sealed record SelfSubjectRulesReview : ApiRecord, IKubeObject
+public sealed partial record SelfSubjectRulesReview : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,14 +26,14 @@ public sealed record SelfSubjectRulesReview : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec")]
-public sealed record SelfSubjectRulesReviewSpec : ApiRecord
+public sealed partial record SelfSubjectRulesReviewSpec : ApiRecord
 {
     [JsonPropertyName("namespace"), Field(1)]
     public string? Namespace { get; init; }
 }
 
 [ApiType("io.k8s.api.authorization.v1.SubjectRulesReviewStatus")]
-public sealed record SubjectRulesReviewStatus : ApiRecord
+public sealed partial record SubjectRulesReviewStatus : ApiRecord
 {
     [JsonPropertyName("resourceRules"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<ResourceRule> ResourceRules { get => field ?? []; init; }
@@ -49,7 +49,7 @@ public sealed record SubjectRulesReviewStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.authorization.v1.ResourceRule")]
-public sealed record ResourceRule : ApiRecord
+public sealed partial record ResourceRule : ApiRecord
 {
     [JsonPropertyName("verbs"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<string> Verbs { get => field ?? []; init; }
@@ -65,7 +65,7 @@ public sealed record ResourceRule : ApiRecord
 }
 
 [ApiType("io.k8s.api.authorization.v1.NonResourceRule")]
-public sealed record NonResourceRule : ApiRecord
+public sealed partial record NonResourceRule : ApiRecord
 {
     [JsonPropertyName("verbs"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<string> Verbs { get => field ?? []; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Authorization;
 [Doc("Asks whether a user may do something.")]
 [ApiType("io.k8s.api.authorization.v1.SubjectAccessReview")]
 [ApiKind("authorization.k8s.io", "v1", "SubjectAccessReview")]
-public sealed record SubjectAccessReview : ApiRecord, IKubeObject
+public sealed partial record SubjectAccessReview : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record SubjectAccessReview : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.authorization.v1.SubjectAccessReviewSpec")]
-public sealed record SubjectAccessReviewSpec : ApiRecord
+public sealed partial record SubjectAccessReviewSpec : ApiRecord
 {
     [JsonPropertyName("resourceAttributes"), Field(1)]
     public ResourceAttributes? ResourceAttributes { get; init; }
@@ -48,7 +48,7 @@ public sealed record SubjectAccessReviewSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.authorization.v1.SubjectAccessReviewStatus")]
-public sealed record SubjectAccessReviewStatus : ApiRecord
+public sealed partial record SubjectAccessReviewStatus : ApiRecord
 {
     [JsonPropertyName("allowed"), Field(1, Required = true)]
     public bool Allowed { get; init; }
@@ -64,7 +64,7 @@ public sealed record SubjectAccessReviewStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.authorization.v1.ResourceAttributes")]
-public sealed record ResourceAttributes : ApiRecord
+public sealed partial record ResourceAttributes : ApiRecord
 {
     [JsonPropertyName("namespace"), Field(1)]
     public string? Namespace { get; init; }
@@ -95,7 +95,7 @@ public sealed record ResourceAttributes : ApiRecord
 }
 
 [ApiType("io.k8s.api.authorization.v1.NonResourceAttributes")]
-public sealed record NonResourceAttributes : ApiRecord
+public sealed partial record NonResourceAttributes : ApiRecord
 {
     [JsonPropertyName("path"), Field(1)]
     public string? Path { get; init; }
@@ -105,7 +105,7 @@ public sealed record NonResourceAttributes : ApiRecord
 }
 
 [ApiType("io.k8s.api.authorization.v1.FieldSelectorAttributes")]
-public sealed record FieldSelectorAttributes : ApiRecord
+public sealed partial record FieldSelectorAttributes : ApiRecord
 {
     [JsonPropertyName("rawSelector"), Field(1)]
     public string? RawSelector { get; init; }
@@ -115,7 +115,7 @@ public sealed record FieldSelectorAttributes : ApiRecord
 }
 
 [ApiType("io.k8s.api.authorization.v1.LabelSelectorAttributes")]
-public sealed record LabelSelectorAttributes : ApiRecord
+public sealed partial record LabelSelectorAttributes : ApiRecord
 {
     [JsonPropertyName("rawSelector"), Field(1)]
     public string? RawSelector { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Autoscaling;
 [Doc("Adjusts the number of replicas to the load.")]
 [ApiType("io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler")]
 [ApiKind("autoscaling", "v2", "HorizontalPodAutoscaler")]
-public sealed record HorizontalPodAutoscaler : ApiRecord, IKubeObject
+public sealed partial record HorizontalPodAutoscaler : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -27,7 +27,7 @@ public sealed record HorizontalPodAutoscaler : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec")]
-public sealed record HorizontalPodAutoscalerSpec : ApiRecord
+public sealed partial record HorizontalPodAutoscalerSpec : ApiRecord
 {
     [Doc("What is scaled.")]
     [JsonPropertyName("scaleTargetRef"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -52,7 +52,7 @@ public sealed record HorizontalPodAutoscalerSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.CrossVersionObjectReference")]
-public sealed record ScaleTargetReference : ApiRecord
+public sealed partial record ScaleTargetReference : ApiRecord
 {
     [JsonPropertyName("apiVersion"), Field(3)]
     public string? ApiVersion { get; init; }
@@ -65,7 +65,7 @@ public sealed record ScaleTargetReference : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior")]
-public sealed record HorizontalPodAutoscalerBehavior : ApiRecord
+public sealed partial record HorizontalPodAutoscalerBehavior : ApiRecord
 {
     [JsonPropertyName("scaleUp"), Field(1)]
     public HPAScalingRules? ScaleUp { get; init; }
@@ -75,7 +75,7 @@ public sealed record HorizontalPodAutoscalerBehavior : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.HPAScalingRules")]
-public sealed record HPAScalingRules : ApiRecord
+public sealed partial record HPAScalingRules : ApiRecord
 {
     [Doc("Which policy counts: Max, Min or Disabled.")]
     [JsonPropertyName("selectPolicy"), Field(1, Zero = Zero.Kept)]
@@ -95,7 +95,7 @@ public sealed record HPAScalingRules : ApiRecord
 
 [Doc("A limit for the change within a period.")]
 [ApiType("io.k8s.api.autoscaling.v2.HPAScalingPolicy")]
-public sealed record HPAScalingPolicy : ApiRecord
+public sealed partial record HPAScalingPolicy : ApiRecord
 {
     [Doc("Pods or Percent.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
@@ -109,7 +109,7 @@ public sealed record HPAScalingPolicy : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus")]
-public sealed record HorizontalPodAutoscalerStatus : ApiRecord
+public sealed partial record HorizontalPodAutoscalerStatus : ApiRecord
 {
     [JsonPropertyName("observedGeneration"), Field(1)]
     public long? ObservedGeneration { get; init; }
@@ -132,7 +132,7 @@ public sealed record HorizontalPodAutoscalerStatus : ApiRecord
 
 [Doc("AbleToScale, ScalingActive or ScalingLimited.")]
 [ApiType("io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition")]
-public sealed record HorizontalPodAutoscalerCondition : ApiRecord
+public sealed partial record HorizontalPodAutoscalerCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -152,7 +152,7 @@ public sealed record HorizontalPodAutoscalerCondition : ApiRecord
 
 [ApiType("io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerList")]
 [ApiKind("autoscaling", "v2", "HorizontalPodAutoscalerList")]
-public sealed record HorizontalPodAutoscalerList : ApiRecord, IKubeList<HorizontalPodAutoscaler>
+public sealed partial record HorizontalPodAutoscalerList : ApiRecord, IKubeList<HorizontalPodAutoscaler>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Autoscaling;
 [Doc("The earlier form of a HorizontalPodAutoscaler, which has a target for CPU only.")]
 [ApiType("io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler")]
 [ApiKind("autoscaling", "v1", "HorizontalPodAutoscaler")]
-public sealed record HorizontalPodAutoscalerV1 : ApiRecord, IKubeObject
+public sealed partial record HorizontalPodAutoscalerV1 : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record HorizontalPodAutoscalerV1 : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec")]
-public sealed record HorizontalPodAutoscalerSpecV1 : ApiRecord
+public sealed partial record HorizontalPodAutoscalerSpecV1 : ApiRecord
 {
     [Doc("What is scaled.")]
     [JsonPropertyName("scaleTargetRef"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -46,7 +46,7 @@ public sealed record HorizontalPodAutoscalerSpecV1 : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus")]
-public sealed record HorizontalPodAutoscalerStatusV1 : ApiRecord
+public sealed partial record HorizontalPodAutoscalerStatusV1 : ApiRecord
 {
     [JsonPropertyName("observedGeneration"), Field(1)]
     public long? ObservedGeneration { get; init; }
@@ -66,7 +66,7 @@ public sealed record HorizontalPodAutoscalerStatusV1 : ApiRecord
 
 [ApiType("io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerList")]
 [ApiKind("autoscaling", "v1", "HorizontalPodAutoscalerList")]
-public sealed record HorizontalPodAutoscalerListV1 : ApiRecord, IKubeList<HorizontalPodAutoscalerV1>
+public sealed partial record HorizontalPodAutoscalerListV1 : ApiRecord, IKubeList<HorizontalPodAutoscalerV1>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -82,7 +82,7 @@ public sealed record HorizontalPodAutoscalerListV1 : ApiRecord, IKubeList<Horizo
 }
 
 [ApiType("io.k8s.api.autoscaling.v1.CrossVersionObjectReference", MapType = "atomic")]
-public sealed record CrossVersionObjectReference : ApiRecord
+public sealed partial record CrossVersionObjectReference : ApiRecord
 {
     [JsonPropertyName("apiVersion"), Field(3)]
     public string? ApiVersion { get; init; }

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Autoscaling;
 
 [ApiType("io.k8s.api.autoscaling.v2.MetricSpec")]
-public sealed record MetricSpec : ApiRecord
+public sealed partial record MetricSpec : ApiRecord
 {
     [Doc("Resource, ContainerResource, Pods, Object or External: the name of the member that is set.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
@@ -30,7 +30,7 @@ public sealed record MetricSpec : ApiRecord
 
 [Doc("A metric of one object, such as an Ingress.")]
 [ApiType("io.k8s.api.autoscaling.v2.ObjectMetricSource")]
-public sealed record ObjectMetricSource : ApiRecord
+public sealed partial record ObjectMetricSource : ApiRecord
 {
     [JsonPropertyName("describedObject"), Field(1, Required = true, Zero = Zero.Implied)]
     public ScaleTargetReference? DescribedObject { get; init; }
@@ -44,7 +44,7 @@ public sealed record ObjectMetricSource : ApiRecord
 
 [Doc("A metric of each pod.")]
 [ApiType("io.k8s.api.autoscaling.v2.PodsMetricSource")]
-public sealed record PodsMetricSource : ApiRecord
+public sealed partial record PodsMetricSource : ApiRecord
 {
     [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
@@ -55,7 +55,7 @@ public sealed record PodsMetricSource : ApiRecord
 
 [Doc("CPU or memory of each pod.")]
 [ApiType("io.k8s.api.autoscaling.v2.ResourceMetricSource")]
-public sealed record ResourceMetricSource : ApiRecord
+public sealed partial record ResourceMetricSource : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -66,7 +66,7 @@ public sealed record ResourceMetricSource : ApiRecord
 
 [Doc("CPU or memory of one container of each pod.")]
 [ApiType("io.k8s.api.autoscaling.v2.ContainerResourceMetricSource")]
-public sealed record ContainerResourceMetricSource : ApiRecord
+public sealed partial record ContainerResourceMetricSource : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -80,7 +80,7 @@ public sealed record ContainerResourceMetricSource : ApiRecord
 
 [Doc("A metric that does not belong to an object of the cluster.")]
 [ApiType("io.k8s.api.autoscaling.v2.ExternalMetricSource")]
-public sealed record ExternalMetricSource : ApiRecord
+public sealed partial record ExternalMetricSource : ApiRecord
 {
     [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
@@ -90,7 +90,7 @@ public sealed record ExternalMetricSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.MetricIdentifier")]
-public sealed record MetricIdentifier : ApiRecord
+public sealed partial record MetricIdentifier : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -100,7 +100,7 @@ public sealed record MetricIdentifier : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.MetricTarget")]
-public sealed record MetricTarget : ApiRecord
+public sealed partial record MetricTarget : ApiRecord
 {
     [Doc("Utilization, Value or AverageValue.")]
     [JsonPropertyName("type"), Field(1, Required = true)]

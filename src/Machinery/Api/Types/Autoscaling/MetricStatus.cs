@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Autoscaling;
 
 [Doc("The current value of a metric.")]
 [ApiType("io.k8s.api.autoscaling.v2.MetricStatus")]
-public sealed record MetricStatus : ApiRecord
+public sealed partial record MetricStatus : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -29,7 +29,7 @@ public sealed record MetricStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.ObjectMetricStatus")]
-public sealed record ObjectMetricStatus : ApiRecord
+public sealed partial record ObjectMetricStatus : ApiRecord
 {
     [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
@@ -42,7 +42,7 @@ public sealed record ObjectMetricStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.PodsMetricStatus")]
-public sealed record PodsMetricStatus : ApiRecord
+public sealed partial record PodsMetricStatus : ApiRecord
 {
     [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
@@ -52,7 +52,7 @@ public sealed record PodsMetricStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.ResourceMetricStatus")]
-public sealed record ResourceMetricStatus : ApiRecord
+public sealed partial record ResourceMetricStatus : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -62,7 +62,7 @@ public sealed record ResourceMetricStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus")]
-public sealed record ContainerResourceMetricStatus : ApiRecord
+public sealed partial record ContainerResourceMetricStatus : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -75,7 +75,7 @@ public sealed record ContainerResourceMetricStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.ExternalMetricStatus")]
-public sealed record ExternalMetricStatus : ApiRecord
+public sealed partial record ExternalMetricStatus : ApiRecord
 {
     [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
@@ -85,7 +85,7 @@ public sealed record ExternalMetricStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.MetricValueStatus")]
-public sealed record MetricValueStatus : ApiRecord
+public sealed partial record MetricValueStatus : ApiRecord
 {
     [JsonPropertyName("value"), Field(1)]
     public Quantity? Value { get; init; }

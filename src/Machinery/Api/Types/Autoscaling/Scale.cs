@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Autoscaling;
 [Doc("The number of replicas of a workload, wanted and present.")]
 [ApiType("io.k8s.api.autoscaling.v1.Scale")]
 [ApiKind("autoscaling", "v1", "Scale")]
-public sealed record Scale : ApiRecord, IKubeObject
+public sealed partial record Scale : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record Scale : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.autoscaling.v1.ScaleSpec")]
-public sealed record ScaleSpec : ApiRecord
+public sealed partial record ScaleSpec : ApiRecord
 {
     [Doc("Number of pods wanted.")]
     [JsonPropertyName("replicas"), Field(1, Zero = Zero.Omitted)]
@@ -34,7 +34,7 @@ public sealed record ScaleSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.autoscaling.v1.ScaleStatus")]
-public sealed record ScaleStatus : ApiRecord
+public sealed partial record ScaleStatus : ApiRecord
 {
     [JsonPropertyName("replicas"), Field(1, Required = true)]
     public int Replicas { get; init; }

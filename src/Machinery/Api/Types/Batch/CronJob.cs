@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Batch;
 [Doc("Starts Jobs by the clock.")]
 [ApiType("io.k8s.api.batch.v1.CronJob")]
 [ApiKind("batch", "v1", "CronJob")]
-public sealed record CronJob : ApiRecord, IKubeObject
+public sealed partial record CronJob : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record CronJob : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.batch.v1.CronJobSpec")]
-public sealed record CronJobSpec : ApiRecord
+public sealed partial record CronJobSpec : ApiRecord
 {
     [Doc("When, in cron's five fields.")]
     [JsonPropertyName("schedule"), Field(1, Required = true)]
@@ -69,7 +69,7 @@ public sealed record CronJobSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.batch.v1.CronJobStatus")]
-public sealed record CronJobStatus : ApiRecord
+public sealed partial record CronJobStatus : ApiRecord
 {
     [JsonPropertyName("active"), Field(1, List = "atomic")]
     public IReadOnlyList<ObjectReference>? Active { get; init; }
@@ -83,7 +83,7 @@ public sealed record CronJobStatus : ApiRecord
 
 [ApiType("io.k8s.api.batch.v1.CronJobList")]
 [ApiKind("batch", "v1", "CronJobList")]
-public sealed record CronJobList : ApiRecord, IKubeList<CronJob>
+public sealed partial record CronJobList : ApiRecord, IKubeList<CronJob>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -99,7 +99,7 @@ public sealed record CronJobList : ApiRecord, IKubeList<CronJob>
 }
 
 [ApiType("io.k8s.api.batch.v1.JobTemplateSpec")]
-public sealed record JobTemplateSpec : ApiRecord
+public sealed partial record JobTemplateSpec : ApiRecord
 {
     [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Batch;
 [Doc("Runs pods until a number of them have succeeded.")]
 [ApiType("io.k8s.api.batch.v1.Job")]
 [ApiKind("batch", "v1", "Job")]
-public sealed record Job : ApiRecord, IKubeObject
+public sealed partial record Job : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record Job : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.batch.v1.JobSpec")]
-public sealed record JobSpec : ApiRecord
+public sealed partial record JobSpec : ApiRecord
 {
     [Doc("Pods that may run at the same time.")]
     [JsonPropertyName("parallelism"), Field(1)]
@@ -95,7 +95,7 @@ public sealed record JobSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.batch.v1.JobStatus")]
-public sealed record JobStatus : ApiRecord
+public sealed partial record JobStatus : ApiRecord
 {
     [Doc("Complete, Failed or Suspended.")]
     [JsonPropertyName("conditions"), Field(1, MergeKey = "type", Strategy = "merge", List = "atomic")]
@@ -136,7 +136,7 @@ public sealed record JobStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.batch.v1.JobCondition")]
-public sealed record JobCondition : ApiRecord
+public sealed partial record JobCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -159,7 +159,7 @@ public sealed record JobCondition : ApiRecord
 
 [ApiType("io.k8s.api.batch.v1.JobList")]
 [ApiKind("batch", "v1", "JobList")]
-public sealed record JobList : ApiRecord, IKubeList<Job>
+public sealed partial record JobList : ApiRecord, IKubeList<Job>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -175,7 +175,7 @@ public sealed record JobList : ApiRecord, IKubeList<Job>
 }
 
 [ApiType("io.k8s.api.batch.v1.UncountedTerminatedPods")]
-public sealed record UncountedTerminatedPods : ApiRecord
+public sealed partial record UncountedTerminatedPods : ApiRecord
 {
     [JsonPropertyName("succeeded"), Field(1, List = "set")]
     public IReadOnlyList<string>? Succeeded { get; init; }

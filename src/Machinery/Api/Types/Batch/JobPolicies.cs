@@ -5,14 +5,14 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Batch;
 
 [ApiType("io.k8s.api.batch.v1.PodFailurePolicy")]
-public sealed record PodFailurePolicy : ApiRecord
+public sealed partial record PodFailurePolicy : ApiRecord
 {
     [JsonPropertyName("rules"), Field(1, Required = true, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<PodFailurePolicyRule> Rules { get => field ?? []; init; }
 }
 
 [ApiType("io.k8s.api.batch.v1.PodFailurePolicyRule")]
-public sealed record PodFailurePolicyRule : ApiRecord
+public sealed partial record PodFailurePolicyRule : ApiRecord
 {
     [Doc("What a match means.")]
     [Enum("Count", "FailIndex", "FailJob", "Ignore")]
@@ -27,7 +27,7 @@ public sealed record PodFailurePolicyRule : ApiRecord
 }
 
 [ApiType("io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesRequirement")]
-public sealed record PodFailurePolicyOnExitCodesRequirement : ApiRecord
+public sealed partial record PodFailurePolicyOnExitCodesRequirement : ApiRecord
 {
     [JsonPropertyName("containerName"), Field(1, Zero = Zero.Kept)]
     public string? ContainerName { get; init; }
@@ -42,7 +42,7 @@ public sealed record PodFailurePolicyOnExitCodesRequirement : ApiRecord
 }
 
 [ApiType("io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern")]
-public sealed record PodFailurePolicyOnPodConditionsPattern : ApiRecord
+public sealed partial record PodFailurePolicyOnPodConditionsPattern : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
@@ -53,14 +53,14 @@ public sealed record PodFailurePolicyOnPodConditionsPattern : ApiRecord
 }
 
 [ApiType("io.k8s.api.batch.v1.SuccessPolicy")]
-public sealed record SuccessPolicy : ApiRecord
+public sealed partial record SuccessPolicy : ApiRecord
 {
     [JsonPropertyName("rules"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<SuccessPolicyRule> Rules { get => field ?? []; init; }
 }
 
 [ApiType("io.k8s.api.batch.v1.SuccessPolicyRule")]
-public sealed record SuccessPolicyRule : ApiRecord
+public sealed partial record SuccessPolicyRule : ApiRecord
 {
     [JsonPropertyName("succeededIndexes"), Field(1, Zero = Zero.Kept)]
     public string? SucceededIndexes { get; init; }

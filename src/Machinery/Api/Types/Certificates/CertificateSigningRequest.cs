@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Certificates;
 [Doc("A request for a certificate, which a signer issues once the request has been approved.")]
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequest")]
 [ApiKind("certificates.k8s.io", "v1", "CertificateSigningRequest")]
-public sealed record CertificateSigningRequest : ApiRecord, IKubeObject
+public sealed partial record CertificateSigningRequest : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -28,7 +28,7 @@ public sealed record CertificateSigningRequest : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestSpec")]
-public sealed record CertificateSigningRequestSpec : ApiRecord
+public sealed partial record CertificateSigningRequestSpec : ApiRecord
 {
     [Doc("A PKCS #10 certificate signing request in PEM.")]
     [JsonPropertyName("request"), Field(1, Required = true)]
@@ -64,7 +64,7 @@ public sealed record CertificateSigningRequestSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestStatus")]
-public sealed record CertificateSigningRequestStatus : ApiRecord
+public sealed partial record CertificateSigningRequestStatus : ApiRecord
 {
     [Doc("Whether the request was approved or denied, or has failed.")]
     [JsonPropertyName("conditions"), Field(1, List = "map", Keys = ["type"])]
@@ -76,7 +76,7 @@ public sealed record CertificateSigningRequestStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestCondition")]
-public sealed record CertificateSigningRequestCondition : ApiRecord
+public sealed partial record CertificateSigningRequestCondition : ApiRecord
 {
     [Doc("Approved, Denied or Failed.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
@@ -100,7 +100,7 @@ public sealed record CertificateSigningRequestCondition : ApiRecord
 
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestList")]
 [ApiKind("certificates.k8s.io", "v1", "CertificateSigningRequestList")]
-public sealed record CertificateSigningRequestList : ApiRecord, IKubeList<CertificateSigningRequest>
+public sealed partial record CertificateSigningRequestList : ApiRecord, IKubeList<CertificateSigningRequest>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

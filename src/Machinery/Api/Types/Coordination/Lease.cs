@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Coordination;
 [Doc("A claim to something, held for a time: leadership or being alive.")]
 [ApiType("io.k8s.api.coordination.v1.Lease")]
 [ApiKind("coordination.k8s.io", "v1", "Lease")]
-public sealed record Lease : ApiRecord, IKubeObject
+public sealed partial record Lease : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -24,7 +24,7 @@ public sealed record Lease : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.coordination.v1.LeaseSpec")]
-public sealed record LeaseSpec : ApiRecord
+public sealed partial record LeaseSpec : ApiRecord
 {
     [Doc("The holder.")]
     [JsonPropertyName("holderIdentity"), Field(1, Zero = Zero.Kept)]
@@ -55,7 +55,7 @@ public sealed record LeaseSpec : ApiRecord
 
 [ApiType("io.k8s.api.coordination.v1.LeaseList")]
 [ApiKind("coordination.k8s.io", "v1", "LeaseList")]
-public sealed record LeaseList : ApiRecord, IKubeList<Lease>
+public sealed partial record LeaseList : ApiRecord, IKubeList<Lease>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.Affinity")]
-public sealed record Affinity : ApiRecord
+public sealed partial record Affinity : ApiRecord
 {
     [Doc("Rules about nodes.")]
     [JsonPropertyName("nodeAffinity"), Field(1)]
@@ -21,7 +21,7 @@ public sealed record Affinity : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeAffinity")]
-public sealed record NodeAffinity : ApiRecord
+public sealed partial record NodeAffinity : ApiRecord
 {
     [Doc("Must hold when the pod is placed.")]
     [JsonPropertyName("requiredDuringSchedulingIgnoredDuringExecution"), Field(1)]
@@ -33,7 +33,7 @@ public sealed record NodeAffinity : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PreferredSchedulingTerm")]
-public sealed record PreferredSchedulingTerm : ApiRecord
+public sealed partial record PreferredSchedulingTerm : ApiRecord
 {
     [JsonPropertyName("weight"), Field(1, Required = true)]
     public int Weight { get; init; }
@@ -43,7 +43,7 @@ public sealed record PreferredSchedulingTerm : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodAffinity")]
-public sealed record PodAffinity : ApiRecord
+public sealed partial record PodAffinity : ApiRecord
 {
     [JsonPropertyName("requiredDuringSchedulingIgnoredDuringExecution"), Field(1, List = "atomic")]
     public IReadOnlyList<PodAffinityTerm>? RequiredDuringSchedulingIgnoredDuringExecution { get; init; }
@@ -53,7 +53,7 @@ public sealed record PodAffinity : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodAntiAffinity")]
-public sealed record PodAntiAffinity : ApiRecord
+public sealed partial record PodAntiAffinity : ApiRecord
 {
     [JsonPropertyName("requiredDuringSchedulingIgnoredDuringExecution"), Field(1, List = "atomic")]
     public IReadOnlyList<PodAffinityTerm>? RequiredDuringSchedulingIgnoredDuringExecution { get; init; }
@@ -63,7 +63,7 @@ public sealed record PodAntiAffinity : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodAffinityTerm")]
-public sealed record PodAffinityTerm : ApiRecord
+public sealed partial record PodAffinityTerm : ApiRecord
 {
     [Doc("The pods meant.")]
     [JsonPropertyName("labelSelector"), Field(1)]
@@ -88,7 +88,7 @@ public sealed record PodAffinityTerm : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.WeightedPodAffinityTerm")]
-public sealed record WeightedPodAffinityTerm : ApiRecord
+public sealed partial record WeightedPodAffinityTerm : ApiRecord
 {
     [JsonPropertyName("weight"), Field(1, Required = true)]
     public int Weight { get; init; }

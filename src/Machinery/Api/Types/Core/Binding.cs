@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("Ties a pod to a node.")]
 [ApiType("io.k8s.api.core.v1.Binding")]
 [ApiKind("", "v1", "Binding")]
-public sealed record Binding : ApiRecord, IKubeObject
+public sealed partial record Binding : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.AWSElasticBlockStoreVolumeSource")]
-public sealed record AWSElasticBlockStoreVolumeSource : ApiRecord
+public sealed partial record AWSElasticBlockStoreVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumeID"), Field(1, Required = true)]
     public string VolumeID { get => field ?? ""; init; }
@@ -21,7 +21,7 @@ public sealed record AWSElasticBlockStoreVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.AzureDiskVolumeSource")]
-public sealed record AzureDiskVolumeSource : ApiRecord
+public sealed partial record AzureDiskVolumeSource : ApiRecord
 {
     [Default("\"Shared\""), Enum("Dedicated", "Managed", "Shared")]
     [JsonPropertyName("kind"), Field(6, Zero = Zero.Kept)]
@@ -47,7 +47,7 @@ public sealed record AzureDiskVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.AzureFileVolumeSource")]
-public sealed record AzureFileVolumeSource : ApiRecord
+public sealed partial record AzureFileVolumeSource : ApiRecord
 {
     [JsonPropertyName("secretName"), Field(1, Required = true)]
     public string SecretName { get => field ?? ""; init; }
@@ -60,7 +60,7 @@ public sealed record AzureFileVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.AzureFilePersistentVolumeSource")]
-public sealed record AzureFilePersistentVolumeSource : ApiRecord
+public sealed partial record AzureFilePersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("secretName"), Field(1, Required = true)]
     public string SecretName { get => field ?? ""; init; }
@@ -76,7 +76,7 @@ public sealed record AzureFilePersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.GCEPersistentDiskVolumeSource")]
-public sealed record GCEPersistentDiskVolumeSource : ApiRecord
+public sealed partial record GCEPersistentDiskVolumeSource : ApiRecord
 {
     [JsonPropertyName("pdName"), Field(1, Required = true)]
     public string PdName { get => field ?? ""; init; }
@@ -92,7 +92,7 @@ public sealed record GCEPersistentDiskVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.CinderVolumeSource")]
-public sealed record CinderVolumeSource : ApiRecord
+public sealed partial record CinderVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumeID"), Field(1, Required = true)]
     public string VolumeID { get => field ?? ""; init; }
@@ -108,7 +108,7 @@ public sealed record CinderVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.CinderPersistentVolumeSource")]
-public sealed record CinderPersistentVolumeSource : ApiRecord
+public sealed partial record CinderPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumeID"), Field(1, Required = true)]
     public string VolumeID { get => field ?? ""; init; }
@@ -124,7 +124,7 @@ public sealed record CinderPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.VsphereVirtualDiskVolumeSource")]
-public sealed record VsphereVirtualDiskVolumeSource : ApiRecord
+public sealed partial record VsphereVirtualDiskVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumePath"), Field(1, Required = true)]
     public string VolumePath { get => field ?? ""; init; }
@@ -140,7 +140,7 @@ public sealed record VsphereVirtualDiskVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PhotonPersistentDiskVolumeSource")]
-public sealed record PhotonPersistentDiskVolumeSource : ApiRecord
+public sealed partial record PhotonPersistentDiskVolumeSource : ApiRecord
 {
     [JsonPropertyName("pdID"), Field(1, Required = true)]
     public string PdID { get => field ?? ""; init; }

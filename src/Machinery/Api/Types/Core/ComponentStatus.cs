@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("Health of a part of the control plane; deprecated.")]
 [ApiType("io.k8s.api.core.v1.ComponentStatus")]
 [ApiKind("", "v1", "ComponentStatus")]
-public sealed record ComponentStatus : ApiRecord, IKubeObject
+public sealed partial record ComponentStatus : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -24,7 +24,7 @@ public sealed record ComponentStatus : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.core.v1.ComponentStatusList")]
 [ApiKind("", "v1", "ComponentStatusList")]
-public sealed record ComponentStatusList : ApiRecord, IKubeList<ComponentStatus>
+public sealed partial record ComponentStatusList : ApiRecord, IKubeList<ComponentStatus>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -40,7 +40,7 @@ public sealed record ComponentStatusList : ApiRecord, IKubeList<ComponentStatus>
 }
 
 [ApiType("io.k8s.api.core.v1.ComponentCondition")]
-public sealed record ComponentCondition : ApiRecord
+public sealed partial record ComponentCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }

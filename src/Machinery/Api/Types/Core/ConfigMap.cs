@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("Configuration data for pods.")]
 [ApiType("io.k8s.api.core.v1.ConfigMap")]
 [ApiKind("", "v1", "ConfigMap")]
-public sealed record ConfigMap : ApiRecord, IKubeObject
+public sealed partial record ConfigMap : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -33,7 +33,7 @@ public sealed record ConfigMap : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.core.v1.ConfigMapList")]
 [ApiKind("", "v1", "ConfigMapList")]
-public sealed record ConfigMapList : ApiRecord, IKubeList<ConfigMap>
+public sealed partial record ConfigMapList : ApiRecord, IKubeList<ConfigMap>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 
 [Doc("One container of a pod.")]
 [ApiType("io.k8s.api.core.v1.Container")]
-public sealed record Container : ApiRecord
+public sealed partial record Container : ApiRecord
 {
     [Doc("Name of the container, a DNS label unique in the pod.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
@@ -115,7 +115,7 @@ public sealed record Container : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerPort")]
-public sealed record ContainerPort : ApiRecord
+public sealed partial record ContainerPort : ApiRecord
 {
     [Doc("Name by which Services refer to the port.")]
     [JsonPropertyName("name"), Field(1)]
@@ -140,7 +140,7 @@ public sealed record ContainerPort : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerResizePolicy")]
-public sealed record ContainerResizePolicy : ApiRecord
+public sealed partial record ContainerResizePolicy : ApiRecord
 {
     [JsonPropertyName("resourceName"), Field(1, Required = true)]
     public string ResourceName { get => field ?? ""; init; }
@@ -152,7 +152,7 @@ public sealed record ContainerResizePolicy : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerRestartRule")]
-public sealed record ContainerRestartRule : ApiRecord
+public sealed partial record ContainerRestartRule : ApiRecord
 {
     [Doc("What to do when the rule matches.")]
     [Enum("Restart", "RestartAllContainers")]
@@ -164,7 +164,7 @@ public sealed record ContainerRestartRule : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes")]
-public sealed record ContainerRestartRuleOnExitCodes : ApiRecord
+public sealed partial record ContainerRestartRuleOnExitCodes : ApiRecord
 {
     [Doc("How the exit code relates to the values.")]
     [Enum("In", "NotIn")]
@@ -176,7 +176,7 @@ public sealed record ContainerRestartRuleOnExitCodes : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceRequirements")]
-public sealed record ResourceRequirements : ApiRecord
+public sealed partial record ResourceRequirements : ApiRecord
 {
     [Doc("The most that may be used.")]
     [JsonPropertyName("limits"), Field(1)]
@@ -192,7 +192,7 @@ public sealed record ResourceRequirements : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceClaim")]
-public sealed record ContainerResourceClaim : ApiRecord
+public sealed partial record ContainerResourceClaim : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 
 [Doc("What the kubelet last saw of a container.")]
 [ApiType("io.k8s.api.core.v1.ContainerStatus")]
-public sealed record ContainerStatus : ApiRecord
+public sealed partial record ContainerStatus : ApiRecord
 {
     [Doc("The container's name.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
@@ -65,7 +65,7 @@ public sealed record ContainerStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerState")]
-public sealed record ContainerState : ApiRecord
+public sealed partial record ContainerState : ApiRecord
 {
     [Doc("It has not started yet.")]
     [JsonPropertyName("waiting"), Field(1)]
@@ -81,7 +81,7 @@ public sealed record ContainerState : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerStateWaiting")]
-public sealed record ContainerStateWaiting : ApiRecord
+public sealed partial record ContainerStateWaiting : ApiRecord
 {
     [Doc("One word, such as ContainerCreating or CrashLoopBackOff.")]
     [JsonPropertyName("reason"), Field(1)]
@@ -92,14 +92,14 @@ public sealed record ContainerStateWaiting : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerStateRunning")]
-public sealed record ContainerStateRunning : ApiRecord
+public sealed partial record ContainerStateRunning : ApiRecord
 {
     [JsonPropertyName("startedAt"), Field(1, Zero = Zero.Null)]
     public Time? StartedAt { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerStateTerminated")]
-public sealed record ContainerStateTerminated : ApiRecord
+public sealed partial record ContainerStateTerminated : ApiRecord
 {
     [Doc("Exit status of the last run.")]
     [JsonPropertyName("exitCode"), Field(1, Required = true)]
@@ -127,14 +127,14 @@ public sealed record ContainerStateTerminated : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerUser")]
-public sealed record ContainerUser : ApiRecord
+public sealed partial record ContainerUser : ApiRecord
 {
     [JsonPropertyName("linux"), Field(1)]
     public LinuxContainerUser? Linux { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.LinuxContainerUser")]
-public sealed record LinuxContainerUser : ApiRecord
+public sealed partial record LinuxContainerUser : ApiRecord
 {
     [JsonPropertyName("uid"), Field(1, Required = true)]
     public long Uid { get; init; }
@@ -147,7 +147,7 @@ public sealed record LinuxContainerUser : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceStatus")]
-public sealed record ResourceStatus : ApiRecord
+public sealed partial record ResourceStatus : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -157,7 +157,7 @@ public sealed record ResourceStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceHealth")]
-public sealed record ResourceHealth : ApiRecord
+public sealed partial record ResourceHealth : ApiRecord
 {
     [JsonPropertyName("resourceID"), Field(1, Required = true)]
     public string ResourceID { get => field ?? ""; init; }
@@ -170,7 +170,7 @@ public sealed record ResourceHealth : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.VolumeMountStatus")]
-public sealed record VolumeMountStatus : ApiRecord
+public sealed partial record VolumeMountStatus : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -189,14 +189,14 @@ public sealed record VolumeMountStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.VolumeStatus")]
-public sealed record VolumeStatus : ApiRecord
+public sealed partial record VolumeStatus : ApiRecord
 {
     [JsonPropertyName("image"), Field(1)]
     public ImageVolumeStatus? Image { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.ImageVolumeStatus")]
-public sealed record ImageVolumeStatus : ApiRecord
+public sealed partial record ImageVolumeStatus : ApiRecord
 {
     [JsonPropertyName("imageRef"), Field(1, Required = true)]
     public string ImageRef { get => field ?? ""; init; }

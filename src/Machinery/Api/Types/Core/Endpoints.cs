@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("The addresses behind a Service. EndpointSlice takes its place.")]
 [ApiType("io.k8s.api.core.v1.Endpoints")]
 [ApiKind("", "v1", "Endpoints")]
-public sealed record Endpoints : ApiRecord, IKubeObject
+public sealed partial record Endpoints : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -25,7 +25,7 @@ public sealed record Endpoints : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.core.v1.EndpointsList")]
 [ApiKind("", "v1", "EndpointsList")]
-public sealed record EndpointsList : ApiRecord, IKubeList<Endpoints>
+public sealed partial record EndpointsList : ApiRecord, IKubeList<Endpoints>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -41,7 +41,7 @@ public sealed record EndpointsList : ApiRecord, IKubeList<Endpoints>
 }
 
 [ApiType("io.k8s.api.core.v1.EndpointSubset")]
-public sealed record EndpointSubset : ApiRecord
+public sealed partial record EndpointSubset : ApiRecord
 {
     [JsonPropertyName("addresses"), Field(1, List = "atomic")]
     public IReadOnlyList<EndpointAddress>? Addresses { get; init; }
@@ -54,7 +54,7 @@ public sealed record EndpointSubset : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.EndpointAddress", MapType = "atomic")]
-public sealed record EndpointAddress : ApiRecord
+public sealed partial record EndpointAddress : ApiRecord
 {
     [JsonPropertyName("ip"), Field(1, Required = true)]
     public string Ip { get => field ?? ""; init; }
@@ -70,7 +70,7 @@ public sealed record EndpointAddress : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.EndpointPort", MapType = "atomic")]
-public sealed record EndpointPort : ApiRecord
+public sealed partial record EndpointPort : ApiRecord
 {
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }

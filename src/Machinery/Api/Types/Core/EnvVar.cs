@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.EnvVar")]
-public sealed record EnvVar : ApiRecord
+public sealed partial record EnvVar : ApiRecord
 {
     [Doc("Name of the variable.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
@@ -22,7 +22,7 @@ public sealed record EnvVar : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.EnvVarSource")]
-public sealed record EnvVarSource : ApiRecord
+public sealed partial record EnvVarSource : ApiRecord
 {
     [Doc("A field of the pod.")]
     [JsonPropertyName("fieldRef"), Field(1)]
@@ -45,7 +45,7 @@ public sealed record EnvVarSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ObjectFieldSelector", MapType = "atomic")]
-public sealed record ObjectFieldSelector : ApiRecord
+public sealed partial record ObjectFieldSelector : ApiRecord
 {
     [Doc("Version of the path's schema.")]
     [Default("\"v1\"")]
@@ -58,7 +58,7 @@ public sealed record ObjectFieldSelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceFieldSelector", MapType = "atomic")]
-public sealed record ResourceFieldSelector : ApiRecord
+public sealed partial record ResourceFieldSelector : ApiRecord
 {
     [Doc("The container; required in volumes.")]
     [JsonPropertyName("containerName"), Field(1)]
@@ -75,7 +75,7 @@ public sealed record ResourceFieldSelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ConfigMapKeySelector", MapType = "atomic")]
-public sealed record ConfigMapKeySelector : ApiRecord
+public sealed partial record ConfigMapKeySelector : ApiRecord
 {
     [Doc("Name of the ConfigMap.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
@@ -91,7 +91,7 @@ public sealed record ConfigMapKeySelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SecretKeySelector", MapType = "atomic")]
-public sealed record SecretKeySelector : ApiRecord
+public sealed partial record SecretKeySelector : ApiRecord
 {
     [Doc("Name of the Secret.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
@@ -107,7 +107,7 @@ public sealed record SecretKeySelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.FileKeySelector", MapType = "atomic")]
-public sealed record FileKeySelector : ApiRecord
+public sealed partial record FileKeySelector : ApiRecord
 {
     [JsonPropertyName("volumeName"), Field(1, Required = true)]
     public string VolumeName { get => field ?? ""; init; }
@@ -123,7 +123,7 @@ public sealed record FileKeySelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.EnvFromSource")]
-public sealed record EnvFromSource : ApiRecord
+public sealed partial record EnvFromSource : ApiRecord
 {
     [Doc("Put in front of each key.")]
     [JsonPropertyName("prefix"), Field(1)]
@@ -139,7 +139,7 @@ public sealed record EnvFromSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ConfigMapEnvSource")]
-public sealed record ConfigMapEnvSource : ApiRecord
+public sealed partial record ConfigMapEnvSource : ApiRecord
 {
     [Doc("Name of the ConfigMap.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
@@ -150,7 +150,7 @@ public sealed record ConfigMapEnvSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SecretEnvSource")]
-public sealed record SecretEnvSource : ApiRecord
+public sealed partial record SecretEnvSource : ApiRecord
 {
     [Doc("Name of the Secret.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]

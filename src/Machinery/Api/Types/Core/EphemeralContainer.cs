@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 
 [Doc("A container put into a running pod for debugging.")]
 [ApiType("io.k8s.api.core.v1.EphemeralContainer")]
-public sealed record EphemeralContainer : ApiRecord
+public sealed partial record EphemeralContainer : ApiRecord
 {
     [JsonPropertyName("args"), Field(4, Inside = 1, List = "atomic")]
     public IReadOnlyList<string>? Args { get; init; }

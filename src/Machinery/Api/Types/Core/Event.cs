@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("Something that happened to an object; kept for a short while.")]
 [ApiType("io.k8s.api.core.v1.Event")]
 [ApiKind("", "v1", "Event")]
-public sealed record Event : ApiRecord, IKubeObject
+public sealed partial record Event : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -71,7 +71,7 @@ public sealed record Event : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.core.v1.EventList")]
 [ApiKind("", "v1", "EventList")]
-public sealed record EventList : ApiRecord, IKubeList<Event>
+public sealed partial record EventList : ApiRecord, IKubeList<Event>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -87,7 +87,7 @@ public sealed record EventList : ApiRecord, IKubeList<Event>
 }
 
 [ApiType("io.k8s.api.core.v1.EventSeries")]
-public sealed record EventSeries : ApiRecord
+public sealed partial record EventSeries : ApiRecord
 {
     [JsonPropertyName("count"), Field(1, Zero = Zero.Omitted)]
     public int? Count { get; init; }
@@ -97,7 +97,7 @@ public sealed record EventSeries : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.EventSource")]
-public sealed record EventSource : ApiRecord
+public sealed partial record EventSource : ApiRecord
 {
     [JsonPropertyName("component"), Field(1)]
     public string? Component { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("Bounds and defaults for resources of pods, containers and claims in a namespace.")]
 [ApiType("io.k8s.api.core.v1.LimitRange")]
 [ApiKind("", "v1", "LimitRange")]
-public sealed record LimitRange : ApiRecord, IKubeObject
+public sealed partial record LimitRange : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -25,7 +25,7 @@ public sealed record LimitRange : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.LimitRangeSpec")]
-public sealed record LimitRangeSpec : ApiRecord
+public sealed partial record LimitRangeSpec : ApiRecord
 {
     [Doc("One item per type of object.")]
     [JsonPropertyName("limits"), Field(1, Required = true, List = "atomic", Zero = Zero.Null)]
@@ -34,7 +34,7 @@ public sealed record LimitRangeSpec : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.LimitRangeList")]
 [ApiKind("", "v1", "LimitRangeList")]
-public sealed record LimitRangeList : ApiRecord, IKubeList<LimitRange>
+public sealed partial record LimitRangeList : ApiRecord, IKubeList<LimitRange>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -50,7 +50,7 @@ public sealed record LimitRangeList : ApiRecord, IKubeList<LimitRange>
 }
 
 [ApiType("io.k8s.api.core.v1.LimitRangeItem")]
-public sealed record LimitRangeItem : ApiRecord
+public sealed partial record LimitRangeItem : ApiRecord
 {
     [Doc("Container, Pod or PersistentVolumeClaim.")]
     [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]

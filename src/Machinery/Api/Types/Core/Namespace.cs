@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A scope for names; deleting it deletes everything in it.")]
 [ApiType("io.k8s.api.core.v1.Namespace")]
 [ApiKind("", "v1", "Namespace")]
-public sealed record Namespace : ApiRecord, IKubeObject
+public sealed partial record Namespace : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -28,7 +28,7 @@ public sealed record Namespace : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.NamespaceSpec")]
-public sealed record NamespaceSpec : ApiRecord
+public sealed partial record NamespaceSpec : ApiRecord
 {
     [Doc("Must be empty before the namespace is removed.")]
     [JsonPropertyName("finalizers"), Field(1, List = "atomic")]
@@ -36,7 +36,7 @@ public sealed record NamespaceSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NamespaceStatus")]
-public sealed record NamespaceStatus : ApiRecord
+public sealed partial record NamespaceStatus : ApiRecord
 {
     [Doc("Whether the namespace is being deleted.")]
     [Enum("Active", "Terminating")]
@@ -48,7 +48,7 @@ public sealed record NamespaceStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NamespaceCondition")]
-public sealed record NamespaceCondition : ApiRecord
+public sealed partial record NamespaceCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -68,7 +68,7 @@ public sealed record NamespaceCondition : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.NamespaceList")]
 [ApiKind("", "v1", "NamespaceList")]
-public sealed record NamespaceList : ApiRecord, IKubeList<Namespace>
+public sealed partial record NamespaceList : ApiRecord, IKubeList<Namespace>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.NFSVolumeSource")]
-public sealed record NFSVolumeSource : ApiRecord
+public sealed partial record NFSVolumeSource : ApiRecord
 {
     [Doc("Host of the server.")]
     [JsonPropertyName("server"), Field(1, Required = true)]
@@ -20,7 +20,7 @@ public sealed record NFSVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ISCSIVolumeSource")]
-public sealed record ISCSIVolumeSource : ApiRecord
+public sealed partial record ISCSIVolumeSource : ApiRecord
 {
     [JsonPropertyName("targetPortal"), Field(1, Required = true)]
     public string TargetPortal { get => field ?? ""; init; }
@@ -58,7 +58,7 @@ public sealed record ISCSIVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ISCSIPersistentVolumeSource")]
-public sealed record ISCSIPersistentVolumeSource : ApiRecord
+public sealed partial record ISCSIPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("targetPortal"), Field(1, Required = true)]
     public string TargetPortal { get => field ?? ""; init; }
@@ -96,7 +96,7 @@ public sealed record ISCSIPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.FCVolumeSource")]
-public sealed record FCVolumeSource : ApiRecord
+public sealed partial record FCVolumeSource : ApiRecord
 {
     [JsonPropertyName("targetWWNs"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? TargetWWNs { get; init; }
@@ -115,7 +115,7 @@ public sealed record FCVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.CephFSVolumeSource")]
-public sealed record CephFSVolumeSource : ApiRecord
+public sealed partial record CephFSVolumeSource : ApiRecord
 {
     [JsonPropertyName("monitors"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<string> Monitors { get => field ?? []; init; }
@@ -137,7 +137,7 @@ public sealed record CephFSVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.CephFSPersistentVolumeSource")]
-public sealed record CephFSPersistentVolumeSource : ApiRecord
+public sealed partial record CephFSPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("monitors"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<string> Monitors { get => field ?? []; init; }
@@ -159,7 +159,7 @@ public sealed record CephFSPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.RBDVolumeSource")]
-public sealed record RBDVolumeSource : ApiRecord
+public sealed partial record RBDVolumeSource : ApiRecord
 {
     [JsonPropertyName("monitors"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<string> Monitors { get => field ?? []; init; }
@@ -190,7 +190,7 @@ public sealed record RBDVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.RBDPersistentVolumeSource")]
-public sealed record RBDPersistentVolumeSource : ApiRecord
+public sealed partial record RBDPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("monitors"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<string> Monitors { get => field ?? []; init; }
@@ -221,7 +221,7 @@ public sealed record RBDPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.GlusterfsVolumeSource")]
-public sealed record GlusterfsVolumeSource : ApiRecord
+public sealed partial record GlusterfsVolumeSource : ApiRecord
 {
     [JsonPropertyName("endpoints"), Field(1, Required = true)]
     public string Endpoints { get => field ?? ""; init; }
@@ -234,7 +234,7 @@ public sealed record GlusterfsVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.GlusterfsPersistentVolumeSource")]
-public sealed record GlusterfsPersistentVolumeSource : ApiRecord
+public sealed partial record GlusterfsPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("endpoints"), Field(1, Required = true)]
     public string Endpoints { get => field ?? ""; init; }
@@ -250,7 +250,7 @@ public sealed record GlusterfsPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.GitRepoVolumeSource")]
-public sealed record GitRepoVolumeSource : ApiRecord
+public sealed partial record GitRepoVolumeSource : ApiRecord
 {
     [JsonPropertyName("repository"), Field(1, Required = true)]
     public string Repository { get => field ?? ""; init; }

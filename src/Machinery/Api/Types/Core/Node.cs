@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A machine that runs pods.")]
 [ApiType("io.k8s.api.core.v1.Node")]
 [ApiKind("", "v1", "Node")]
-public sealed record Node : ApiRecord, IKubeObject
+public sealed partial record Node : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record Node : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.NodeSpec")]
-public sealed record NodeSpec : ApiRecord
+public sealed partial record NodeSpec : ApiRecord
 {
     [Doc("Address range for the node's pods.")]
     [JsonPropertyName("podCIDR"), Field(1)]
@@ -60,7 +60,7 @@ public sealed record NodeSpec : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.NodeList")]
 [ApiKind("", "v1", "NodeList")]
-public sealed record NodeList : ApiRecord, IKubeList<Node>
+public sealed partial record NodeList : ApiRecord, IKubeList<Node>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -76,7 +76,7 @@ public sealed record NodeList : ApiRecord, IKubeList<Node>
 }
 
 [ApiType("io.k8s.api.core.v1.Taint")]
-public sealed record Taint : ApiRecord
+public sealed partial record Taint : ApiRecord
 {
     [Doc("Key of the taint.")]
     [JsonPropertyName("key"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -97,14 +97,14 @@ public sealed record Taint : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeConfigSource")]
-public sealed record NodeConfigSource : ApiRecord
+public sealed partial record NodeConfigSource : ApiRecord
 {
     [JsonPropertyName("configMap"), Field(2)]
     public ConfigMapNodeConfigSource? ConfigMap { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.ConfigMapNodeConfigSource")]
-public sealed record ConfigMapNodeConfigSource : ApiRecord
+public sealed partial record ConfigMapNodeConfigSource : ApiRecord
 {
     [JsonPropertyName("namespace"), Field(1, Required = true)]
     public string Namespace { get => field ?? ""; init; }

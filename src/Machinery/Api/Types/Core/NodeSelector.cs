@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.NodeSelector", MapType = "atomic")]
-public sealed record NodeSelector : ApiRecord
+public sealed partial record NodeSelector : ApiRecord
 {
     [Doc("Terms of which one must match.")]
     [JsonPropertyName("nodeSelectorTerms"), Field(1, Required = true, List = "atomic")]
@@ -13,7 +13,7 @@ public sealed record NodeSelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeSelectorTerm", MapType = "atomic")]
-public sealed record NodeSelectorTerm : ApiRecord
+public sealed partial record NodeSelectorTerm : ApiRecord
 {
     [JsonPropertyName("matchExpressions"), Field(1, List = "atomic")]
     public IReadOnlyList<NodeSelectorRequirement>? MatchExpressions { get; init; }
@@ -23,7 +23,7 @@ public sealed record NodeSelectorTerm : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeSelectorRequirement")]
-public sealed record NodeSelectorRequirement : ApiRecord
+public sealed partial record NodeSelectorRequirement : ApiRecord
 {
     [JsonPropertyName("key"), Field(1, Required = true)]
     public string Key { get => field ?? ""; init; }

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.NodeStatus")]
-public sealed record NodeStatus : ApiRecord
+public sealed partial record NodeStatus : ApiRecord
 {
     [Doc("All resources of the node.")]
     [JsonPropertyName("capacity"), Field(1)]
@@ -59,7 +59,7 @@ public sealed record NodeStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeCondition")]
-public sealed record NodeCondition : ApiRecord
+public sealed partial record NodeCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -81,7 +81,7 @@ public sealed record NodeCondition : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeAddress")]
-public sealed record NodeAddress : ApiRecord
+public sealed partial record NodeAddress : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -91,7 +91,7 @@ public sealed record NodeAddress : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeSystemInfo")]
-public sealed record NodeSystemInfo : ApiRecord
+public sealed partial record NodeSystemInfo : ApiRecord
 {
     [JsonPropertyName("machineID"), Field(1, Required = true)]
     public string MachineID { get => field ?? ""; init; }
@@ -128,28 +128,28 @@ public sealed record NodeSystemInfo : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeSwapStatus")]
-public sealed record NodeSwapStatus : ApiRecord
+public sealed partial record NodeSwapStatus : ApiRecord
 {
     [JsonPropertyName("capacity"), Field(1)]
     public long? Capacity { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.NodeDaemonEndpoints")]
-public sealed record NodeDaemonEndpoints : ApiRecord
+public sealed partial record NodeDaemonEndpoints : ApiRecord
 {
     [JsonPropertyName("kubeletEndpoint"), Field(1, Zero = Zero.Implied)]
     public DaemonEndpoint? KubeletEndpoint { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.DaemonEndpoint")]
-public sealed record DaemonEndpoint : ApiRecord
+public sealed partial record DaemonEndpoint : ApiRecord
 {
     [JsonPropertyName("Port"), Field(1, Required = true)]
     public int Port { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerImage")]
-public sealed record ContainerImage : ApiRecord
+public sealed partial record ContainerImage : ApiRecord
 {
     [JsonPropertyName("names"), Field(1, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<string>? Names { get; init; }
@@ -159,7 +159,7 @@ public sealed record ContainerImage : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.AttachedVolume")]
-public sealed record AttachedVolume : ApiRecord
+public sealed partial record AttachedVolume : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -169,7 +169,7 @@ public sealed record AttachedVolume : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeConfigStatus")]
-public sealed record NodeConfigStatus : ApiRecord
+public sealed partial record NodeConfigStatus : ApiRecord
 {
     [JsonPropertyName("assigned"), Field(1)]
     public NodeConfigSource? Assigned { get; init; }
@@ -185,14 +185,14 @@ public sealed record NodeConfigStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeFeatures")]
-public sealed record NodeFeatures : ApiRecord
+public sealed partial record NodeFeatures : ApiRecord
 {
     [JsonPropertyName("supplementalGroupsPolicy"), Field(1)]
     public bool? SupplementalGroupsPolicy { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.NodeRuntimeHandler")]
-public sealed record NodeRuntimeHandler : ApiRecord
+public sealed partial record NodeRuntimeHandler : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Zero = Zero.Implied)]
     public string? Name { get; init; }
@@ -202,7 +202,7 @@ public sealed record NodeRuntimeHandler : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeRuntimeHandlerFeatures")]
-public sealed record NodeRuntimeHandlerFeatures : ApiRecord
+public sealed partial record NodeRuntimeHandlerFeatures : ApiRecord
 {
     [JsonPropertyName("recursiveReadOnlyMounts"), Field(1)]
     public bool? RecursiveReadOnlyMounts { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A piece of storage in the cluster.")]
 [ApiType("io.k8s.api.core.v1.PersistentVolume")]
 [ApiKind("", "v1", "PersistentVolume")]
-public sealed record PersistentVolume : ApiRecord, IKubeObject
+public sealed partial record PersistentVolume : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record PersistentVolume : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeSpec")]
-public sealed record PersistentVolumeSpec : ApiRecord
+public sealed partial record PersistentVolumeSpec : ApiRecord
 {
     [JsonPropertyName("awsElasticBlockStore"), Field(2, Inside = 2)]
     public AWSElasticBlockStoreVolumeSource? AwsElasticBlockStore { get; init; }
@@ -135,7 +135,7 @@ public sealed record PersistentVolumeSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeStatus")]
-public sealed record PersistentVolumeStatus : ApiRecord
+public sealed partial record PersistentVolumeStatus : ApiRecord
 {
     [Doc("Available, Bound, Released, Failed or Pending.")]
     [JsonPropertyName("phase"), Field(1)]
@@ -153,7 +153,7 @@ public sealed record PersistentVolumeStatus : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeList")]
 [ApiKind("", "v1", "PersistentVolumeList")]
-public sealed record PersistentVolumeList : ApiRecord, IKubeList<PersistentVolume>
+public sealed partial record PersistentVolumeList : ApiRecord, IKubeList<PersistentVolume>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -169,7 +169,7 @@ public sealed record PersistentVolumeList : ApiRecord, IKubeList<PersistentVolum
 }
 
 [ApiType("io.k8s.api.core.v1.LocalVolumeSource")]
-public sealed record LocalVolumeSource : ApiRecord
+public sealed partial record LocalVolumeSource : ApiRecord
 {
     [JsonPropertyName("path"), Field(1, Required = true)]
     public string Path { get => field ?? ""; init; }
@@ -179,7 +179,7 @@ public sealed record LocalVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.CSIPersistentVolumeSource")]
-public sealed record CSIPersistentVolumeSource : ApiRecord
+public sealed partial record CSIPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("driver"), Field(1, Required = true)]
     public string Driver { get => field ?? ""; init; }
@@ -213,7 +213,7 @@ public sealed record CSIPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.VolumeNodeAffinity")]
-public sealed record VolumeNodeAffinity : ApiRecord
+public sealed partial record VolumeNodeAffinity : ApiRecord
 {
     [JsonPropertyName("required"), Field(1)]
     public NodeSelector? Required { get; init; }

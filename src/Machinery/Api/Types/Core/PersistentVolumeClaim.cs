@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A user's request for storage.")]
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaim")]
 [ApiKind("", "v1", "PersistentVolumeClaim")]
-public sealed record PersistentVolumeClaim : ApiRecord, IKubeObject
+public sealed partial record PersistentVolumeClaim : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record PersistentVolumeClaim : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimSpec")]
-public sealed record PersistentVolumeClaimSpec : ApiRecord
+public sealed partial record PersistentVolumeClaimSpec : ApiRecord
 {
     [Doc("Ways in which the volume must be mountable.")]
     [JsonPropertyName("accessModes"), Field(1, List = "atomic")]
@@ -67,7 +67,7 @@ public sealed record PersistentVolumeClaimSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimStatus")]
-public sealed record PersistentVolumeClaimStatus : ApiRecord
+public sealed partial record PersistentVolumeClaimStatus : ApiRecord
 {
     [Doc("Pending, Bound or Lost.")]
     [JsonPropertyName("phase"), Field(1)]
@@ -96,7 +96,7 @@ public sealed record PersistentVolumeClaimStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimCondition")]
-public sealed record PersistentVolumeClaimCondition : ApiRecord
+public sealed partial record PersistentVolumeClaimCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -119,7 +119,7 @@ public sealed record PersistentVolumeClaimCondition : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimList")]
 [ApiKind("", "v1", "PersistentVolumeClaimList")]
-public sealed record PersistentVolumeClaimList : ApiRecord, IKubeList<PersistentVolumeClaim>
+public sealed partial record PersistentVolumeClaimList : ApiRecord, IKubeList<PersistentVolumeClaim>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -135,7 +135,7 @@ public sealed record PersistentVolumeClaimList : ApiRecord, IKubeList<Persistent
 }
 
 [ApiType("io.k8s.api.core.v1.VolumeResourceRequirements")]
-public sealed record VolumeResourceRequirements : ApiRecord
+public sealed partial record VolumeResourceRequirements : ApiRecord
 {
     [JsonPropertyName("limits"), Field(1)]
     public IReadOnlyDictionary<string, Quantity>? Limits { get; init; }
@@ -145,7 +145,7 @@ public sealed record VolumeResourceRequirements : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ModifyVolumeStatus")]
-public sealed record ModifyVolumeStatus : ApiRecord
+public sealed partial record ModifyVolumeStatus : ApiRecord
 {
     [JsonPropertyName("targetVolumeAttributesClassName"), Field(1)]
     public string? TargetVolumeAttributesClassName { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A group of one or more containers that run together on one node and share its network address and volumes.")]
 [ApiType("io.k8s.api.core.v1.Pod")]
 [ApiKind("", "v1", "Pod")]
-public sealed record Pod : ApiRecord, IKubeObject
+public sealed partial record Pod : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -30,7 +30,7 @@ public sealed record Pod : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.core.v1.PodList")]
 [ApiKind("", "v1", "PodList")]
-public sealed record PodList : ApiRecord, IKubeList<Pod>
+public sealed partial record PodList : ApiRecord, IKubeList<Pod>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

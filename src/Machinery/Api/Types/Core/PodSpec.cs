@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 
 [Doc("The wanted state of a pod.")]
 [ApiType("io.k8s.api.core.v1.PodSpec")]
-public sealed record PodSpec : ApiRecord
+public sealed partial record PodSpec : ApiRecord
 {
     [Doc("Volumes that the pod's containers may mount, by name.")]
     [JsonPropertyName("volumes"), Field(1, MergeKey = "name", Strategy = "merge,retainKeys", List = "map", Keys = ["name"])]
@@ -183,7 +183,7 @@ public sealed record PodSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodDNSConfig")]
-public sealed record PodDNSConfig : ApiRecord
+public sealed partial record PodDNSConfig : ApiRecord
 {
     [JsonPropertyName("nameservers"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Nameservers { get; init; }
@@ -196,7 +196,7 @@ public sealed record PodDNSConfig : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodDNSConfigOption")]
-public sealed record PodDNSConfigOption : ApiRecord
+public sealed partial record PodDNSConfigOption : ApiRecord
 {
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
@@ -206,7 +206,7 @@ public sealed record PodDNSConfigOption : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.HostAlias")]
-public sealed record HostAlias : ApiRecord
+public sealed partial record HostAlias : ApiRecord
 {
     [JsonPropertyName("ip"), Field(1, Required = true)]
     public string Ip { get => field ?? ""; init; }
@@ -216,7 +216,7 @@ public sealed record HostAlias : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodOS")]
-public sealed record PodOS : ApiRecord
+public sealed partial record PodOS : ApiRecord
 {
     [Doc("linux or windows.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
@@ -224,14 +224,14 @@ public sealed record PodOS : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodReadinessGate")]
-public sealed record PodReadinessGate : ApiRecord
+public sealed partial record PodReadinessGate : ApiRecord
 {
     [JsonPropertyName("conditionType"), Field(1, Required = true)]
     public string ConditionType { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.PodResourceClaim")]
-public sealed record PodResourceClaim : ApiRecord
+public sealed partial record PodResourceClaim : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -244,14 +244,14 @@ public sealed record PodResourceClaim : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodSchedulingGate")]
-public sealed record PodSchedulingGate : ApiRecord
+public sealed partial record PodSchedulingGate : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.PodSchedulingGroup")]
-public sealed record PodSchedulingGroup : ApiRecord
+public sealed partial record PodSchedulingGroup : ApiRecord
 {
     [JsonPropertyName("podGroupName"), Field(1, Zero = Zero.Kept)]
     public string? PodGroupName { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 
 [Doc("The observed state of a pod; it may lag behind the node.")]
 [ApiType("io.k8s.api.core.v1.PodStatus")]
-public sealed record PodStatus : ApiRecord
+public sealed partial record PodStatus : ApiRecord
 {
     [Doc("Where the pod is in its life, in one word.")]
     [Enum("Pending", "Running", "Succeeded", "Failed", "Unknown")]
@@ -91,7 +91,7 @@ public sealed record PodStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodCondition")]
-public sealed record PodCondition : ApiRecord
+public sealed partial record PodCondition : ApiRecord
 {
     [Doc("Name of the condition.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
@@ -122,21 +122,21 @@ public sealed record PodCondition : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodIP")]
-public sealed record PodIP : ApiRecord
+public sealed partial record PodIP : ApiRecord
 {
     [JsonPropertyName("ip"), Field(1, Required = true)]
     public string Ip { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.HostIP")]
-public sealed record HostIP : ApiRecord
+public sealed partial record HostIP : ApiRecord
 {
     [JsonPropertyName("ip"), Field(1, Required = true)]
     public string Ip { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.PodResourceClaimStatus")]
-public sealed record PodResourceClaimStatus : ApiRecord
+public sealed partial record PodResourceClaimStatus : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -146,7 +146,7 @@ public sealed record PodResourceClaimStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodExtendedResourceClaimStatus")]
-public sealed record PodExtendedResourceClaimStatus : ApiRecord
+public sealed partial record PodExtendedResourceClaimStatus : ApiRecord
 {
     [JsonPropertyName("requestMappings"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<ContainerExtendedResourceRequest> RequestMappings { get => field ?? []; init; }
@@ -156,7 +156,7 @@ public sealed record PodExtendedResourceClaimStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ContainerExtendedResourceRequest")]
-public sealed record ContainerExtendedResourceRequest : ApiRecord
+public sealed partial record ContainerExtendedResourceRequest : ApiRecord
 {
     [JsonPropertyName("containerName"), Field(1, Required = true)]
     public string ContainerName { get => field ?? ""; init; }
@@ -169,7 +169,7 @@ public sealed record ContainerExtendedResourceRequest : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus")]
-public sealed record NodeAllocatableResourceClaimStatus : ApiRecord
+public sealed partial record NodeAllocatableResourceClaimStatus : ApiRecord
 {
     [JsonPropertyName("resourceClaimName"), Field(1, Required = true)]
     public string ResourceClaimName { get => field ?? ""; init; }

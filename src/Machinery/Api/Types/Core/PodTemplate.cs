@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A standalone template for pods.")]
 [ApiType("io.k8s.api.core.v1.PodTemplate")]
 [ApiKind("", "v1", "PodTemplate")]
-public sealed record PodTemplate : ApiRecord, IKubeObject
+public sealed partial record PodTemplate : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -25,7 +25,7 @@ public sealed record PodTemplate : ApiRecord, IKubeObject
 
 [Doc("Labels, annotations and spec that a controller gives the pods it creates.")]
 [ApiType("io.k8s.api.core.v1.PodTemplateSpec")]
-public sealed record PodTemplateSpec : ApiRecord
+public sealed partial record PodTemplateSpec : ApiRecord
 {
     [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
@@ -37,7 +37,7 @@ public sealed record PodTemplateSpec : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.PodTemplateList")]
 [ApiKind("", "v1", "PodTemplateList")]
-public sealed record PodTemplateList : ApiRecord, IKubeList<PodTemplate>
+public sealed partial record PodTemplateList : ApiRecord, IKubeList<PodTemplate>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

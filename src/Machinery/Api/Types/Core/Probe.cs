@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 
 [Doc("A check the kubelet makes on a container.")]
 [ApiType("io.k8s.api.core.v1.Probe")]
-public sealed record Probe : ApiRecord
+public sealed partial record Probe : ApiRecord
 {
     [Doc("Run a command in the container; exit code 0 is success.")]
     [JsonPropertyName("exec"), Field(1, Inside = 1)]
@@ -54,7 +54,7 @@ public sealed record Probe : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.Lifecycle")]
-public sealed record Lifecycle : ApiRecord
+public sealed partial record Lifecycle : ApiRecord
 {
     [Doc("Run right after the container was created.")]
     [JsonPropertyName("postStart"), Field(1)]
@@ -69,7 +69,7 @@ public sealed record Lifecycle : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.LifecycleHandler")]
-public sealed record LifecycleHandler : ApiRecord
+public sealed partial record LifecycleHandler : ApiRecord
 {
     [JsonPropertyName("exec"), Field(1)]
     public ExecAction? Exec { get; init; }
@@ -85,7 +85,7 @@ public sealed record LifecycleHandler : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ExecAction")]
-public sealed record ExecAction : ApiRecord
+public sealed partial record ExecAction : ApiRecord
 {
     [Doc("The command and its arguments.")]
     [JsonPropertyName("command"), Field(1, List = "atomic")]
@@ -93,7 +93,7 @@ public sealed record ExecAction : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.HTTPGetAction")]
-public sealed record HTTPGetAction : ApiRecord
+public sealed partial record HTTPGetAction : ApiRecord
 {
     [Doc("Path of the request.")]
     [Default("\"/\"")]
@@ -119,7 +119,7 @@ public sealed record HTTPGetAction : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.HTTPHeader")]
-public sealed record HTTPHeader : ApiRecord
+public sealed partial record HTTPHeader : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
@@ -129,7 +129,7 @@ public sealed record HTTPHeader : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.TCPSocketAction")]
-public sealed record TCPSocketAction : ApiRecord
+public sealed partial record TCPSocketAction : ApiRecord
 {
     [Doc("Port number or name.")]
     [JsonPropertyName("port"), Field(1, Required = true)]
@@ -141,7 +141,7 @@ public sealed record TCPSocketAction : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.GRPCAction")]
-public sealed record GRPCAction : ApiRecord
+public sealed partial record GRPCAction : ApiRecord
 {
     [Doc("Port number.")]
     [JsonPropertyName("port"), Field(1, Required = true)]
@@ -154,7 +154,7 @@ public sealed record GRPCAction : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SleepAction")]
-public sealed record SleepAction : ApiRecord
+public sealed partial record SleepAction : ApiRecord
 {
     [Doc("Seconds to wait.")]
     [JsonPropertyName("seconds"), Field(1, Required = true)]

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.ProjectedVolumeSource")]
-public sealed record ProjectedVolumeSource : ApiRecord
+public sealed partial record ProjectedVolumeSource : ApiRecord
 {
     [Doc("The sources.")]
     [JsonPropertyName("sources"), Field(1, Zero = Zero.Null, List = "atomic")]
@@ -18,7 +18,7 @@ public sealed record ProjectedVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.VolumeProjection")]
-public sealed record VolumeProjection : ApiRecord
+public sealed partial record VolumeProjection : ApiRecord
 {
     [JsonPropertyName("secret"), Field(1)]
     public SecretProjection? Secret { get; init; }
@@ -40,7 +40,7 @@ public sealed record VolumeProjection : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.KeyToPath")]
-public sealed record KeyToPath : ApiRecord
+public sealed partial record KeyToPath : ApiRecord
 {
     [Doc("The key.")]
     [JsonPropertyName("key"), Field(1, Required = true)]
@@ -56,7 +56,7 @@ public sealed record KeyToPath : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ConfigMapVolumeSource")]
-public sealed record ConfigMapVolumeSource : ApiRecord
+public sealed partial record ConfigMapVolumeSource : ApiRecord
 {
     [Doc("Name of the ConfigMap.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
@@ -77,7 +77,7 @@ public sealed record ConfigMapVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ConfigMapProjection")]
-public sealed record ConfigMapProjection : ApiRecord
+public sealed partial record ConfigMapProjection : ApiRecord
 {
     [Doc("Name of the ConfigMap.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
@@ -91,7 +91,7 @@ public sealed record ConfigMapProjection : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SecretVolumeSource")]
-public sealed record SecretVolumeSource : ApiRecord
+public sealed partial record SecretVolumeSource : ApiRecord
 {
     [Doc("Name of the Secret.")]
     [JsonPropertyName("secretName"), Field(1)]
@@ -112,7 +112,7 @@ public sealed record SecretVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SecretProjection")]
-public sealed record SecretProjection : ApiRecord
+public sealed partial record SecretProjection : ApiRecord
 {
     [Doc("Name of the Secret.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
@@ -126,7 +126,7 @@ public sealed record SecretProjection : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.DownwardAPIVolumeSource")]
-public sealed record DownwardAPIVolumeSource : ApiRecord
+public sealed partial record DownwardAPIVolumeSource : ApiRecord
 {
     [Doc("The files.")]
     [JsonPropertyName("items"), Field(1, List = "atomic")]
@@ -139,14 +139,14 @@ public sealed record DownwardAPIVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.DownwardAPIProjection")]
-public sealed record DownwardAPIProjection : ApiRecord
+public sealed partial record DownwardAPIProjection : ApiRecord
 {
     [JsonPropertyName("items"), Field(1, List = "atomic")]
     public IReadOnlyList<DownwardAPIVolumeFile>? Items { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.DownwardAPIVolumeFile")]
-public sealed record DownwardAPIVolumeFile : ApiRecord
+public sealed partial record DownwardAPIVolumeFile : ApiRecord
 {
     [JsonPropertyName("path"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Path { get => field ?? ""; init; }
@@ -162,7 +162,7 @@ public sealed record DownwardAPIVolumeFile : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ServiceAccountTokenProjection")]
-public sealed record ServiceAccountTokenProjection : ApiRecord
+public sealed partial record ServiceAccountTokenProjection : ApiRecord
 {
     [Doc("Whom the token is meant for.")]
     [JsonPropertyName("audience"), Field(1)]
@@ -179,7 +179,7 @@ public sealed record ServiceAccountTokenProjection : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ClusterTrustBundleProjection")]
-public sealed record ClusterTrustBundleProjection : ApiRecord
+public sealed partial record ClusterTrustBundleProjection : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Zero = Zero.Kept)]
     public string? Name { get; init; }
@@ -198,7 +198,7 @@ public sealed record ClusterTrustBundleProjection : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodCertificateProjection")]
-public sealed record PodCertificateProjection : ApiRecord
+public sealed partial record PodCertificateProjection : ApiRecord
 {
     [JsonPropertyName("signerName"), Field(1, Required = true)]
     public string SignerName { get => field ?? ""; init; }

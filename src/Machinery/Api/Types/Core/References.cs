@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.ObjectReference", MapType = "atomic")]
-public sealed record ObjectReference : ApiRecord
+public sealed partial record ObjectReference : ApiRecord
 {
     [JsonPropertyName("apiVersion"), Field(5)]
     public string? ApiVersion { get; init; }
@@ -30,7 +30,7 @@ public sealed record ObjectReference : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.LocalObjectReference", MapType = "atomic")]
-public sealed record LocalObjectReference : ApiRecord
+public sealed partial record LocalObjectReference : ApiRecord
 {
     [Doc("Name of an object in the same namespace.")]
     [JsonPropertyName("name"), Field(1)]
@@ -38,7 +38,7 @@ public sealed record LocalObjectReference : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.TypedLocalObjectReference", MapType = "atomic")]
-public sealed record TypedLocalObjectReference : ApiRecord
+public sealed partial record TypedLocalObjectReference : ApiRecord
 {
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }
@@ -51,7 +51,7 @@ public sealed record TypedLocalObjectReference : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.TypedObjectReference")]
-public sealed record TypedObjectReference : ApiRecord
+public sealed partial record TypedObjectReference : ApiRecord
 {
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }
@@ -67,7 +67,7 @@ public sealed record TypedObjectReference : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SecretReference", MapType = "atomic")]
-public sealed record SecretReference : ApiRecord
+public sealed partial record SecretReference : ApiRecord
 {
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("Keeps a number of equal pods running; ReplicaSet takes its place.")]
 [ApiType("io.k8s.api.core.v1.ReplicationController")]
 [ApiKind("", "v1", "ReplicationController")]
-public sealed record ReplicationController : ApiRecord, IKubeObject
+public sealed partial record ReplicationController : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -28,7 +28,7 @@ public sealed record ReplicationController : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.ReplicationControllerSpec")]
-public sealed record ReplicationControllerSpec : ApiRecord
+public sealed partial record ReplicationControllerSpec : ApiRecord
 {
     [Doc("Number of pods.")]
     [Default("1")]
@@ -48,7 +48,7 @@ public sealed record ReplicationControllerSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ReplicationControllerStatus")]
-public sealed record ReplicationControllerStatus : ApiRecord
+public sealed partial record ReplicationControllerStatus : ApiRecord
 {
     [JsonPropertyName("replicas"), Field(1, Required = true)]
     public int Replicas { get; init; }
@@ -70,7 +70,7 @@ public sealed record ReplicationControllerStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ReplicationControllerCondition")]
-public sealed record ReplicationControllerCondition : ApiRecord
+public sealed partial record ReplicationControllerCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
@@ -90,7 +90,7 @@ public sealed record ReplicationControllerCondition : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.ReplicationControllerList")]
 [ApiKind("", "v1", "ReplicationControllerList")]
-public sealed record ReplicationControllerList : ApiRecord, IKubeList<ReplicationController>
+public sealed partial record ReplicationControllerList : ApiRecord, IKubeList<ReplicationController>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A cap on what a namespace may use in all.")]
 [ApiType("io.k8s.api.core.v1.ResourceQuota")]
 [ApiKind("", "v1", "ResourceQuota")]
-public sealed record ResourceQuota : ApiRecord, IKubeObject
+public sealed partial record ResourceQuota : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record ResourceQuota : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceQuotaSpec")]
-public sealed record ResourceQuotaSpec : ApiRecord
+public sealed partial record ResourceQuotaSpec : ApiRecord
 {
     [Doc("The cap for each named resource.")]
     [JsonPropertyName("hard"), Field(1)]
@@ -44,7 +44,7 @@ public sealed record ResourceQuotaSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceQuotaStatus")]
-public sealed record ResourceQuotaStatus : ApiRecord
+public sealed partial record ResourceQuotaStatus : ApiRecord
 {
     [JsonPropertyName("hard"), Field(1)]
     public IReadOnlyDictionary<string, Quantity>? Hard { get; init; }
@@ -55,7 +55,7 @@ public sealed record ResourceQuotaStatus : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.ResourceQuotaList")]
 [ApiKind("", "v1", "ResourceQuotaList")]
-public sealed record ResourceQuotaList : ApiRecord, IKubeList<ResourceQuota>
+public sealed partial record ResourceQuotaList : ApiRecord, IKubeList<ResourceQuota>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -71,14 +71,14 @@ public sealed record ResourceQuotaList : ApiRecord, IKubeList<ResourceQuota>
 }
 
 [ApiType("io.k8s.api.core.v1.ScopeSelector", MapType = "atomic")]
-public sealed record ScopeSelector : ApiRecord
+public sealed partial record ScopeSelector : ApiRecord
 {
     [JsonPropertyName("matchExpressions"), Field(1, List = "atomic")]
     public IReadOnlyList<ScopedResourceSelectorRequirement>? MatchExpressions { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.ScopedResourceSelectorRequirement")]
-public sealed record ScopedResourceSelectorRequirement : ApiRecord
+public sealed partial record ScopedResourceSelectorRequirement : ApiRecord
 {
     [JsonPropertyName("scopeName"), Field(1, Required = true)]
     public string ScopeName { get => field ?? ""; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("Data that is kept from those without need of it.")]
 [ApiType("io.k8s.api.core.v1.Secret")]
 [ApiKind("", "v1", "Secret")]
-public sealed record Secret : ApiRecord, IKubeObject
+public sealed partial record Secret : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -38,7 +38,7 @@ public sealed record Secret : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.core.v1.SecretList")]
 [ApiKind("", "v1", "SecretList")]
-public sealed record SecretList : ApiRecord, IKubeList<Secret>
+public sealed partial record SecretList : ApiRecord, IKubeList<Secret>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.SecurityContext")]
-public sealed record SecurityContext : ApiRecord
+public sealed partial record SecurityContext : ApiRecord
 {
     [Doc("Linux capabilities to add or drop.")]
     [JsonPropertyName("capabilities"), Field(1)]
@@ -55,7 +55,7 @@ public sealed record SecurityContext : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PodSecurityContext")]
-public sealed record PodSecurityContext : ApiRecord
+public sealed partial record PodSecurityContext : ApiRecord
 {
     [JsonPropertyName("seLinuxOptions"), Field(1)]
     public SELinuxOptions? SeLinuxOptions { get; init; }
@@ -110,7 +110,7 @@ public sealed record PodSecurityContext : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.Capabilities")]
-public sealed record Capabilities : ApiRecord
+public sealed partial record Capabilities : ApiRecord
 {
     [JsonPropertyName("add"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Add { get; init; }
@@ -120,7 +120,7 @@ public sealed record Capabilities : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SeccompProfile")]
-public sealed record SeccompProfile : ApiRecord
+public sealed partial record SeccompProfile : ApiRecord
 {
     [Doc("Which kind of profile.")]
     [Enum("Localhost", "RuntimeDefault", "Unconfined")]
@@ -132,7 +132,7 @@ public sealed record SeccompProfile : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.AppArmorProfile")]
-public sealed record AppArmorProfile : ApiRecord
+public sealed partial record AppArmorProfile : ApiRecord
 {
     [Doc("Which kind of profile.")]
     [Enum("Localhost", "RuntimeDefault", "Unconfined")]
@@ -144,7 +144,7 @@ public sealed record AppArmorProfile : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SELinuxOptions")]
-public sealed record SELinuxOptions : ApiRecord
+public sealed partial record SELinuxOptions : ApiRecord
 {
     [JsonPropertyName("user"), Field(1)]
     public string? User { get; init; }
@@ -160,7 +160,7 @@ public sealed record SELinuxOptions : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.WindowsSecurityContextOptions")]
-public sealed record WindowsSecurityContextOptions : ApiRecord
+public sealed partial record WindowsSecurityContextOptions : ApiRecord
 {
     [JsonPropertyName("gmsaCredentialSpecName"), Field(1, Zero = Zero.Kept)]
     public string? GmsaCredentialSpecName { get; init; }
@@ -176,7 +176,7 @@ public sealed record WindowsSecurityContextOptions : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.Sysctl")]
-public sealed record Sysctl : ApiRecord
+public sealed partial record Sysctl : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }

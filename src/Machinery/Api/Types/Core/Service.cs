@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("A stable name and address in front of the pods that its selector matches.")]
 [ApiType("io.k8s.api.core.v1.Service")]
 [ApiKind("", "v1", "Service")]
-public sealed record Service : ApiRecord, IKubeObject
+public sealed partial record Service : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -28,7 +28,7 @@ public sealed record Service : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.core.v1.ServiceSpec")]
-public sealed record ServiceSpec : ApiRecord
+public sealed partial record ServiceSpec : ApiRecord
 {
     [Doc("The ports of the Service.")]
     [JsonPropertyName("ports"), Field(1, MergeKey = "port", Strategy = "merge", List = "map", Keys = ["port", "protocol"])]
@@ -117,7 +117,7 @@ public sealed record ServiceSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ServiceStatus")]
-public sealed record ServiceStatus : ApiRecord
+public sealed partial record ServiceStatus : ApiRecord
 {
     [Doc("Where the load balancer can be reached.")]
     [JsonPropertyName("loadBalancer"), Field(1, Zero = Zero.Implied)]
@@ -129,7 +129,7 @@ public sealed record ServiceStatus : ApiRecord
 
 [ApiType("io.k8s.api.core.v1.ServiceList")]
 [ApiKind("", "v1", "ServiceList")]
-public sealed record ServiceList : ApiRecord, IKubeList<Service>
+public sealed partial record ServiceList : ApiRecord, IKubeList<Service>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -145,7 +145,7 @@ public sealed record ServiceList : ApiRecord, IKubeList<Service>
 }
 
 [ApiType("io.k8s.api.core.v1.ServicePort")]
-public sealed record ServicePort : ApiRecord
+public sealed partial record ServicePort : ApiRecord
 {
     [Doc("Name of the port; required if there are several.")]
     [JsonPropertyName("name"), Field(1)]
@@ -174,28 +174,28 @@ public sealed record ServicePort : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.SessionAffinityConfig")]
-public sealed record SessionAffinityConfig : ApiRecord
+public sealed partial record SessionAffinityConfig : ApiRecord
 {
     [JsonPropertyName("clientIP"), Field(1)]
     public ClientIPConfig? ClientIP { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.ClientIPConfig")]
-public sealed record ClientIPConfig : ApiRecord
+public sealed partial record ClientIPConfig : ApiRecord
 {
     [JsonPropertyName("timeoutSeconds"), Field(1)]
     public int? TimeoutSeconds { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.LoadBalancerStatus")]
-public sealed record LoadBalancerStatus : ApiRecord
+public sealed partial record LoadBalancerStatus : ApiRecord
 {
     [JsonPropertyName("ingress"), Field(1, List = "atomic")]
     public IReadOnlyList<LoadBalancerIngress>? Ingress { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.LoadBalancerIngress")]
-public sealed record LoadBalancerIngress : ApiRecord
+public sealed partial record LoadBalancerIngress : ApiRecord
 {
     [JsonPropertyName("ip"), Field(1)]
     public string? Ip { get; init; }
@@ -213,7 +213,7 @@ public sealed record LoadBalancerIngress : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PortStatus")]
-public sealed record PortStatus : ApiRecord
+public sealed partial record PortStatus : ApiRecord
 {
     [JsonPropertyName("port"), Field(1, Required = true)]
     public int Port { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [Doc("An identity for processes in pods.")]
 [ApiType("io.k8s.api.core.v1.ServiceAccount")]
 [ApiKind("", "v1", "ServiceAccount")]
-public sealed record ServiceAccount : ApiRecord, IKubeObject
+public sealed partial record ServiceAccount : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -33,7 +33,7 @@ public sealed record ServiceAccount : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.core.v1.ServiceAccountList")]
 [ApiKind("", "v1", "ServiceAccountList")]
-public sealed record ServiceAccountList : ApiRecord, IKubeList<ServiceAccount>
+public sealed partial record ServiceAccountList : ApiRecord, IKubeList<ServiceAccount>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 
 [Doc("Lets a pod run on nodes with a matching taint.")]
 [ApiType("io.k8s.api.core.v1.Toleration")]
-public sealed record Toleration : ApiRecord
+public sealed partial record Toleration : ApiRecord
 {
     [Doc("Key of the taint; empty with operator Exists matches every taint.")]
     [JsonPropertyName("key"), Field(1)]

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.TopologySpreadConstraint")]
-public sealed record TopologySpreadConstraint : ApiRecord
+public sealed partial record TopologySpreadConstraint : ApiRecord
 {
     [Doc("Largest allowed difference in the number of pods between domains.")]
     [JsonPropertyName("maxSkew"), Field(1, Required = true)]

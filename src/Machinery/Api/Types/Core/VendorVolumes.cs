@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.FlexVolumeSource")]
-public sealed record FlexVolumeSource : ApiRecord
+public sealed partial record FlexVolumeSource : ApiRecord
 {
     [JsonPropertyName("driver"), Field(1, Required = true)]
     public string Driver { get => field ?? ""; init; }
@@ -24,7 +24,7 @@ public sealed record FlexVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.FlexPersistentVolumeSource")]
-public sealed record FlexPersistentVolumeSource : ApiRecord
+public sealed partial record FlexPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("driver"), Field(1, Required = true)]
     public string Driver { get => field ?? ""; init; }
@@ -43,7 +43,7 @@ public sealed record FlexPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.FlockerVolumeSource")]
-public sealed record FlockerVolumeSource : ApiRecord
+public sealed partial record FlockerVolumeSource : ApiRecord
 {
     [JsonPropertyName("datasetName"), Field(1)]
     public string? DatasetName { get; init; }
@@ -53,7 +53,7 @@ public sealed record FlockerVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PortworxVolumeSource")]
-public sealed record PortworxVolumeSource : ApiRecord
+public sealed partial record PortworxVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumeID"), Field(1, Required = true)]
     public string VolumeID { get => field ?? ""; init; }
@@ -66,7 +66,7 @@ public sealed record PortworxVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.QuobyteVolumeSource")]
-public sealed record QuobyteVolumeSource : ApiRecord
+public sealed partial record QuobyteVolumeSource : ApiRecord
 {
     [JsonPropertyName("registry"), Field(1, Required = true)]
     public string Registry { get => field ?? ""; init; }
@@ -88,7 +88,7 @@ public sealed record QuobyteVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ScaleIOVolumeSource")]
-public sealed record ScaleIOVolumeSource : ApiRecord
+public sealed partial record ScaleIOVolumeSource : ApiRecord
 {
     [JsonPropertyName("gateway"), Field(1, Required = true)]
     public string Gateway { get => field ?? ""; init; }
@@ -124,7 +124,7 @@ public sealed record ScaleIOVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ScaleIOPersistentVolumeSource")]
-public sealed record ScaleIOPersistentVolumeSource : ApiRecord
+public sealed partial record ScaleIOPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("gateway"), Field(1, Required = true)]
     public string Gateway { get => field ?? ""; init; }
@@ -160,7 +160,7 @@ public sealed record ScaleIOPersistentVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.StorageOSVolumeSource")]
-public sealed record StorageOSVolumeSource : ApiRecord
+public sealed partial record StorageOSVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumeName"), Field(1)]
     public string? VolumeName { get; init; }
@@ -179,7 +179,7 @@ public sealed record StorageOSVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.StorageOSPersistentVolumeSource")]
-public sealed record StorageOSPersistentVolumeSource : ApiRecord
+public sealed partial record StorageOSPersistentVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumeName"), Field(1)]
     public string? VolumeName { get; init; }

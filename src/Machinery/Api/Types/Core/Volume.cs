@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.Volume")]
-public sealed record Volume : ApiRecord
+public sealed partial record Volume : ApiRecord
 {
     [JsonPropertyName("awsElasticBlockStore"), Field(4, Inside = 2)]
     public AWSElasticBlockStoreVolumeSource? AwsElasticBlockStore { get; init; }
@@ -115,7 +115,7 @@ public sealed record Volume : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.EmptyDirVolumeSource")]
-public sealed record EmptyDirVolumeSource : ApiRecord
+public sealed partial record EmptyDirVolumeSource : ApiRecord
 {
     [Doc("Memory for a tmpfs; empty for the node's disk.")]
     [JsonPropertyName("medium"), Field(1)]
@@ -127,7 +127,7 @@ public sealed record EmptyDirVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.HostPathVolumeSource")]
-public sealed record HostPathVolumeSource : ApiRecord
+public sealed partial record HostPathVolumeSource : ApiRecord
 {
     [Doc("Path on the node.")]
     [JsonPropertyName("path"), Field(1, Required = true)]
@@ -140,7 +140,7 @@ public sealed record HostPathVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.ImageVolumeSource")]
-public sealed record ImageVolumeSource : ApiRecord
+public sealed partial record ImageVolumeSource : ApiRecord
 {
     [JsonPropertyName("reference"), Field(1)]
     public string? Reference { get; init; }
@@ -150,7 +150,7 @@ public sealed record ImageVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimVolumeSource")]
-public sealed record PersistentVolumeClaimVolumeSource : ApiRecord
+public sealed partial record PersistentVolumeClaimVolumeSource : ApiRecord
 {
     [Doc("Name of the claim.")]
     [JsonPropertyName("claimName"), Field(1, Required = true)]
@@ -162,14 +162,14 @@ public sealed record PersistentVolumeClaimVolumeSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.EphemeralVolumeSource")]
-public sealed record EphemeralVolumeSource : ApiRecord
+public sealed partial record EphemeralVolumeSource : ApiRecord
 {
     [JsonPropertyName("volumeClaimTemplate"), Field(1)]
     public PersistentVolumeClaimTemplate? VolumeClaimTemplate { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimTemplate")]
-public sealed record PersistentVolumeClaimTemplate : ApiRecord
+public sealed partial record PersistentVolumeClaimTemplate : ApiRecord
 {
     [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
@@ -179,7 +179,7 @@ public sealed record PersistentVolumeClaimTemplate : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.CSIVolumeSource")]
-public sealed record CSIVolumeSource : ApiRecord
+public sealed partial record CSIVolumeSource : ApiRecord
 {
     [JsonPropertyName("driver"), Field(1, Required = true)]
     public string Driver { get => field ?? ""; init; }

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Types.Core;
 
 [ApiType("io.k8s.api.core.v1.VolumeMount")]
-public sealed record VolumeMount : ApiRecord
+public sealed partial record VolumeMount : ApiRecord
 {
     [Doc("Name of the volume.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
@@ -39,7 +39,7 @@ public sealed record VolumeMount : ApiRecord
 }
 
 [ApiType("io.k8s.api.core.v1.VolumeDevice")]
-public sealed record VolumeDevice : ApiRecord
+public sealed partial record VolumeDevice : ApiRecord
 {
     [Doc("Name of a claim in block mode.")]
     [JsonPropertyName("name"), Field(1, Required = true)]

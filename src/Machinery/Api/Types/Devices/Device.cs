@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Machinery.Api.Types.Devices;
 
 [ApiType("io.k8s.api.resource.v1.Device")]
-public sealed record Device : ApiRecord
+public sealed partial record Device : ApiRecord
 {
     [Doc("Unique within the pool.")]
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -63,7 +63,7 @@ public sealed record Device : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceAttribute")]
-public sealed record DeviceAttribute : ApiRecord
+public sealed partial record DeviceAttribute : ApiRecord
 {
     [JsonPropertyName("int"), Field(2)]
     public long? IntValue { get; init; }
@@ -92,7 +92,7 @@ public sealed record DeviceAttribute : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceCapacity")]
-public sealed record DeviceCapacity : ApiRecord
+public sealed partial record DeviceCapacity : ApiRecord
 {
     [JsonPropertyName("value"), Field(1, Required = true)]
     public Quantity? Value { get; init; }
@@ -103,7 +103,7 @@ public sealed record DeviceCapacity : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.CapacityRequestPolicy")]
-public sealed record CapacityRequestPolicy : ApiRecord
+public sealed partial record CapacityRequestPolicy : ApiRecord
 {
     [JsonPropertyName("default"), Field(1)]
     public Quantity? Default { get; init; }
@@ -116,7 +116,7 @@ public sealed record CapacityRequestPolicy : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.CapacityRequestPolicyRange")]
-public sealed record CapacityRequestPolicyRange : ApiRecord
+public sealed partial record CapacityRequestPolicyRange : ApiRecord
 {
     [JsonPropertyName("min"), Field(1, Required = true)]
     public Quantity? Min { get; init; }
@@ -129,7 +129,7 @@ public sealed record CapacityRequestPolicyRange : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceCounterConsumption")]
-public sealed record DeviceCounterConsumption : ApiRecord
+public sealed partial record DeviceCounterConsumption : ApiRecord
 {
     [JsonPropertyName("counterSet"), Field(1, Required = true)]
     public string CounterSet { get => field ?? ""; init; }
@@ -139,7 +139,7 @@ public sealed record DeviceCounterConsumption : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceTaint")]
-public sealed record DeviceTaint : ApiRecord
+public sealed partial record DeviceTaint : ApiRecord
 {
     [JsonPropertyName("key"), Field(1, Required = true)]
     public string Key { get => field ?? ""; init; }
@@ -156,7 +156,7 @@ public sealed record DeviceTaint : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.NodeAllocatableResourceMapping")]
-public sealed record NodeAllocatableResourceMapping : ApiRecord
+public sealed partial record NodeAllocatableResourceMapping : ApiRecord
 {
     [JsonPropertyName("capacityKey"), Field(1)]
     public string? CapacityKey { get; init; }

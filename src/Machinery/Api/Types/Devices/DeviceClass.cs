@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Devices;
 [Doc("A category of devices that claims can request by its name, with criteria and settings that an administrator has chosen.")]
 [ApiType("io.k8s.api.resource.v1.DeviceClass")]
 [ApiKind("resource.k8s.io", "v1", "DeviceClass")]
-public sealed record DeviceClass : ApiRecord, IKubeObject
+public sealed partial record DeviceClass : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -25,7 +25,7 @@ public sealed record DeviceClass : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceClassSpec")]
-public sealed record DeviceClassSpec : ApiRecord
+public sealed partial record DeviceClassSpec : ApiRecord
 {
     [Doc("Criteria that a device must meet. All of them must be met.")]
     [JsonPropertyName("selectors"), Field(1, List = "atomic")]
@@ -41,7 +41,7 @@ public sealed record DeviceClassSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceSelector")]
-public sealed record DeviceSelector : ApiRecord
+public sealed partial record DeviceSelector : ApiRecord
 {
     [Doc("A criterion in the Common Expression Language.")]
     [JsonPropertyName("cel"), Field(1)]
@@ -49,7 +49,7 @@ public sealed record DeviceSelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.CELDeviceSelector")]
-public sealed record CELDeviceSelector : ApiRecord
+public sealed partial record CELDeviceSelector : ApiRecord
 {
     [Doc("An expression about the variable device that is true for suitable devices.")]
     [JsonPropertyName("expression"), Field(1, Required = true)]
@@ -57,7 +57,7 @@ public sealed record CELDeviceSelector : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceClassConfiguration")]
-public sealed record DeviceClassConfiguration : ApiRecord
+public sealed partial record DeviceClassConfiguration : ApiRecord
 {
     [Doc("Settings that only the driver understands.")]
     [JsonPropertyName("opaque"), Field(1, Inside = 1)]
@@ -65,7 +65,7 @@ public sealed record DeviceClassConfiguration : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.OpaqueDeviceConfiguration")]
-public sealed record OpaqueDeviceConfiguration : ApiRecord
+public sealed partial record OpaqueDeviceConfiguration : ApiRecord
 {
     [Doc("The driver that uses these settings.")]
     [JsonPropertyName("driver"), Field(1, Required = true)]
@@ -78,7 +78,7 @@ public sealed record OpaqueDeviceConfiguration : ApiRecord
 
 [ApiType("io.k8s.api.resource.v1.DeviceClassList")]
 [ApiKind("resource.k8s.io", "v1", "DeviceClassList")]
-public sealed record DeviceClassList : ApiRecord, IKubeList<DeviceClass>
+public sealed partial record DeviceClassList : ApiRecord, IKubeList<DeviceClass>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

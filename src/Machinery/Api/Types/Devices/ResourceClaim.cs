@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Devices;
 [Doc("A request for devices, such as accelerators, that pods use.")]
 [ApiType("io.k8s.api.resource.v1.ResourceClaim")]
 [ApiKind("resource.k8s.io", "v1", "ResourceClaim")]
-public sealed record ResourceClaim : ApiRecord, IKubeObject
+public sealed partial record ResourceClaim : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record ResourceClaim : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.resource.v1.ResourceClaimSpec")]
-public sealed record ResourceClaimSpec : ApiRecord
+public sealed partial record ResourceClaimSpec : ApiRecord
 {
     [Doc("The devices that are requested.")]
     [JsonPropertyName("devices"), Field(1, Zero = Zero.Implied)]
@@ -37,7 +37,7 @@ public sealed record ResourceClaimSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceClaim")]
-public sealed record DeviceClaim : ApiRecord
+public sealed partial record DeviceClaim : ApiRecord
 {
     [Doc("Requests for devices. All of them must be satisfied.")]
     [JsonPropertyName("requests"), Field(1, List = "atomic", Zero = Zero.Null)]
@@ -53,7 +53,7 @@ public sealed record DeviceClaim : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceRequest")]
-public sealed record DeviceRequest : ApiRecord
+public sealed partial record DeviceRequest : ApiRecord
 {
     [Doc("The name by which containers, constraints and settings refer to the request.")]
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -83,7 +83,7 @@ public interface IDeviceDemand
 }
 
 [ApiType("io.k8s.api.resource.v1.ExactDeviceRequest")]
-public sealed record ExactDeviceRequest : ApiRecord, IDeviceDemand
+public sealed partial record ExactDeviceRequest : ApiRecord, IDeviceDemand
 {
     [Doc("The class that the devices belong to.")]
     [JsonPropertyName("deviceClassName"), Field(1, Required = true)]
@@ -115,7 +115,7 @@ public sealed record ExactDeviceRequest : ApiRecord, IDeviceDemand
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceSubRequest")]
-public sealed record DeviceSubRequest : ApiRecord, IDeviceDemand
+public sealed partial record DeviceSubRequest : ApiRecord, IDeviceDemand
 {
     [Doc("The name of the alternative within its request.")]
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -147,7 +147,7 @@ public sealed record DeviceSubRequest : ApiRecord, IDeviceDemand
 }
 
 [ApiType("io.k8s.api.resource.v1.CapacityRequirements")]
-public sealed record CapacityRequirements : ApiRecord
+public sealed partial record CapacityRequirements : ApiRecord
 {
     [Doc("The least amount of each capacity.")]
     [JsonPropertyName("requests"), Field(1)]
@@ -155,7 +155,7 @@ public sealed record CapacityRequirements : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceToleration")]
-public sealed record DeviceToleration : ApiRecord
+public sealed partial record DeviceToleration : ApiRecord
 {
     [Doc("The key of the taint; empty for all.")]
     [JsonPropertyName("key"), Field(1)]
@@ -178,7 +178,7 @@ public sealed record DeviceToleration : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceConstraint")]
-public sealed record DeviceConstraint : ApiRecord
+public sealed partial record DeviceConstraint : ApiRecord
 {
     [Doc("The requests that this applies to; all if the list is empty.")]
     [JsonPropertyName("requests"), Field(1, List = "atomic")]
@@ -194,7 +194,7 @@ public sealed record DeviceConstraint : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceClaimConfiguration")]
-public sealed record DeviceClaimConfiguration : ApiRecord
+public sealed partial record DeviceClaimConfiguration : ApiRecord
 {
     [Doc("The requests that this applies to; all if the list is empty.")]
     [JsonPropertyName("requests"), Field(1, List = "atomic")]
@@ -207,7 +207,7 @@ public sealed record DeviceClaimConfiguration : ApiRecord
 
 [ApiType("io.k8s.api.resource.v1.ResourceClaimList")]
 [ApiKind("resource.k8s.io", "v1", "ResourceClaimList")]
-public sealed record ResourceClaimList : ApiRecord, IKubeList<ResourceClaim>
+public sealed partial record ResourceClaimList : ApiRecord, IKubeList<ResourceClaim>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

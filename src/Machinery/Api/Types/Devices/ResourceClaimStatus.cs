@@ -8,7 +8,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Machinery.Api.Types.Devices;
 
 [ApiType("io.k8s.api.resource.v1.ResourceClaimStatus")]
-public sealed record ResourceClaimStatus : ApiRecord
+public sealed partial record ResourceClaimStatus : ApiRecord
 {
     [Doc("The allocated devices; absent until they are allocated.")]
     [JsonPropertyName("allocation"), Field(1)]
@@ -24,7 +24,7 @@ public sealed record ResourceClaimStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.AllocationResult")]
-public sealed record AllocationResult : ApiRecord
+public sealed partial record AllocationResult : ApiRecord
 {
     [JsonPropertyName("devices"), Field(1, Zero = Zero.Implied)]
     public DeviceAllocationResult? Devices { get; init; }
@@ -38,7 +38,7 @@ public sealed record AllocationResult : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceAllocationResult")]
-public sealed record DeviceAllocationResult : ApiRecord
+public sealed partial record DeviceAllocationResult : ApiRecord
 {
     [Doc("One entry for each allocated device.")]
     [JsonPropertyName("results"), Field(1, List = "atomic")]
@@ -50,7 +50,7 @@ public sealed record DeviceAllocationResult : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceRequestAllocationResult")]
-public sealed record DeviceRequestAllocationResult : ApiRecord
+public sealed partial record DeviceRequestAllocationResult : ApiRecord
 {
     [Doc("The request that the device satisfies.")]
     [JsonPropertyName("request"), Field(1, Required = true)]
@@ -91,7 +91,7 @@ public sealed record DeviceRequestAllocationResult : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.DeviceAllocationConfiguration")]
-public sealed record DeviceAllocationConfiguration : ApiRecord
+public sealed partial record DeviceAllocationConfiguration : ApiRecord
 {
     [Doc("Where the settings come from.")]
     [JsonPropertyName("source"), Field(1, Required = true), Enum("FromClaim", "FromClass")]
@@ -107,7 +107,7 @@ public sealed record DeviceAllocationConfiguration : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.ResourceClaimConsumerReference")]
-public sealed record ResourceClaimConsumerReference : ApiRecord
+public sealed partial record ResourceClaimConsumerReference : ApiRecord
 {
     [JsonPropertyName("apiGroup"), Field(1)]
     public string? ApiGroup { get; init; }
@@ -123,7 +123,7 @@ public sealed record ResourceClaimConsumerReference : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.AllocatedDeviceStatus")]
-public sealed record AllocatedDeviceStatus : ApiRecord
+public sealed partial record AllocatedDeviceStatus : ApiRecord
 {
     [JsonPropertyName("driver"), Field(1, Required = true)]
     public string Driver { get => field ?? ""; init; }
@@ -150,7 +150,7 @@ public sealed record AllocatedDeviceStatus : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.NetworkDeviceData")]
-public sealed record NetworkDeviceData : ApiRecord
+public sealed partial record NetworkDeviceData : ApiRecord
 {
     [JsonPropertyName("interfaceName"), Field(1)]
     public string? InterfaceName { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Devices;
 [Doc("A description from which a claim is created for each pod that refers to it.")]
 [ApiType("io.k8s.api.resource.v1.ResourceClaimTemplate")]
 [ApiKind("resource.k8s.io", "v1", "ResourceClaimTemplate")]
-public sealed record ResourceClaimTemplate : ApiRecord, IKubeObject
+public sealed partial record ResourceClaimTemplate : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -24,7 +24,7 @@ public sealed record ResourceClaimTemplate : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.resource.v1.ResourceClaimTemplateSpec")]
-public sealed record ResourceClaimTemplateSpec : ApiRecord
+public sealed partial record ResourceClaimTemplateSpec : ApiRecord
 {
     [Doc("Labels and annotations of the claim.")]
     [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
@@ -36,7 +36,7 @@ public sealed record ResourceClaimTemplateSpec : ApiRecord
 
 [ApiType("io.k8s.api.resource.v1.ResourceClaimTemplateList")]
 [ApiKind("resource.k8s.io", "v1", "ResourceClaimTemplateList")]
-public sealed record ResourceClaimTemplateList : ApiRecord, IKubeList<ResourceClaimTemplate>
+public sealed partial record ResourceClaimTemplateList : ApiRecord, IKubeList<ResourceClaimTemplate>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -9,7 +9,7 @@ namespace MiniKube.Machinery.Api.Types.Devices;
 [Doc("Devices of one pool, as their driver publishes them.")]
 [ApiType("io.k8s.api.resource.v1.ResourceSlice")]
 [ApiKind("resource.k8s.io", "v1", "ResourceSlice")]
-public sealed record ResourceSlice : ApiRecord, IKubeObject
+public sealed partial record ResourceSlice : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record ResourceSlice : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.resource.v1.ResourceSliceSpec")]
-public sealed record ResourceSliceSpec : ApiRecord
+public sealed partial record ResourceSliceSpec : ApiRecord
 {
     [Doc("The driver that provides the devices.")]
     [JsonPropertyName("driver"), Field(1, Required = true)]
@@ -61,7 +61,7 @@ public sealed record ResourceSliceSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.ResourcePool")]
-public sealed record ResourcePool : ApiRecord
+public sealed partial record ResourcePool : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -76,7 +76,7 @@ public sealed record ResourcePool : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.CounterSet")]
-public sealed record CounterSet : ApiRecord
+public sealed partial record CounterSet : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -86,7 +86,7 @@ public sealed record CounterSet : ApiRecord
 }
 
 [ApiType("io.k8s.api.resource.v1.Counter")]
-public sealed record Counter : ApiRecord
+public sealed partial record Counter : ApiRecord
 {
     [JsonPropertyName("value"), Field(1, Required = true)]
     public Quantity? Value { get; init; }
@@ -94,7 +94,7 @@ public sealed record Counter : ApiRecord
 
 [ApiType("io.k8s.api.resource.v1.ResourceSliceList")]
 [ApiKind("resource.k8s.io", "v1", "ResourceSliceList")]
-public sealed record ResourceSliceList : ApiRecord, IKubeList<ResourceSlice>
+public sealed partial record ResourceSliceList : ApiRecord, IKubeList<ResourceSlice>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Discovery;
 [Doc("Some of the addresses behind a Service.")]
 [ApiType("io.k8s.api.discovery.v1.EndpointSlice")]
 [ApiKind("discovery.k8s.io", "v1", "EndpointSlice")]
-public sealed record EndpointSlice : ApiRecord, IKubeObject
+public sealed partial record EndpointSlice : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -35,7 +35,7 @@ public sealed record EndpointSlice : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.discovery.v1.EndpointSliceList")]
 [ApiKind("discovery.k8s.io", "v1", "EndpointSliceList")]
-public sealed record EndpointSliceList : ApiRecord, IKubeList<EndpointSlice>
+public sealed partial record EndpointSliceList : ApiRecord, IKubeList<EndpointSlice>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -51,7 +51,7 @@ public sealed record EndpointSliceList : ApiRecord, IKubeList<EndpointSlice>
 }
 
 [ApiType("io.k8s.api.discovery.v1.Endpoint")]
-public sealed record Endpoint : ApiRecord
+public sealed partial record Endpoint : ApiRecord
 {
     [Doc("Addresses of the endpoint.")]
     [JsonPropertyName("addresses"), Field(1, Required = true, List = "set")]
@@ -81,7 +81,7 @@ public sealed record Endpoint : ApiRecord
 }
 
 [ApiType("io.k8s.api.discovery.v1.EndpointConditions")]
-public sealed record EndpointConditions : ApiRecord
+public sealed partial record EndpointConditions : ApiRecord
 {
     [JsonPropertyName("ready"), Field(1)]
     public bool? Ready { get; init; }
@@ -94,7 +94,7 @@ public sealed record EndpointConditions : ApiRecord
 }
 
 [ApiType("io.k8s.api.discovery.v1.EndpointHints")]
-public sealed record EndpointHints : ApiRecord
+public sealed partial record EndpointHints : ApiRecord
 {
     [JsonPropertyName("forZones"), Field(1, List = "atomic")]
     public IReadOnlyList<ForZone>? ForZones { get; init; }
@@ -104,21 +104,21 @@ public sealed record EndpointHints : ApiRecord
 }
 
 [ApiType("io.k8s.api.discovery.v1.ForNode")]
-public sealed record ForNode : ApiRecord
+public sealed partial record ForNode : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.discovery.v1.ForZone")]
-public sealed record ForZone : ApiRecord
+public sealed partial record ForZone : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.discovery.v1.EndpointPort", MapType = "atomic")]
-public sealed record EndpointPort : ApiRecord
+public sealed partial record EndpointPort : ApiRecord
 {
     [Doc("Name of the port.")]
     [Default("\"\"")]

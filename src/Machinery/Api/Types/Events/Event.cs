@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Events;
 [Doc("Something that happened to an object; kept for a short while.")]
 [ApiType("io.k8s.api.events.v1.Event")]
 [ApiKind("events.k8s.io", "v1", "Event")]
-public sealed record Event : ApiRecord, IKubeObject
+public sealed partial record Event : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -71,7 +71,7 @@ public sealed record Event : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.events.v1.EventList")]
 [ApiKind("events.k8s.io", "v1", "EventList")]
-public sealed record EventList : ApiRecord, IKubeList<Event>
+public sealed partial record EventList : ApiRecord, IKubeList<Event>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -87,7 +87,7 @@ public sealed record EventList : ApiRecord, IKubeList<Event>
 }
 
 [ApiType("io.k8s.api.events.v1.EventSeries")]
-public sealed record EventSeries : ApiRecord
+public sealed partial record EventSeries : ApiRecord
 {
     [JsonPropertyName("count"), Field(1, Required = true)]
     public int Count { get; init; }

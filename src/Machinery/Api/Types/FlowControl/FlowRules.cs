@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Types.FlowControl;
 
 [Doc("Matches requests of one of the subjects that match one of the rules.")]
 [ApiType("io.k8s.api.flowcontrol.v1.PolicyRulesWithSubjects")]
-public sealed record PolicyRulesWithSubjects : ApiRecord
+public sealed partial record PolicyRulesWithSubjects : ApiRecord
 {
     [JsonPropertyName("subjects"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<Subject> Subjects { get => field ?? []; init; }
@@ -19,7 +19,7 @@ public sealed record PolicyRulesWithSubjects : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.Subject")]
-public sealed record Subject : ApiRecord
+public sealed partial record Subject : ApiRecord
 {
     [Enum("Group", "ServiceAccount", "User")]
     [JsonPropertyName("kind"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -36,21 +36,21 @@ public sealed record Subject : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.UserSubject")]
-public sealed record UserSubject : ApiRecord
+public sealed partial record UserSubject : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.GroupSubject")]
-public sealed record GroupSubject : ApiRecord
+public sealed partial record GroupSubject : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.ServiceAccountSubject")]
-public sealed record ServiceAccountSubject : ApiRecord
+public sealed partial record ServiceAccountSubject : ApiRecord
 {
     [JsonPropertyName("namespace"), Field(1, Required = true)]
     public string Namespace { get => field ?? ""; init; }
@@ -60,7 +60,7 @@ public sealed record ServiceAccountSubject : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.ResourcePolicyRule")]
-public sealed record ResourcePolicyRule : ApiRecord
+public sealed partial record ResourcePolicyRule : ApiRecord
 {
     [JsonPropertyName("verbs"), Field(1, Required = true, List = "set")]
     public IReadOnlyList<string> Verbs { get => field ?? []; init; }
@@ -81,7 +81,7 @@ public sealed record ResourcePolicyRule : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.NonResourcePolicyRule")]
-public sealed record NonResourcePolicyRule : ApiRecord
+public sealed partial record NonResourcePolicyRule : ApiRecord
 {
     [JsonPropertyName("verbs"), Field(1, Required = true, List = "set")]
     public IReadOnlyList<string> Verbs { get => field ?? []; init; }

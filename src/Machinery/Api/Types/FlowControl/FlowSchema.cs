@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.FlowControl;
 [Doc("Assigns requests to a priority level, and says which of them form a flow.")]
 [ApiType("io.k8s.api.flowcontrol.v1.FlowSchema")]
 [ApiKind("flowcontrol.apiserver.k8s.io", "v1", "FlowSchema")]
-public sealed record FlowSchema : ApiRecord, IKubeObject
+public sealed partial record FlowSchema : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record FlowSchema : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.FlowSchemaSpec")]
-public sealed record FlowSchemaSpec : ApiRecord
+public sealed partial record FlowSchemaSpec : ApiRecord
 {
     [Doc("The priority level of the requests.")]
     [JsonPropertyName("priorityLevelConfiguration"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -47,7 +47,7 @@ public sealed record FlowSchemaSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod")]
-public sealed record FlowDistinguisherMethod : ApiRecord
+public sealed partial record FlowDistinguisherMethod : ApiRecord
 {
     [Enum("ByNamespace", "ByUser")]
     [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -55,21 +55,21 @@ public sealed record FlowDistinguisherMethod : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference")]
-public sealed record PriorityLevelConfigurationReference : ApiRecord
+public sealed partial record PriorityLevelConfigurationReference : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.FlowSchemaStatus")]
-public sealed record FlowSchemaStatus : ApiRecord
+public sealed partial record FlowSchemaStatus : ApiRecord
 {
     [JsonPropertyName("conditions"), Field(1, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<FlowSchemaCondition>? Conditions { get; init; }
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.FlowSchemaCondition")]
-public sealed record FlowSchemaCondition : ApiRecord
+public sealed partial record FlowSchemaCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1)]
     public string? Type { get; init; }
@@ -89,7 +89,7 @@ public sealed record FlowSchemaCondition : ApiRecord
 
 [ApiType("io.k8s.api.flowcontrol.v1.FlowSchemaList")]
 [ApiKind("flowcontrol.apiserver.k8s.io", "v1", "FlowSchemaList")]
-public sealed record FlowSchemaList : ApiRecord, IKubeList<FlowSchema>
+public sealed partial record FlowSchemaList : ApiRecord, IKubeList<FlowSchema>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

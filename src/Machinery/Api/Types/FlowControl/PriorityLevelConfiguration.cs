@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.FlowControl;
 [Doc("Limits the requests that are served at the same time, and how many may wait.")]
 [ApiType("io.k8s.api.flowcontrol.v1.PriorityLevelConfiguration")]
 [ApiKind("flowcontrol.apiserver.k8s.io", "v1", "PriorityLevelConfiguration")]
-public sealed record PriorityLevelConfiguration : ApiRecord, IKubeObject
+public sealed partial record PriorityLevelConfiguration : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,7 +26,7 @@ public sealed record PriorityLevelConfiguration : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec")]
-public sealed record PriorityLevelConfigurationSpec : ApiRecord
+public sealed partial record PriorityLevelConfigurationSpec : ApiRecord
 {
     [Enum("Exempt", "Limited")]
     [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -42,7 +42,7 @@ public sealed record PriorityLevelConfigurationSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration")]
-public sealed record LimitedPriorityLevelConfiguration : ApiRecord
+public sealed partial record LimitedPriorityLevelConfiguration : ApiRecord
 {
     [Doc("The share of the server that belongs to this level.")]
     [JsonPropertyName("nominalConcurrencyShares"), Field(1)]
@@ -62,7 +62,7 @@ public sealed record LimitedPriorityLevelConfiguration : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration")]
-public sealed record ExemptPriorityLevelConfiguration : ApiRecord
+public sealed partial record ExemptPriorityLevelConfiguration : ApiRecord
 {
     [JsonPropertyName("nominalConcurrencyShares"), Field(1)]
     public int? NominalConcurrencyShares { get; init; }
@@ -72,7 +72,7 @@ public sealed record ExemptPriorityLevelConfiguration : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.LimitResponse")]
-public sealed record LimitResponse : ApiRecord
+public sealed partial record LimitResponse : ApiRecord
 {
     [Enum("Queue", "Reject")]
     [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
@@ -83,7 +83,7 @@ public sealed record LimitResponse : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.QueuingConfiguration")]
-public sealed record QueuingConfiguration : ApiRecord
+public sealed partial record QueuingConfiguration : ApiRecord
 {
     [Doc("The number of queues.")]
     [Default("64")]
@@ -102,14 +102,14 @@ public sealed record QueuingConfiguration : ApiRecord
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus")]
-public sealed record PriorityLevelConfigurationStatus : ApiRecord
+public sealed partial record PriorityLevelConfigurationStatus : ApiRecord
 {
     [JsonPropertyName("conditions"), Field(1, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<PriorityLevelConfigurationCondition>? Conditions { get; init; }
 }
 
 [ApiType("io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition")]
-public sealed record PriorityLevelConfigurationCondition : ApiRecord
+public sealed partial record PriorityLevelConfigurationCondition : ApiRecord
 {
     [JsonPropertyName("type"), Field(1)]
     public string? Type { get; init; }
@@ -129,7 +129,7 @@ public sealed record PriorityLevelConfigurationCondition : ApiRecord
 
 [ApiType("io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationList")]
 [ApiKind("flowcontrol.apiserver.k8s.io", "v1", "PriorityLevelConfigurationList")]
-public sealed record PriorityLevelConfigurationList : ApiRecord, IKubeList<PriorityLevelConfiguration>
+public sealed partial record PriorityLevelConfigurationList : ApiRecord, IKubeList<PriorityLevelConfiguration>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

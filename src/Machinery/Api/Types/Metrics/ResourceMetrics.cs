@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Quantities;
 namespace MiniKube.Machinery.Api.Types.Metrics;
 
 /// <summary>The use of CPU and memory by a node: <c>metrics.k8s.io/v1beta1</c>, which an aggregated API server serves.</summary>
-public sealed record NodeMetrics : ApiRecord
+public sealed partial record NodeMetrics : ApiRecord
 {
     public const string ApiVersion = "metrics.k8s.io/v1beta1";
 
@@ -25,7 +25,7 @@ public sealed record NodeMetrics : ApiRecord
 }
 
 /// <summary>The use of CPU and memory by the containers of a pod.</summary>
-public sealed record PodMetrics : ApiRecord
+public sealed partial record PodMetrics : ApiRecord
 {
     [JsonPropertyName("metadata")]
     public ObjectMeta? Metadata { get; init; }
@@ -40,7 +40,7 @@ public sealed record PodMetrics : ApiRecord
     public IReadOnlyList<ContainerMetrics> Containers { get => field ?? []; init; }
 }
 
-public sealed record ContainerMetrics : ApiRecord
+public sealed partial record ContainerMetrics : ApiRecord
 {
     [JsonPropertyName("name")]
     public string Name { get => field ?? ""; init; }
@@ -50,7 +50,7 @@ public sealed record ContainerMetrics : ApiRecord
 }
 
 /// <summary>A list of either kind.</summary>
-public sealed record MetricsList<T> : ApiRecord
+public sealed partial record MetricsList<T> : ApiRecord
 {
     [JsonPropertyName("kind")]
     public string? Kind { get; init; }

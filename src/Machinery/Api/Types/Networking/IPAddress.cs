@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Networking;
 [Doc("An address of a Service, reserved.")]
 [ApiType("io.k8s.api.networking.v1.IPAddress")]
 [ApiKind("networking.k8s.io", "v1", "IPAddress")]
-public sealed record IPAddress : ApiRecord, IKubeObject
+public sealed partial record IPAddress : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record IPAddress : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.networking.v1.IPAddressSpec")]
-public sealed record IPAddressSpec : ApiRecord
+public sealed partial record IPAddressSpec : ApiRecord
 {
     [JsonPropertyName("parentRef"), Field(1, Required = true)]
     public ParentReference? ParentRef { get; init; }
@@ -31,7 +31,7 @@ public sealed record IPAddressSpec : ApiRecord
 
 [ApiType("io.k8s.api.networking.v1.IPAddressList")]
 [ApiKind("networking.k8s.io", "v1", "IPAddressList")]
-public sealed record IPAddressList : ApiRecord, IKubeList<IPAddress>
+public sealed partial record IPAddressList : ApiRecord, IKubeList<IPAddress>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -47,7 +47,7 @@ public sealed record IPAddressList : ApiRecord, IKubeList<IPAddress>
 }
 
 [ApiType("io.k8s.api.networking.v1.ParentReference")]
-public sealed record ParentReference : ApiRecord
+public sealed partial record ParentReference : ApiRecord
 {
     [JsonPropertyName("group"), Field(1)]
     public string? Group { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Networking;
 [Doc("Rules for HTTP traffic from outside to Services.")]
 [ApiType("io.k8s.api.networking.v1.Ingress")]
 [ApiKind("networking.k8s.io", "v1", "Ingress")]
-public sealed record Ingress : ApiRecord, IKubeObject
+public sealed partial record Ingress : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record Ingress : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressSpec")]
-public sealed record IngressSpec : ApiRecord
+public sealed partial record IngressSpec : ApiRecord
 {
     [Doc("The backend for requests that match no rule.")]
     [JsonPropertyName("defaultBackend"), Field(1)]
@@ -49,7 +49,7 @@ public sealed record IngressSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressStatus")]
-public sealed record IngressStatus : ApiRecord
+public sealed partial record IngressStatus : ApiRecord
 {
     [JsonPropertyName("loadBalancer"), Field(1, Zero = Zero.Implied)]
     public IngressLoadBalancerStatus? LoadBalancer { get; init; }
@@ -57,7 +57,7 @@ public sealed record IngressStatus : ApiRecord
 
 [ApiType("io.k8s.api.networking.v1.IngressList")]
 [ApiKind("networking.k8s.io", "v1", "IngressList")]
-public sealed record IngressList : ApiRecord, IKubeList<Ingress>
+public sealed partial record IngressList : ApiRecord, IKubeList<Ingress>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -73,7 +73,7 @@ public sealed record IngressList : ApiRecord, IKubeList<Ingress>
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressRule")]
-public sealed record IngressRule : ApiRecord
+public sealed partial record IngressRule : ApiRecord
 {
     [JsonPropertyName("http"), Field(1, Inside = 2)]
     public HTTPIngressRuleValue? Http { get; init; }
@@ -83,14 +83,14 @@ public sealed record IngressRule : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.HTTPIngressRuleValue")]
-public sealed record HTTPIngressRuleValue : ApiRecord
+public sealed partial record HTTPIngressRuleValue : ApiRecord
 {
     [JsonPropertyName("paths"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<HTTPIngressPath> Paths { get => field ?? []; init; }
 }
 
 [ApiType("io.k8s.api.networking.v1.HTTPIngressPath")]
-public sealed record HTTPIngressPath : ApiRecord
+public sealed partial record HTTPIngressPath : ApiRecord
 {
     [JsonPropertyName("path"), Field(1)]
     public string? Path { get; init; }
@@ -105,7 +105,7 @@ public sealed record HTTPIngressPath : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressBackend")]
-public sealed record IngressBackend : ApiRecord
+public sealed partial record IngressBackend : ApiRecord
 {
     [JsonPropertyName("resource"), Field(3)]
     public TypedLocalObjectReference? Resource { get; init; }
@@ -115,7 +115,7 @@ public sealed record IngressBackend : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressServiceBackend")]
-public sealed record IngressServiceBackend : ApiRecord
+public sealed partial record IngressServiceBackend : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -125,7 +125,7 @@ public sealed record IngressServiceBackend : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.ServiceBackendPort", MapType = "atomic")]
-public sealed record ServiceBackendPort : ApiRecord
+public sealed partial record ServiceBackendPort : ApiRecord
 {
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
@@ -135,7 +135,7 @@ public sealed record ServiceBackendPort : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressTLS")]
-public sealed record IngressTLS : ApiRecord
+public sealed partial record IngressTLS : ApiRecord
 {
     [JsonPropertyName("hosts"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Hosts { get; init; }
@@ -145,14 +145,14 @@ public sealed record IngressTLS : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressLoadBalancerStatus")]
-public sealed record IngressLoadBalancerStatus : ApiRecord
+public sealed partial record IngressLoadBalancerStatus : ApiRecord
 {
     [JsonPropertyName("ingress"), Field(1, List = "atomic")]
     public IReadOnlyList<IngressLoadBalancerIngress>? Ingress { get; init; }
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressLoadBalancerIngress")]
-public sealed record IngressLoadBalancerIngress : ApiRecord
+public sealed partial record IngressLoadBalancerIngress : ApiRecord
 {
     [JsonPropertyName("ip"), Field(1)]
     public string? Ip { get; init; }
@@ -165,7 +165,7 @@ public sealed record IngressLoadBalancerIngress : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressPortStatus")]
-public sealed record IngressPortStatus : ApiRecord
+public sealed partial record IngressPortStatus : ApiRecord
 {
     [JsonPropertyName("port"), Field(1, Required = true)]
     public int Port { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Networking;
 [Doc("A kind of Ingress, and the controller that takes care of it.")]
 [ApiType("io.k8s.api.networking.v1.IngressClass")]
 [ApiKind("networking.k8s.io", "v1", "IngressClass")]
-public sealed record IngressClass : ApiRecord, IKubeObject
+public sealed partial record IngressClass : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record IngressClass : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressClassSpec")]
-public sealed record IngressClassSpec : ApiRecord
+public sealed partial record IngressClassSpec : ApiRecord
 {
     [JsonPropertyName("controller"), Field(1)]
     public string? Controller { get; init; }
@@ -34,7 +34,7 @@ public sealed record IngressClassSpec : ApiRecord
 
 [ApiType("io.k8s.api.networking.v1.IngressClassList")]
 [ApiKind("networking.k8s.io", "v1", "IngressClassList")]
-public sealed record IngressClassList : ApiRecord, IKubeList<IngressClass>
+public sealed partial record IngressClassList : ApiRecord, IKubeList<IngressClass>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -50,7 +50,7 @@ public sealed record IngressClassList : ApiRecord, IKubeList<IngressClass>
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressClassParametersReference")]
-public sealed record IngressClassParametersReference : ApiRecord
+public sealed partial record IngressClassParametersReference : ApiRecord
 {
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }

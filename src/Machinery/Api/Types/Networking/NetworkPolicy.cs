@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Networking;
 [Doc("Which traffic pods may have.")]
 [ApiType("io.k8s.api.networking.v1.NetworkPolicy")]
 [ApiKind("networking.k8s.io", "v1", "NetworkPolicy")]
-public sealed record NetworkPolicy : ApiRecord, IKubeObject
+public sealed partial record NetworkPolicy : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -24,7 +24,7 @@ public sealed record NetworkPolicy : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.networking.v1.NetworkPolicySpec")]
-public sealed record NetworkPolicySpec : ApiRecord
+public sealed partial record NetworkPolicySpec : ApiRecord
 {
     [Doc("The pods under the policy; empty for all.")]
     [JsonPropertyName("podSelector"), Field(1, Zero = Zero.Implied)]
@@ -45,7 +45,7 @@ public sealed record NetworkPolicySpec : ApiRecord
 
 [ApiType("io.k8s.api.networking.v1.NetworkPolicyList")]
 [ApiKind("networking.k8s.io", "v1", "NetworkPolicyList")]
-public sealed record NetworkPolicyList : ApiRecord, IKubeList<NetworkPolicy>
+public sealed partial record NetworkPolicyList : ApiRecord, IKubeList<NetworkPolicy>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -61,7 +61,7 @@ public sealed record NetworkPolicyList : ApiRecord, IKubeList<NetworkPolicy>
 }
 
 [ApiType("io.k8s.api.networking.v1.NetworkPolicyIngressRule")]
-public sealed record NetworkPolicyIngressRule : ApiRecord
+public sealed partial record NetworkPolicyIngressRule : ApiRecord
 {
     [JsonPropertyName("ports"), Field(1, List = "atomic")]
     public IReadOnlyList<NetworkPolicyPort>? Ports { get; init; }
@@ -71,7 +71,7 @@ public sealed record NetworkPolicyIngressRule : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.NetworkPolicyEgressRule")]
-public sealed record NetworkPolicyEgressRule : ApiRecord
+public sealed partial record NetworkPolicyEgressRule : ApiRecord
 {
     [JsonPropertyName("ports"), Field(1, List = "atomic")]
     public IReadOnlyList<NetworkPolicyPort>? Ports { get; init; }
@@ -81,7 +81,7 @@ public sealed record NetworkPolicyEgressRule : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.NetworkPolicyPeer")]
-public sealed record NetworkPolicyPeer : ApiRecord
+public sealed partial record NetworkPolicyPeer : ApiRecord
 {
     [JsonPropertyName("podSelector"), Field(1)]
     public LabelSelector? PodSelector { get; init; }
@@ -94,7 +94,7 @@ public sealed record NetworkPolicyPeer : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.NetworkPolicyPort")]
-public sealed record NetworkPolicyPort : ApiRecord
+public sealed partial record NetworkPolicyPort : ApiRecord
 {
     [Doc("Transport protocol.")]
     [Default("\"TCP\""), Enum("TCP", "UDP", "SCTP")]
@@ -109,7 +109,7 @@ public sealed record NetworkPolicyPort : ApiRecord
 }
 
 [ApiType("io.k8s.api.networking.v1.IPBlock")]
-public sealed record IPBlock : ApiRecord
+public sealed partial record IPBlock : ApiRecord
 {
     [JsonPropertyName("cidr"), Field(1, Required = true)]
     public string Cidr { get => field ?? ""; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Networking;
 [Doc("A range from which Services get their addresses.")]
 [ApiType("io.k8s.api.networking.v1.ServiceCIDR")]
 [ApiKind("networking.k8s.io", "v1", "ServiceCIDR")]
-public sealed record ServiceCIDR : ApiRecord, IKubeObject
+public sealed partial record ServiceCIDR : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -26,14 +26,14 @@ public sealed record ServiceCIDR : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.networking.v1.ServiceCIDRSpec")]
-public sealed record ServiceCIDRSpec : ApiRecord
+public sealed partial record ServiceCIDRSpec : ApiRecord
 {
     [JsonPropertyName("cidrs"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Cidrs { get; init; }
 }
 
 [ApiType("io.k8s.api.networking.v1.ServiceCIDRStatus")]
-public sealed record ServiceCIDRStatus : ApiRecord
+public sealed partial record ServiceCIDRStatus : ApiRecord
 {
     [JsonPropertyName("conditions"), Field(1, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<Condition>? Conditions { get; init; }
@@ -41,7 +41,7 @@ public sealed record ServiceCIDRStatus : ApiRecord
 
 [ApiType("io.k8s.api.networking.v1.ServiceCIDRList")]
 [ApiKind("networking.k8s.io", "v1", "ServiceCIDRList")]
-public sealed record ServiceCIDRList : ApiRecord, IKubeList<ServiceCIDR>
+public sealed partial record ServiceCIDRList : ApiRecord, IKubeList<ServiceCIDR>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

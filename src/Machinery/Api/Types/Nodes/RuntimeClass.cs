@@ -9,7 +9,7 @@ namespace MiniKube.Machinery.Api.Types.Nodes;
 [Doc("A way to run pods that some or all nodes are configured for.")]
 [ApiType("io.k8s.api.node.v1.RuntimeClass")]
 [ApiKind("node.k8s.io", "v1", "RuntimeClass")]
-public sealed record RuntimeClass : ApiRecord, IKubeObject
+public sealed partial record RuntimeClass : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -35,7 +35,7 @@ public sealed record RuntimeClass : ApiRecord, IKubeObject
 
 [Doc("Resources that belong to a pod, but to none of its containers.")]
 [ApiType("io.k8s.api.node.v1.Overhead")]
-public sealed record Overhead : ApiRecord
+public sealed partial record Overhead : ApiRecord
 {
     [Doc("The same amounts for every pod.")]
     [JsonPropertyName("podFixed"), Field(1)]
@@ -44,7 +44,7 @@ public sealed record Overhead : ApiRecord
 
 [Doc("Constraints that are added to those of the pod.")]
 [ApiType("io.k8s.api.node.v1.Scheduling")]
-public sealed record Scheduling : ApiRecord
+public sealed partial record Scheduling : ApiRecord
 {
     [Doc("Labels that a node must have. A pod that contradicts them is refused.")]
     [JsonPropertyName("nodeSelector"), Field(1, Map = "atomic")]
@@ -57,7 +57,7 @@ public sealed record Scheduling : ApiRecord
 
 [ApiType("io.k8s.api.node.v1.RuntimeClassList")]
 [ApiKind("node.k8s.io", "v1", "RuntimeClassList")]
-public sealed record RuntimeClassList : ApiRecord, IKubeList<RuntimeClass>
+public sealed partial record RuntimeClassList : ApiRecord, IKubeList<RuntimeClass>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Policy;
 [Doc("Asks to remove a pod within the limits of its budget.")]
 [ApiType("io.k8s.api.policy.v1.Eviction")]
 [ApiKind("policy", "v1", "Eviction")]
-public sealed record Eviction : ApiRecord, IKubeObject
+public sealed partial record Eviction : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

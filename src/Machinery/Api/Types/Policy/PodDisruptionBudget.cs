@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Policy;
 [Doc("How many pods of a group may be taken down on purpose at a time.")]
 [ApiType("io.k8s.api.policy.v1.PodDisruptionBudget")]
 [ApiKind("policy", "v1", "PodDisruptionBudget")]
-public sealed record PodDisruptionBudget : ApiRecord, IKubeObject
+public sealed partial record PodDisruptionBudget : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -28,7 +28,7 @@ public sealed record PodDisruptionBudget : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.policy.v1.PodDisruptionBudgetSpec")]
-public sealed record PodDisruptionBudgetSpec : ApiRecord
+public sealed partial record PodDisruptionBudgetSpec : ApiRecord
 {
     [Doc("Pods that must stay, as a number or percentage.")]
     [JsonPropertyName("minAvailable"), Field(1)]
@@ -49,7 +49,7 @@ public sealed record PodDisruptionBudgetSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.policy.v1.PodDisruptionBudgetStatus")]
-public sealed record PodDisruptionBudgetStatus : ApiRecord
+public sealed partial record PodDisruptionBudgetStatus : ApiRecord
 {
     [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
@@ -75,7 +75,7 @@ public sealed record PodDisruptionBudgetStatus : ApiRecord
 
 [ApiType("io.k8s.api.policy.v1.PodDisruptionBudgetList")]
 [ApiKind("policy", "v1", "PodDisruptionBudgetList")]
-public sealed record PodDisruptionBudgetList : ApiRecord, IKubeList<PodDisruptionBudget>
+public sealed partial record PodDisruptionBudgetList : ApiRecord, IKubeList<PodDisruptionBudget>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

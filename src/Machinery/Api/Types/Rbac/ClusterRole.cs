@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Rbac;
 [Doc("A set of permissions for the whole cluster, or for use in namespaces.")]
 [ApiType("io.k8s.api.rbac.v1.ClusterRole")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "ClusterRole")]
-public sealed record ClusterRole : ApiRecord, IKubeObject
+public sealed partial record ClusterRole : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record ClusterRole : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.rbac.v1.ClusterRoleList")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "ClusterRoleList")]
-public sealed record ClusterRoleList : ApiRecord, IKubeList<ClusterRole>
+public sealed partial record ClusterRoleList : ApiRecord, IKubeList<ClusterRole>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -45,7 +45,7 @@ public sealed record ClusterRoleList : ApiRecord, IKubeList<ClusterRole>
 }
 
 [ApiType("io.k8s.api.rbac.v1.AggregationRule")]
-public sealed record AggregationRule : ApiRecord
+public sealed partial record AggregationRule : ApiRecord
 {
     [JsonPropertyName("clusterRoleSelectors"), Field(1, List = "atomic")]
     public IReadOnlyList<LabelSelector>? ClusterRoleSelectors { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Rbac;
 [Doc("Gives a ClusterRole to users, groups or service accounts in the whole cluster.")]
 [ApiType("io.k8s.api.rbac.v1.ClusterRoleBinding")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "ClusterRoleBinding")]
-public sealed record ClusterRoleBinding : ApiRecord, IKubeObject
+public sealed partial record ClusterRoleBinding : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record ClusterRoleBinding : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.rbac.v1.ClusterRoleBindingList")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "ClusterRoleBindingList")]
-public sealed record ClusterRoleBindingList : ApiRecord, IKubeList<ClusterRoleBinding>
+public sealed partial record ClusterRoleBindingList : ApiRecord, IKubeList<ClusterRoleBinding>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

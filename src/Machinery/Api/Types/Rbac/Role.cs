@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Rbac;
 [Doc("A set of permissions within a namespace.")]
 [ApiType("io.k8s.api.rbac.v1.Role")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "Role")]
-public sealed record Role : ApiRecord, IKubeObject
+public sealed partial record Role : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -25,7 +25,7 @@ public sealed record Role : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.rbac.v1.RoleList")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "RoleList")]
-public sealed record RoleList : ApiRecord, IKubeList<Role>
+public sealed partial record RoleList : ApiRecord, IKubeList<Role>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -41,7 +41,7 @@ public sealed record RoleList : ApiRecord, IKubeList<Role>
 }
 
 [ApiType("io.k8s.api.rbac.v1.PolicyRule")]
-public sealed record PolicyRule : ApiRecord
+public sealed partial record PolicyRule : ApiRecord
 {
     [Doc("Verbs that are allowed; * for all.")]
     [JsonPropertyName("verbs"), Field(1, Required = true, List = "atomic")]

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Rbac;
 [Doc("Gives a role to users, groups or service accounts within a namespace.")]
 [ApiType("io.k8s.api.rbac.v1.RoleBinding")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "RoleBinding")]
-public sealed record RoleBinding : ApiRecord, IKubeObject
+public sealed partial record RoleBinding : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -29,7 +29,7 @@ public sealed record RoleBinding : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.rbac.v1.RoleBindingList")]
 [ApiKind("rbac.authorization.k8s.io", "v1", "RoleBindingList")]
-public sealed record RoleBindingList : ApiRecord, IKubeList<RoleBinding>
+public sealed partial record RoleBindingList : ApiRecord, IKubeList<RoleBinding>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -45,7 +45,7 @@ public sealed record RoleBindingList : ApiRecord, IKubeList<RoleBinding>
 }
 
 [ApiType("io.k8s.api.rbac.v1.RoleRef", MapType = "atomic")]
-public sealed record RoleRef : ApiRecord
+public sealed partial record RoleRef : ApiRecord
 {
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }
@@ -61,7 +61,7 @@ public sealed record RoleRef : ApiRecord
 }
 
 [ApiType("io.k8s.api.rbac.v1.Subject", MapType = "atomic")]
-public sealed record Subject : ApiRecord
+public sealed partial record Subject : ApiRecord
 {
     [JsonPropertyName("kind"), Field(1, Required = true)]
     public string Kind { get => field ?? ""; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Scheduling;
 [Doc("A named priority for pods.")]
 [ApiType("io.k8s.api.scheduling.v1.PriorityClass")]
 [ApiKind("scheduling.k8s.io", "v1", "PriorityClass")]
-public sealed record PriorityClass : ApiRecord, IKubeObject
+public sealed partial record PriorityClass : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -38,7 +38,7 @@ public sealed record PriorityClass : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.scheduling.v1.PriorityClassList")]
 [ApiKind("scheduling.k8s.io", "v1", "PriorityClassList")]
-public sealed record PriorityClassList : ApiRecord, IKubeList<PriorityClass>
+public sealed partial record PriorityClassList : ApiRecord, IKubeList<PriorityClass>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Storage;
 [Doc("A CSI driver on the cluster and what it needs.")]
 [ApiType("io.k8s.api.storage.v1.CSIDriver")]
 [ApiKind("storage.k8s.io", "v1", "CSIDriver")]
-public sealed record CSIDriver : ApiRecord, IKubeObject
+public sealed partial record CSIDriver : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record CSIDriver : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.storage.v1.CSIDriverSpec")]
-public sealed record CSIDriverSpec : ApiRecord
+public sealed partial record CSIDriverSpec : ApiRecord
 {
     [Default("true")]
     [JsonPropertyName("attachRequired"), Field(1)]
@@ -68,7 +68,7 @@ public sealed record CSIDriverSpec : ApiRecord
 
 [ApiType("io.k8s.api.storage.v1.CSIDriverList")]
 [ApiKind("storage.k8s.io", "v1", "CSIDriverList")]
-public sealed record CSIDriverList : ApiRecord, IKubeList<CSIDriver>
+public sealed partial record CSIDriverList : ApiRecord, IKubeList<CSIDriver>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -84,7 +84,7 @@ public sealed record CSIDriverList : ApiRecord, IKubeList<CSIDriver>
 }
 
 [ApiType("io.k8s.api.storage.v1.TokenRequest")]
-public sealed record TokenRequest : ApiRecord
+public sealed partial record TokenRequest : ApiRecord
 {
     [JsonPropertyName("audience"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Audience { get => field ?? ""; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Storage;
 [Doc("The CSI drivers of a node.")]
 [ApiType("io.k8s.api.storage.v1.CSINode")]
 [ApiKind("storage.k8s.io", "v1", "CSINode")]
-public sealed record CSINode : ApiRecord, IKubeObject
+public sealed partial record CSINode : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -23,7 +23,7 @@ public sealed record CSINode : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.storage.v1.CSINodeSpec")]
-public sealed record CSINodeSpec : ApiRecord
+public sealed partial record CSINodeSpec : ApiRecord
 {
     [Doc("The drivers that have registered themselves. Clients send null for none.")]
     [Default("[]")]
@@ -34,7 +34,7 @@ public sealed record CSINodeSpec : ApiRecord
 
 [ApiType("io.k8s.api.storage.v1.CSINodeList")]
 [ApiKind("storage.k8s.io", "v1", "CSINodeList")]
-public sealed record CSINodeList : ApiRecord, IKubeList<CSINode>
+public sealed partial record CSINodeList : ApiRecord, IKubeList<CSINode>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -50,7 +50,7 @@ public sealed record CSINodeList : ApiRecord, IKubeList<CSINode>
 }
 
 [ApiType("io.k8s.api.storage.v1.CSINodeDriver")]
-public sealed record CSINodeDriver : ApiRecord
+public sealed partial record CSINodeDriver : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
@@ -66,7 +66,7 @@ public sealed record CSINodeDriver : ApiRecord
 }
 
 [ApiType("io.k8s.api.storage.v1.VolumeNodeResources")]
-public sealed record VolumeNodeResources : ApiRecord
+public sealed partial record VolumeNodeResources : ApiRecord
 {
     [JsonPropertyName("count"), Field(1)]
     public int? Count { get; init; }

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Storage;
 [Doc("Room left for a class of storage in a part of the cluster.")]
 [ApiType("io.k8s.api.storage.v1.CSIStorageCapacity")]
 [ApiKind("storage.k8s.io", "v1", "CSIStorageCapacity")]
-public sealed record CSIStorageCapacity : ApiRecord, IKubeObject
+public sealed partial record CSIStorageCapacity : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -34,7 +34,7 @@ public sealed record CSIStorageCapacity : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.storage.v1.CSIStorageCapacityList")]
 [ApiKind("storage.k8s.io", "v1", "CSIStorageCapacityList")]
-public sealed record CSIStorageCapacityList : ApiRecord, IKubeList<CSIStorageCapacity>
+public sealed partial record CSIStorageCapacityList : ApiRecord, IKubeList<CSIStorageCapacity>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

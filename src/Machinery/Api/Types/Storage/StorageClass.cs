@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Storage;
 [Doc("A way to provide storage on demand.")]
 [ApiType("io.k8s.api.storage.v1.StorageClass")]
 [ApiKind("storage.k8s.io", "v1", "StorageClass")]
-public sealed record StorageClass : ApiRecord, IKubeObject
+public sealed partial record StorageClass : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -51,7 +51,7 @@ public sealed record StorageClass : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.storage.v1.StorageClassList")]
 [ApiKind("storage.k8s.io", "v1", "StorageClassList")]
-public sealed record StorageClassList : ApiRecord, IKubeList<StorageClass>
+public sealed partial record StorageClassList : ApiRecord, IKubeList<StorageClass>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }

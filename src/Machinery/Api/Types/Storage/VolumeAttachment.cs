@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Storage;
 [Doc("A volume that is, or is to be, attached to a node.")]
 [ApiType("io.k8s.api.storage.v1.VolumeAttachment")]
 [ApiKind("storage.k8s.io", "v1", "VolumeAttachment")]
-public sealed record VolumeAttachment : ApiRecord, IKubeObject
+public sealed partial record VolumeAttachment : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -27,7 +27,7 @@ public sealed record VolumeAttachment : ApiRecord, IKubeObject
 }
 
 [ApiType("io.k8s.api.storage.v1.VolumeAttachmentSpec")]
-public sealed record VolumeAttachmentSpec : ApiRecord
+public sealed partial record VolumeAttachmentSpec : ApiRecord
 {
     [JsonPropertyName("attacher"), Field(1, Required = true)]
     public string Attacher { get => field ?? ""; init; }
@@ -40,7 +40,7 @@ public sealed record VolumeAttachmentSpec : ApiRecord
 }
 
 [ApiType("io.k8s.api.storage.v1.VolumeAttachmentStatus")]
-public sealed record VolumeAttachmentStatus : ApiRecord
+public sealed partial record VolumeAttachmentStatus : ApiRecord
 {
     [JsonPropertyName("attached"), Field(1, Required = true)]
     public bool Attached { get; init; }
@@ -57,7 +57,7 @@ public sealed record VolumeAttachmentStatus : ApiRecord
 
 [ApiType("io.k8s.api.storage.v1.VolumeAttachmentList")]
 [ApiKind("storage.k8s.io", "v1", "VolumeAttachmentList")]
-public sealed record VolumeAttachmentList : ApiRecord, IKubeList<VolumeAttachment>
+public sealed partial record VolumeAttachmentList : ApiRecord, IKubeList<VolumeAttachment>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -73,7 +73,7 @@ public sealed record VolumeAttachmentList : ApiRecord, IKubeList<VolumeAttachmen
 }
 
 [ApiType("io.k8s.api.storage.v1.VolumeAttachmentSource")]
-public sealed record VolumeAttachmentSource : ApiRecord
+public sealed partial record VolumeAttachmentSource : ApiRecord
 {
     [JsonPropertyName("persistentVolumeName"), Field(1, Zero = Zero.Kept)]
     public string? PersistentVolumeName { get; init; }
@@ -83,7 +83,7 @@ public sealed record VolumeAttachmentSource : ApiRecord
 }
 
 [ApiType("io.k8s.api.storage.v1.VolumeError")]
-public sealed record VolumeError : ApiRecord
+public sealed partial record VolumeError : ApiRecord
 {
     [JsonPropertyName("time"), Field(1, Zero = Zero.Null)]
     public Time? Time { get; init; }

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Storage;
 [Doc("Settings of volumes that can be changed while in use.")]
 [ApiType("io.k8s.api.storage.v1.VolumeAttributesClass")]
 [ApiKind("storage.k8s.io", "v1", "VolumeAttributesClass")]
-public sealed record VolumeAttributesClass : ApiRecord, IKubeObject
+public sealed partial record VolumeAttributesClass : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -27,7 +27,7 @@ public sealed record VolumeAttributesClass : ApiRecord, IKubeObject
 
 [ApiType("io.k8s.api.storage.v1.VolumeAttributesClassList")]
 [ApiKind("storage.k8s.io", "v1", "VolumeAttributesClassList")]
-public sealed record VolumeAttributesClassList : ApiRecord, IKubeList<VolumeAttributesClass>
+public sealed partial record VolumeAttributesClassList : ApiRecord, IKubeList<VolumeAttributesClass>
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
