@@ -22,8 +22,8 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
     private const string Meta = "io.k8s.apimachinery.pkg.apis.meta.v1.";
     private const string RawExtension = "io.k8s.apimachinery.pkg.runtime.RawExtension";
 
-    private static readonly Dictionary<string, SchemaNode> Records = typeof(ApiTypeAttribute).Assembly.GetTypes()
-        .Concat(typeof(ResourceTable).Assembly.GetExportedTypes())
+    private static readonly Dictionary<string, SchemaNode> Records = SchemaRegistry.NamedTypesOf(typeof(ApiTypeAttribute).Assembly)
+        .Concat(SchemaRegistry.NamedTypesOf(typeof(ResourceTable).Assembly))
         .Where(t => t.IsDefined(typeof(ApiTypeAttribute), inherit: false))
         .ToDictionary(t => t.GetCustomAttribute<ApiTypeAttribute>()!.Name, t => SchemaRegistry.For(t), StringComparer.Ordinal);
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -9,6 +10,21 @@ public abstract record ApiRecord
 {
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? UnknownFields { get; set; }
+
+    /// <summary>The properties that have a JSON name, by position. Only for the code that <c>src/Generator</c> writes. It is an indexer
+    /// because a method could not set init-only properties.</summary>
+    [IndexerName("GeneratedMember")]
+    protected virtual object? this[uint index]
+    {
+        get => throw new ArgumentOutOfRangeException(nameof(index));
+        init => throw new ArgumentOutOfRangeException(nameof(index));
+    }
+
+    /// <summary>One accessor serves all records, because ReadyToRun does not precompile such methods.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_GeneratedMember")]
+    internal static extern void InitMember(ApiRecord record, uint index, object? value);
+
+    internal object? GetMember(uint index) => this[index];
 }
 
 /// <summary>A top-level object: it has a kind and standard metadata.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
@@ -20,7 +21,10 @@ internal abstract class Codec(Type itemType)
     public virtual object? NullItem => null;
 
     /// <exception cref="NotSupportedException">The type is not part of the API.</exception>
-    public static Codec Of(Type type) => Codecs.GetOrAdd(type, Create);
+    public static Codec Of(Type type) => Codecs.TryGetValue(type, out var codec) ? codec : Of(type, typeof(Codec).Assembly);
+
+    /// <param name="user">An assembly with a member of this type. If the type is a collection, its codec was generated there.</param>
+    public static Codec Of(Type type, Assembly user) => Codecs.GetOrAdd(type, Create, user);
 
     /// <summary>Whether an exception indicates that a value does not match its type.</summary>
     public static bool IsMismatch(Exception e) => e is InvalidOperationException or FormatException;
@@ -55,15 +59,14 @@ internal abstract class Codec(Type itemType)
         if (reader.TokenType != start) throw new FormatException($"expected {start}, but found {reader.TokenType}");
     }
 
-    private static Codec Create(Type type)
+    private static Codec Create(Type type, Assembly user)
     {
         if (type.IsAssignableTo(typeof(ApiRecord))) return new RecordCodec(type);
         if (Nullable.GetUnderlyingType(type) is { } underlying) return Of(underlying);
         var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : null;
-        var collection = definition == typeof(IReadOnlyList<>) ? typeof(ListCodec<>)
-            : definition == typeof(IReadOnlyDictionary<,>) ? typeof(DictionaryCodec<>) : null;
-        return collection is null
-            ? ScalarCodecs.For(type) ?? throw new NotSupportedException($"{type} is not a type of the API")
-            : (Codec)Activator.CreateInstance(collection.MakeGenericType(type.GenericTypeArguments[^1]))!;
+        if (definition != typeof(IReadOnlyList<>) && definition != typeof(IReadOnlyDictionary<,>))
+            return ScalarCodecs.For(type) ?? throw new NotSupportedException($"{type} is not a type of the API");
+        return RecordCatalogAttribute.Of(user)?.CodecOf(type)
+            ?? (ReflectedRecords.IsEnabled ? ReflectedRecords.CodecOf(type, user) : throw ReflectedRecords.NotGenerated(type));
     }
 }

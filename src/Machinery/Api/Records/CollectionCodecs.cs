@@ -1,12 +1,13 @@
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace MiniKube.Machinery.Api.Records;
 
 /// <summary>Converts the items of a list or a dictionary, which can be null.</summary>
-internal abstract class CollectionCodec(Type itemType) : Codec(itemType)
+internal abstract class CollectionCodec(Type itemType, Assembly user) : Codec(itemType)
 {
-    private readonly Codec _items = Of(itemType);
+    private readonly Codec _items = Of(itemType, user);
 
     protected object? ReadItem(ref Utf8JsonReader reader, ObjectReader? sharing) =>
         reader.TokenType == JsonTokenType.Null ? _items.NullItem : _items.Read(ref reader, sharing);
@@ -25,7 +26,7 @@ internal abstract class CollectionCodec(Type itemType) : Codec(itemType)
         ReferenceEquals(old, item) ? node : item is null ? null : _items.Update(node, old, item);
 }
 
-internal sealed class ListCodec<T>() : CollectionCodec(typeof(T))
+internal sealed class ListCodec<T>(Assembly user) : CollectionCodec(typeof(T), user)
 {
     public override object Read(ref Utf8JsonReader reader, ObjectReader? sharing)
     {
@@ -71,7 +72,7 @@ internal sealed class ListCodec<T>() : CollectionCodec(typeof(T))
     }
 }
 
-internal sealed class DictionaryCodec<T>() : CollectionCodec(typeof(T))
+internal sealed class DictionaryCodec<T>(Assembly user) : CollectionCodec(typeof(T), user)
 {
     public override object Read(ref Utf8JsonReader reader, ObjectReader? sharing)
     {

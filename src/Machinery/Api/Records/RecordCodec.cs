@@ -1,7 +1,5 @@
-using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.Machinery.Api.Records;
@@ -12,6 +10,7 @@ internal sealed class RecordCodec : Codec
 {
     private const int LongestName = 64;
 
+    private readonly Func<ApiRecord> _create;
     private readonly RecordMember[] _members;
     private readonly Dictionary<string, RecordMember> _byName;
     private readonly Dictionary<string, RecordMember>.AlternateLookup<ReadOnlySpan<char>> _bySpan;
@@ -19,10 +18,9 @@ internal sealed class RecordCodec : Codec
     public RecordCodec(Type type)
         : base(type)
     {
-        _members = [.. from property in type.GetProperties()
-                       let json = property.GetCustomAttribute<JsonPropertyNameAttribute>(inherit: false)
-                       where json is not null
-                       select new RecordMember(json.Name, property)];
+        var shape = RecordShape.Of(type);
+        _create = shape.Create;
+        _members = [.. shape.Members.Where(member => member.IsSerialized).Select(member => new RecordMember(member))];
         _byName = _members.ToDictionary(member => member.Name, StringComparer.Ordinal);
         _bySpan = _byName.GetAlternateLookup<ReadOnlySpan<char>>();
     }
@@ -30,7 +28,7 @@ internal sealed class RecordCodec : Codec
     public override object Read(ref Utf8JsonReader reader, ObjectReader? sharing)
     {
         Expect(reader, JsonTokenType.StartObject);
-        var record = (ApiRecord)Activator.CreateInstance(ItemType)!;
+        var record = _create();
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
             if (Find(reader) is { } member) member.Read(record, ref reader, sharing);
@@ -62,7 +60,7 @@ internal sealed class RecordCodec : Codec
     public override object FromNode(JsonNode node)
     {
         var document = node.AsObject();
-        var record = (ApiRecord)Activator.CreateInstance(ItemType)!;
+        var record = _create();
         for (var i = 0; i < document.Count; i++)
         {
             var (name, value) = document.GetAt(i);

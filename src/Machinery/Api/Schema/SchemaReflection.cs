@@ -1,9 +1,9 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.Machinery.Api.Schema;
@@ -51,21 +51,16 @@ internal static class SchemaReflection
         };
     }
 
-    private static IReadOnlyList<SchemaField> FieldsOf(Type record) =>
-    [
-        .. record.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Where(p => p.GetCustomAttribute<JsonPropertyNameAttribute>() is not null)
-            .Select(FieldOf),
-    ];
+    private static IReadOnlyList<SchemaField> FieldsOf(Type record) => [.. RecordShape.Of(record).Members.Select(FieldOf)];
 
-    private static SchemaField FieldOf(PropertyInfo property, int position)
+    private static SchemaField FieldOf(MemberShape property, int position)
     {
-        var field = property.GetCustomAttribute<FieldAttribute>() ?? new FieldAttribute();
+        var field = property.Find<FieldAttribute>() ?? new FieldAttribute();
         var strategy = field.Strategy?.Split(',') ?? [];
         var node = NodeOf(property, field);
         return new SchemaField
         {
-            Name = property.GetCustomAttribute<JsonPropertyNameAttribute>()!.Name,
+            Name = property.Name,
             Node = node,
             Position = position,
             Number = field.Number,
@@ -76,26 +71,26 @@ internal static class SchemaReflection
             PatchMerges = strategy.Contains("merge"),
             PatchReplaces = strategy.Contains("replace"),
             PatchRetainsKeys = strategy.Contains("retainKeys"),
-            Default = property.GetCustomAttribute<DefaultAttribute>() is { } value ? JsonNode.Parse(value.Json) : null,
-            Doc = property.GetCustomAttribute<DocAttribute>()?.Text ?? DocOfEveryKind(property),
+            Default = property.Find<DefaultAttribute>() is { } value ? JsonNode.Parse(value.Json) : null,
+            Doc = property.Find<DocAttribute>()?.Text ?? DocOfEveryKind(property),
         };
     }
 
-    private static Zero ZeroOf(PropertyInfo property, SchemaType type, bool required) => (type, required) switch
+    private static Zero ZeroOf(MemberShape property, SchemaType type, bool required) => (type, required) switch
     {
         (SchemaType.String or SchemaType.List or SchemaType.Map, false) => Zero.Omitted,
         (SchemaType.String, true) => Zero.ByType,
-        (SchemaType.Integer or SchemaType.Boolean, true) when !property.IsDefined(typeof(DefaultAttribute)) => Zero.Implied,
-        (SchemaType.Object, _) when property.Name == "Status" && property.DeclaringType!.IsDefined(typeof(ApiKindAttribute)) =>
+        (SchemaType.Integer or SchemaType.Boolean, true) when property.Find<DefaultAttribute>() is null => Zero.Implied,
+        (SchemaType.Object, _) when property.PropertyName == "Status" && property.DeclaringType.IsDefined(typeof(ApiKindAttribute)) =>
             Zero.Implied,
         _ => Zero.Kept,
     };
 
     /// <summary>The member's type, with what the member says about its values.</summary>
-    private static SchemaNode NodeOf(PropertyInfo property, FieldAttribute field)
+    private static SchemaNode NodeOf(MemberShape property, FieldAttribute field)
     {
-        var node = SchemaRegistry.For(Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType);
-        if (property.GetCustomAttribute<EnumAttribute>() is { } closed)
+        var node = SchemaRegistry.For(Nullable.GetUnderlyingType(property.Type) ?? property.Type);
+        if (property.Find<EnumAttribute>() is { } closed)
             node = node.With(n => n.Rules = new ValueRules { Enum = closed.Values });
         if (field.As is { } name) node = Named(node, name);
         if (field is { List: null, Map: null }) return node;
@@ -115,8 +110,8 @@ internal static class SchemaReflection
     private static MapType? MapTypeOf(string? name) => name switch { null => null, "atomic" => MapType.Atomic, _ => MapType.Granular };
 
     /// <summary>What every object has is described once, here.</summary>
-    private static string? DocOfEveryKind(PropertyInfo property) =>
-        property.DeclaringType?.GetCustomAttribute<ApiKindAttribute>() is null ? null : property.Name switch
+    private static string? DocOfEveryKind(MemberShape property) =>
+        !property.DeclaringType.IsDefined(typeof(ApiKindAttribute)) ? null : property.PropertyName switch
         {
             "ApiVersion" => "APIVersion defines the group and version of the kind, as group/version; the core group has none.",
             "Kind" => "The kind, in CamelCase.",

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Reflection;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -9,7 +11,10 @@ public static class SchemaRegistry
 
     /// <summary>All top-level types of this assembly.</summary>
     public static IEnumerable<Type> KindTypes =>
-        typeof(SchemaRegistry).Assembly.GetTypes().Where(t => t.IsDefined(typeof(ApiKindAttribute), inherit: false));
+        NamedTypesOf(typeof(SchemaRegistry).Assembly).Where(t => t.IsDefined(typeof(ApiKindAttribute), inherit: false));
+
+    /// <summary>The types that have a name in OpenAPI or a kind. Empty for an assembly that was built without the generator.</summary>
+    public static IEnumerable<Type> NamedTypesOf(Assembly assembly) => RecordCatalogAttribute.Of(assembly)?.NamedTypes ?? [];
 
     /// <exception cref="NotSupportedException">The type has no wire form.</exception>
     public static SchemaNode For(Type type) =>

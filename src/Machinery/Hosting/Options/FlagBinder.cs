@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace MiniKube.Machinery.Hosting.Options;
@@ -10,22 +9,19 @@ public static class FlagBinder
 {
     internal const string ConfigFlag = "config";
 
-    private const DynamicallyAccessedMemberTypes Needed = DynamicallyAccessedMemberTypes.PublicProperties
-        | DynamicallyAccessedMemberTypes.PublicParameterlessConstructor;
-
     /// <param name="component">The name shown in help and errors: <c>mk-scheduler</c>.</param>
     /// <param name="envPrefix">Of the environment variables: <c>MK_SCHEDULER</c> for <c>MK_SCHEDULER_SECURE_PORT</c>.</param>
     /// <remarks>A record that declares <c>--config</c> itself reads that file itself.</remarks>
-    public static FlagResult<T> Bind<[DynamicallyAccessedMembers(Needed)] T>(string component, string[] args, string envPrefix)
+    public static FlagResult<T> Bind<T>(string component, string[] args, string envPrefix)
         where T : class => Bind<T>(component, args, envPrefix, Environment.GetEnvironmentVariable);
 
     /// <summary>As above, with the environment given.</summary>
-    public static FlagResult<T> Bind<[DynamicallyAccessedMembers(Needed)] T>(string component, string[] args, string envPrefix,
-        Func<string, string?> environment)
+    public static FlagResult<T> Bind<T>(string component, string[] args, string envPrefix, Func<string, string?> environment)
         where T : class
     {
-        var options = Activator.CreateInstance<T>();
-        var flags = FlagDefinition.Of(options);
+        var shape = OptionsShape.Of(typeof(T));
+        var options = (T)shape.Create();
+        var flags = FlagDefinition.Of(options, shape);
         var ownConfig = flags.Any(f => f.Name == ConfigFlag);
         try
         {
@@ -37,7 +33,7 @@ public static class FlagBinder
             foreach (var flag in flags)
             {
                 if (Texts(flag, given, environment(Variable(envPrefix, flag.Name)), settings) is { } texts)
-                    flag.Set(options, FlagValue.Convert(flag, texts));
+                    options = (T)flag.With(options, FlagValue.Convert(flag, texts));
             }
 
             return new FlagResult<T>(options, 0, "");

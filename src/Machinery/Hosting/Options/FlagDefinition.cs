@@ -1,15 +1,12 @@
 using System.Collections;
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 
 namespace MiniKube.Machinery.Hosting.Options;
 
 /// <summary>One flag of an options type: where its value goes, and its default.</summary>
-internal sealed record FlagDefinition(FlagAttribute Flag, IReadOnlyList<PropertyInfo> Path, object? Default)
+/// <param name="With">Sets the flag in the given options, and returns them or a copy.</param>
+internal sealed record FlagDefinition(FlagAttribute Flag, Type Type, object? Default, Func<object, object?, object> With)
 {
     public string Name => Flag.Name;
-
-    public Type Type => Path[^1].PropertyType;
 
     public bool IsSwitch => (Nullable.GetUnderlyingType(Type) ?? Type) == typeof(bool);
 
@@ -17,37 +14,29 @@ internal sealed record FlagDefinition(FlagAttribute Flag, IReadOnlyList<Property
 
     public bool IsPort => Name.Split('-')[^1] == "port";
 
-    public void Set(object options, object? value)
-    {
-        var target = options;
-        foreach (var step in Path.SkipLast(1)) target = step.GetValue(target)!;
-        Path[^1].SetValue(target, value);
-    }
-
     /// <summary>All flags of the type, in the order of their properties, those of groups included.</summary>
     /// <exception cref="InvalidOperationException">Two properties carry the same flag, or a group is null.</exception>
-    public static IReadOnlyList<FlagDefinition> Of(object options)
+    public static IReadOnlyList<FlagDefinition> Of(object options, OptionsShape shape)
     {
-        var found = new List<FlagDefinition>();
-        Collect(options, [], found);
+        var found = Collect(options, shape).ToList();
         var twice = found.GroupBy(f => f.Name).FirstOrDefault(g => g.Count() > 1);
         return twice is null ? found : throw new InvalidOperationException($"flag --{twice.Key} is declared twice");
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Options types are kept by the components that declare them.")]
-    private static void Collect(object options, PropertyInfo[] path, List<FlagDefinition> found)
+    private static IEnumerable<FlagDefinition> Collect(object options, OptionsShape shape) => shape.Members.SelectMany((member, index) =>
     {
-        foreach (var property in options.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
-        {
-            if (property.GetCustomAttribute<FlagAttribute>() is { } flag)
-            {
-                found.Add(new FlagDefinition(flag, [.. path, property], property.GetValue(options)));
-            }
-            else if (property.GetCustomAttribute<FlagGroupAttribute>() is not null)
-            {
-                var group = property.GetValue(options) ?? throw new InvalidOperationException($"flag group {property.Name} is null");
-                Collect(group, [.. path, property], found);
-            }
-        }
-    }
+        var initial = shape.Get(options, index);
+        if (member.Flag is { } flag)
+            return [new FlagDefinition(flag, member.Type, initial, (target, value) => shape.With(target, index, value))];
+        if (initial is null) throw new InvalidOperationException($"flag group {member.PropertyName} is null");
+        return Collect(initial, shape.OfGroup(initial.GetType())).Select(inner => inner.Within(shape, index));
+    });
+
+    /// <summary>This flag of a group, as a flag of the type that has the group as its member.</summary>
+    private FlagDefinition Within(OptionsShape outer, int index) => new(Flag, Type, Default, (options, value) =>
+    {
+        var group = outer.Get(options, index)!;
+        var changed = With(group, value);
+        return ReferenceEquals(group, changed) ? options : outer.With(options, index, changed);
+    });
 }
