@@ -109,7 +109,7 @@ public static class DocumentRules
     public static void KeepOwnerReset(RequestContext c, ApiObject obj)
     {
         if (!c.Resource.Schema.IsStructural && obj.Document["metadata"]?["managedFields"] is JsonArray { Count: 0 })
-            FieldManager.Store(obj.Edit(), [new JsonObject()]);
+            FieldManager.Store(obj.Edit(), new JsonArray(new JsonObject()));
     }
 
     /// <summary>Sets the managedFields to <see cref="ApiObject.PendingOwners"/>, unless that has been done.</summary>
