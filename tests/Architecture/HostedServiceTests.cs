@@ -35,6 +35,7 @@ public sealed partial class HostedServiceTests
         ["HandshakeKeys.cs"] = "only the test host's command calls TrackIn",
         ["ServeCommand.cs"] = "is a command of the test host's Program.cs",
         ["UpCommand.cs"] = "is a command of the test host's Program.cs",
+        ["LinkedSettings.cs"] = "only the native executable's Program.cs calls it",
         ["NodeShutdown.cs"] = "listens for the shutdown of the machine, which has only one kubelet",
     };
 

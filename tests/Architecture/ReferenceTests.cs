@@ -45,6 +45,8 @@ public sealed class ReferenceTests
             "Cluster", "Controllers", "Client", "Api", "Protos", "Hosting", "Limits",
         ],
         ["MiniKube.Testing"] = [],
+        ["MiniKube.Generator"] = [],
+        ["mk-native"] = Programs(),
         ["mk"] = ["Cluster", "Client", "Api", "Histories", "Protos", "Grpc", "Hosting", "Limits"],
     };
 
@@ -78,6 +80,13 @@ public sealed class ReferenceTests
         ];
         Assert.Empty(References(raft.File).Except(allowed, StringComparer.Ordinal));
     }
+
+    [Fact]
+    public void The_native_executable_has_every_program() =>
+        Assert.Empty(Programs().Except(References(Repository.SourceProjects().Single(p => p.Assembly == "mk-native").File)));
+
+    private static string[] Programs() =>
+        [.. Repository.SourceProjects().Where(p => File.Exists(Path.ChangeExtension(p.File, "runtimeconfig.json"))).Select(p => p.Assembly)];
 
     private static List<string> References(string file)
     {

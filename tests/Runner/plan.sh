@@ -12,6 +12,8 @@ project_file() { compgen -G "tests/$1/$1.Tests.csproj" || compgen -G "tests/Unit
 # Prints the project of each path in standard input.
 projects_of_paths() { sed -E 's,^(.*/)?tests/(Unit/)?,,; s,/.*,,; s,\.Tests$,,' | sort -u; }
 
+any_of() { printf 'FullyQualifiedName~%s\n' "$@" | paste -sd'|'; } # parts of names: prints a filter
+
 # One run of several projects saves three seconds of CPU time for each of them.
 plan_part() { # name of a part, in lower case
   case $1 in
@@ -20,9 +22,18 @@ plan_part() { # name of a part, in lower case
     architecture) echo "0 Architecture Architecture" ;;
     e2e | endtoend)
       echo "1 EndToEnd EndToEnd FullyQualifiedName!~Compose&FullyQualifiedName!~StockMachine&FullyQualifiedName!~PackageTests.&FullyQualifiedName!~.MachinesTests."
-      echo "2 Machines EndToEnd FullyQualifiedName~.MachinesTests."
-      echo "3 Packages EndToEnd FullyQualifiedName~StockMachine|FullyQualifiedName~PackageTests."
+      plan_part machines
+      plan_part packages
       echo "4 Compose EndToEnd FullyQualifiedName~Compose"
+      ;;
+    machines) echo "2 Machines EndToEnd FullyQualifiedName~.MachinesTests." ;;
+    packages) echo "3 Packages EndToEnd FullyQualifiedName~StockMachine|FullyQualifiedName~PackageTests." ;;
+    surfaces)
+      echo "0 Surfaces Architecture,Mk $(any_of SurfaceTests. .HandoverTests. .CompletionTests.)"
+      [ -z "${native:-}" ] || echo "0 Integration-Forms Integration Form=Native"
+      ;;
+    formats)
+      echo "3 Integration-Formats Integration ($(any_of .Formats. .Answers. .Tests.ApiServer. .Tests.Store.))&FullyQualifiedName!~RealEtcd&FullyQualifiedName!~EtcdctlCheck"
       ;;
     integration) printf '%s\n' "3 Integration Integration FullyQualifiedName!~Chaos" "5 Chaos Integration FullyQualifiedName~Chaos" ;;
     privileged) echo "6 Privileged Privileged" ;;
@@ -67,7 +78,7 @@ plan() { # arguments of ./mk test
   local word
   for word; do
     case $word in
-      power-cuts | coverage) echo "error: $word must come first; see ./mk test --help" >&2; return 1 ;;
+      power-cuts | coverage | native) echo "error: $word must come first; see ./mk test --help" >&2; return 1 ;;
       *.cs) word=$(basename "$word"); plan_tests "${word%%.*}" ;;
       *) plan_project "$word" || plan_tests "$word" ;;
     esac || { echo "error: \"$word\" is not a part, a project or the name of a test; see ./mk test --help" >&2; return 1; }

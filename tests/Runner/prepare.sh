@@ -41,7 +41,7 @@ compile() { # project or solution, options
   return 1
 }
 
-needs_bundle() { has_project 'Integration|EndToEnd'; }
+needs_bundle() { [ -n "${native:-}" ] || has_project 'Integration|EndToEnd'; }
 
 # The analyzers are a part of linting, so that builds every project. The bundle has the executables in machine code. As a part of the solution it is
 # made while the tests are compiled.
@@ -70,10 +70,25 @@ share_bundle() {
   done
 }
 
+architecture=x64
+[ "$HOSTTYPE" != aarch64 ] || architecture=arm64
+
+# For `./mk test native`: compiles the executable, and makes the tests start it.
+use_native() { # the process that installs packages, as the linker may need apt too
+  [ -n "${native:-}" ] || return 0
+  tail --pid="$1" -f /dev/null
+  deploy/native/publish $architecture || return 1
+  export MK_BUNDLE=$PWD/artifacts/native/linux-$architecture
+  export MK_TESTING_HOST=$MK_BUNDLE/mk-testing-host
+  if has_group 'Packages|Machines' && [ -z "${MK_PACKAGES:-}" ]; then
+    step "packaging"
+    DPKG_DEB_COMPRESSOR_LEVEL=0 ./mk package --arch $architecture --output "${packages:?}" >/dev/null && export MK_PACKAGES=$packages
+  fi
+}
+
 # Builds our own packages into a folder, once for all groups that install them.
 build_packages() ( # folder
-  mk=$PWD/mk architecture=x64
-  [ "$HOSTTYPE" != aarch64 ] || architecture=arm64
+  mk=$PWD/mk
   cd "$1" && exec 9<. && flock 9 || exit 1
   compgen -G '*.nupkg' >/dev/null || timeout 1200 "$mk" package tarball deb tool --arch $architecture --quick --output . 9<&-
 )
