@@ -37,7 +37,7 @@ internal sealed class SetImageCommand
                 .. from container in containers
                    let image = images.GetValueOrDefault(container.Name) ?? images.GetValueOrDefault(AllContainers)
                    where image is not null && image != container.Image
-                   select new JsonObject { ["name"] = container.Name, ["image"] = image },
+                   select (JsonNode)new JsonObject { ["name"] = container.Name, ["image"] = image },
             ];
             if (changes.Count == 0) continue;
             patch["$setElementOrder/" + member] = new JsonArray([.. containers.Select(c => new JsonObject { ["name"] = c.Name })]);
