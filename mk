@@ -45,7 +45,7 @@ restore_owner() {
   [ -d "$here/artifacts" ] || return 0
   local owner=(-user 0 -execdir chown -h "$SUDO_UID:$SUDO_GID" {} +)
   PATH=/usr/bin:/bin find "$here/artifacts" -maxdepth 1 "${owner[@]}"
-  PATH=/usr/bin:/bin find "$here"/artifacts/{bin,obj,bundle*,packages,test-results} "${owner[@]}" 2>/dev/null || true
+  PATH=/usr/bin:/bin find "$here"/artifacts/{bin,obj,bundle*,native,publish,packages,test-results} "${owner[@]}" 2>/dev/null || true
 }
 
 as_user() { # command: under sudo, runs it as the user who typed sudo

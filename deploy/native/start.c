@@ -50,3 +50,12 @@ bool mk_next_setting(const char **key, const char **value)
     *value = s++->value;
     return true;
 }
+
+__asm__(".pushsection .rodata\ntexts_begin: .incbin \"texts.tar.gz\"\ntexts_end:\n.popsection");
+__attribute__((visibility("hidden"))) extern const char texts_begin[], texts_end[];
+
+const char *mk_texts(long *length)
+{
+    *length = texts_end - texts_begin;
+    return texts_begin;
+}

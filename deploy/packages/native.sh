@@ -19,9 +19,7 @@ oldest_glibc() { # architecture
 }
 
 add_native_notices() { # architecture, folder
-  local framework pack
-  while read -r framework _ pack; do add_dotnet_notices "$pack" "$2/$framework"; done <"$(native_folder "$1").packs"
-  libraries_of "$root/artifacts/bundle/mk-bundle.deps.json" | add_notices "$2"
+  cp -rT "$root/artifacts/obj/Executable/release_linux-$1/native/licenses" "$2"
 }
 
 stage_native() { # architecture, folder

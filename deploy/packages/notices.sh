@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# shellcheck disable=SC2154 # The variables are those of `build`, which sources this file.
 # The licences of .NET and of the libraries that a package contains.
 
 package_cache=${NUGET_PACKAGES:-~/.nuget/packages}
@@ -22,7 +21,8 @@ add_notices() { # folder
     nuspec=$package_cache/$path/${path%/*}.nuspec
     license=$(nuspec_value license "$nuspec")
     holder=$(nuspec_value copyright "$nuspec")
-    cp "$here/licenses/$license.txt" "$1" || fail "the licence of $path is not in deploy/packages/licenses"
+    cp "${root:?}/deploy/packages/licenses/$license.txt" "$1" ||
+      { echo "error: the licence of $path is not in deploy/packages/licenses" >&2; return 1; }
     printf '\n%s %s, under %s\n%s\n' "$(nuspec_value id "$nuspec")" "${path#*/}" "$license" \
       "${holder:-By $(nuspec_value authors "$nuspec")}" >>"$1/NOTICES.txt"
     find "$package_cache/$path" -maxdepth 1 \( -iname 'LICENSE*' -o -iname '*NOTICE*' \) -exec install -Dm644 -t "$1/${path%/*}" {} +

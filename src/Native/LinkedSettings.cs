@@ -12,8 +12,15 @@ internal static partial class LinkedSettings
     {
         RestoreEnvironment();
         while (NextSetting(out var key, out var value)) AppContext.SetData(Marshal.PtrToStringUTF8(key)!, Marshal.PtrToStringUTF8(value));
+        AppContext.SetData("MiniKube.Texts", new Func<Stream>(OpenTexts));
         return Marshal.PtrToStringUTF8(ProgramName())!;
     }
+
+    /// <summary>The examples, the manual and the licences, as a compressed tar archive.</summary>
+    private static unsafe UnmanagedMemoryStream OpenTexts() => new((byte*)Texts(out var length), length);
+
+    [LibraryImport("start", EntryPoint = "mk_texts")]
+    private static partial nint Texts(out long length);
 
     [LibraryImport("start", EntryPoint = "mk_restore_environment")]
     private static partial void RestoreEnvironment();

@@ -1,4 +1,5 @@
-using System.Reflection;
+using System.Formats.Tar;
+using System.IO.Compression;
 using System.Runtime.InteropServices;
 using MiniKube.Machinery.Cluster.Addons;
 
@@ -118,11 +119,11 @@ internal sealed class NativeForm : ProgramForm
 
     private static IEnumerable<(string Name, Stream Content)> EmbeddedFiles()
     {
-        var assembly = Assembly.GetEntryAssembly()!;
-        foreach (var name in assembly.GetManifestResourceNames().Where(name => name.Split('/') is ["examples" or "docs", _, ..]))
+        var open = (Func<Stream>)AppContext.GetData("MiniKube.Texts")!;
+        using var archive = new TarReader(new GZipStream(open(), CompressionMode.Decompress));
+        while (archive.GetNextEntry() is { } entry)
         {
-            using var content = assembly.GetManifestResourceStream(name)!;
-            yield return (name, content);
+            if (entry.EntryType == TarEntryType.RegularFile) yield return (entry.Name, entry.DataStream ?? Stream.Null);
         }
     }
 }
