@@ -61,6 +61,16 @@ public static class SystemAuthorities
         }
     }
 
+    /// <summary>Runs a verification, and repeats it with the machine's authorities if it fails without them. They can include an
+    /// intermediate that the peer does not send.</summary>
+    public static bool Verify(Func<bool> verification)
+    {
+        var wasDeferred = Volatile.Read(ref _deferred) is not null;
+        if (verification()) return true;
+        Require();
+        return wasDeferred && verification();
+    }
+
     /// <summary>The roots and the intermediates. .NET treats a null handle as an empty list.</summary>
     private static object? EmptyLists() =>
         Type.GetType(List)?.GetConstructor(Type.EmptyTypes)?.Invoke(null) is { } list

@@ -47,8 +47,7 @@ internal sealed class TransportSecurity
         return (_, peer, chain, errors) => peer is X509Certificate2 certificate && HasName(certificate, name)
             && (authorities is null
                 ? !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
-                : IsIssuedBy(certificate, authorities, chain)
-                    || (SystemAuthorities.Require() && IsIssuedBy(certificate, authorities, chain))); // they can include intermediates
+                : SystemAuthorities.Verify(() => IsIssuedBy(certificate, authorities, chain)));
     }
 
     /// <summary>As in Go, the name must be among the certificate's alternative names: the common name does not count.</summary>

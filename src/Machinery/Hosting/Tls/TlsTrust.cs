@@ -21,12 +21,10 @@ public static class TlsTrust
     /// client sent with this certificate object.</param>
     /// <param name="now">The time at which it must be valid; null is the machine's clock.</param>
     public static bool IsIssuedBy(X509Certificate2 certificate, X509Certificate2Collection authorities, CertificateUsage usage,
-        X509Certificate2Collection? sent = null, DateTimeOffset? now = null) =>
+        X509Certificate2Collection? sent = null, DateTimeOffset? now = null) => SystemAuthorities.Verify(() =>
         HasChain(certificate, authorities, usage, sent ?? VerifiedIntermediates(certificate, authorities, usage, now), now)
         || TrustAnchors.Include(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow())
-        || TrustAnchors.HaveSigned(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow())
-        // The machine's authorities are never roots here, but can include an intermediate that the peer does not send.
-        || (SystemAuthorities.Require() && IsIssuedBy(certificate, authorities, usage, sent, now));
+        || TrustAnchors.HaveSigned(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow()));
 
     /// <summary>Verifies from the top down, so that a chain of forged authorities with slow keys is not followed in every
     /// request.</summary>
