@@ -49,6 +49,16 @@ public sealed class AddonReadinessTests : IDisposable
         Assert.Contains("mk-metrics on m1 is not ready", failure.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task One_without_a_probe_is_ready_as_soon_as_it_has_synced()
+    {
+        var logs = Directory.CreateDirectory(Path.Combine(_paths.PodLogs(1), "kube-system_mk-metrics_1", "main"));
+        await File.WriteAllTextAsync(Path.Combine(logs.FullName, "0.log"), "Caches are synced\n");
+
+        Assert.Empty(await WaitAsync(
+            () => Pod("mk-metrics").Replace("2020-01-01T00:00:00", $"{DateTime.UtcNow:s}", StringComparison.Ordinal), TimeSpan.Zero));
+    }
+
     private static string Pod(string program, string node = "m1", string state = Running, int restarts = 0) => $$$"""
         {"metadata": {"name": "{{{program}}}", "uid": "1"},
          "spec": {"nodeName": "{{{node}}}", "containers": [{"name": "main", "image": "ours", "command": ["{{{program}}}"]}]},

@@ -18,7 +18,7 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     /// <summary>A container that has ended this often during the wait will not recover.</summary>
     private const int MaxRestarts = 3;
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(125);
 
     /// <summary>A container without a probe is ready from its start, even if it crashes at once.</summary>
     private static readonly TimeSpan MinRunTime = TimeSpan.FromSeconds(3);
@@ -90,12 +90,28 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
 
     /// <summary>containerd has a folder for each container that runs, so a status from before a reboot does not count.</summary>
     private bool Works(Pod pod) => pod.IsReady && ContainerOf(pod) is { State.Running.StartedAt: { } start, ContainerID: { } id }
-        && (pod.Spec!.Containers![0].ReadinessProbe is not null || (time.GetUtcNow() - start.Value).Duration() >= MinRunTime)
+        && (pod.Spec!.Containers![0].ReadinessProbe is not null || (time.GetUtcNow() - start.Value).Duration() >= MinRunTime || HasSynced(pod))
         && !cluster.Nodes.HasEnded(NodeOf(pod), id.Split('/')[^1]);
+
+    /// <summary>Whether the running container has logged that it has read its objects from the API, as the provisioner does.</summary>
+    private bool HasSynced(Pod pod)
+    {
+        try
+        {
+            return LogTail.Of(Path.Combine(LogFolder(pod), pod.Spec!.Containers![0].Name!, $"{pod.Restarts}.log"), 8)
+                .Contains("Caches are synced", StringComparison.Ordinal);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private string LogFolder(Pod pod) => Path.Combine(cluster.Paths.PodLogs(NodeOf(pod)), $"{Namespace}_{pod.Name}_{pod.Metadata!.Uid}");
 
     private string LogOf(Pod pod)
     {
-        var folder = new DirectoryInfo(Path.Combine(cluster.Paths.PodLogs(NodeOf(pod)), $"{Namespace}_{pod.Name}_{pod.Metadata!.Uid}"));
+        var folder = new DirectoryInfo(LogFolder(pod));
         return folder.Exists && folder.EnumerateFiles("*.log", SearchOption.AllDirectories).MaxBy(log => log.LastWriteTimeUtc) is { } last
             ? LogTail.Of(last.FullName, 8)
             : $"see `mk logs -n {Namespace} {pod.Name}`";
