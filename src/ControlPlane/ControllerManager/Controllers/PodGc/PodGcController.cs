@@ -112,7 +112,7 @@ public sealed class PodGcController : KeyedController
     /// <summary>Does nothing if the node has returned since the pod was enqueued.</summary>
     private Task EndOrphanAsync(Pod pod, CancellationToken cancellationToken) =>
         pod.Spec?.NodeName is { } node && _nodes.Get(null, node) is null && !_quarantineEnds.ContainsKey(node)
-            ? EndAsync(pod, [DisruptionTarget.Patch(pod, "DeletionByPodGC", "PodGC: node no longer exists", Now)], cancellationToken)
+            ? EndAsync(pod, new(DisruptionTarget.Patch(pod, "DeletionByPodGC", "PodGC: node no longer exists", Now)), cancellationToken)
             : Task.CompletedTask;
 
     /// <summary>Sets the phase of the pod to Failed before deleting it, because its controller may wait for that.</summary>
