@@ -20,24 +20,23 @@ public sealed class ReflectionTests
 
     [Fact]
     public void Projects_are_built_with_the_AOT_analyzers() =>
-        Assert.Empty(AssembliesWhere(module => !HasAttributeWith(module, "IsAotCompatible")));
+        Assert.Empty(AssembliesWhere(module => !module.Assembly.CustomAttributes.Any(SaysAotCompatible)));
 
     /// <summary>The analyzers miss <c>Add&lt;T&gt;</c> in a collection expression. Cast the elements to <see cref="JsonNode"/>.</summary>
     [Fact]
     public void JSON_arrays_get_their_elements_as_nodes() => Assert.Empty(AssembliesWhere(module => module.GetMemberReferences()
         .Any(member => member is MethodReference { DeclaringType.Name: nameof(JsonArray), Name: "Add", HasGenericParameters: true })));
 
-    /// <summary>Leaves out the package for tests and the source generator, which have other frameworks.</summary>
+    /// <summary>Leaves out the package for tests and the source generator, which are not in the native executable.</summary>
     private static List<string> AssembliesWhere(Func<ModuleDefinition, bool> matches) =>
     [
-        .. Repository.SourceProjects().Select(project => project.File).Where(file =>
+        .. Repository.SourceProjects().Where(p => p.Name is not ("Library" or "Generator")).Select(p => p.File).Where(file =>
         {
             using var module = ModuleDefinition.ReadModule(file);
-            return HasAttributeWith(module, $".NETCoreApp,Version=v{Environment.Version.ToString(2)}") && matches(module);
+            return matches(module);
         }),
     ];
 
-    private static bool HasAttributeWith(ModuleDefinition module, string argument) => module.Assembly.CustomAttributes.Any(attribute =>
-        attribute.AttributeType.Name is "TargetFrameworkAttribute" or "AssemblyMetadataAttribute"
-        && Equals(attribute.ConstructorArguments[0].Value, argument));
+    private static bool SaysAotCompatible(CustomAttribute attribute) =>
+        attribute.AttributeType.Name == "AssemblyMetadataAttribute" && attribute.ConstructorArguments[0].Value is "IsAotCompatible";
 }
