@@ -38,3 +38,22 @@ internal sealed class CompressedObjects(Func<string, byte[], long, StoredObject>
         }
     }
 }
+
+/// <summary>A few bits of the hash of each selectable field, with which a selector rejects most objects without decoding them.</summary>
+internal readonly struct FieldHashes
+{
+    private const int Bits = 5, MaxFields = 64 / Bits;
+    private const long Mask = (1 << Bits) - 1;
+
+    private readonly long _hashes;
+
+    public FieldHashes(string[] values)
+    {
+        for (int i = 0; i < Math.Min(values.Length, MaxFields); i++)
+            _hashes |= Hash(values[i]) << (i * Bits);
+    }
+
+    public bool MayHave(int field, string value) => field is < 0 or >= MaxFields || ((_hashes >> (field * Bits)) & Mask) == Hash(value);
+
+    private static long Hash(string value) => value.GetHashCode(StringComparison.Ordinal) & Mask;
+}

@@ -11,6 +11,7 @@ public sealed class StoredObject : ITypedObject
 {
     private readonly DeferredJson? _deferred;
     private readonly CompressedObjects? _owner;
+    private readonly FieldHashes _fieldHashes;
     private object? _typed;
 
     public StoredObject()
@@ -35,6 +36,7 @@ public sealed class StoredObject : ITypedObject
     {
         (Key, Namespace, ResourceVersion, Labels) = (whole.Key, whole.Namespace, whole.ResourceVersion, whole.Labels);
         (Size, EncryptionKey, _owner, Compressed) = (whole.Size, whole.EncryptionKey, owner, compressed);
+        _fieldHashes = whole._owner is null ? new(whole.Fields) : whole._fieldHashes;
         Name = null!;
         Json = null!;
         Fields = null!;
@@ -106,6 +108,9 @@ public sealed class StoredObject : ITypedObject
         _typed = decoded;
         return decoded;
     }
+
+    /// <summary>False if it is known without decoding the object that one of its <see cref="Fields"/> has another value.</summary>
+    internal bool MayHave(int field, string value) => _owner is null || _fieldHashes.MayHave(field, value);
 
     /// <summary>This object at another revision, without decoding it. Null if it is not compressed.</summary>
     internal StoredObject? CompressedAt(long revision)

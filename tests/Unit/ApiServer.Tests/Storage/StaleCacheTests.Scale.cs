@@ -43,6 +43,21 @@ public sealed partial class StaleCacheTests
         static object[] Describe(StoredObject o) => [o.Key, o.Namespace, o.Name, o.ResourceVersion, o.Size, o.JsonLength, o.Fields, o.Json];
     }
 
+    [Theory]
+    [InlineData("", "type=Normal,involvedObject.name=p7,metadata.namespace=shop,source=kubelet")]
+    [InlineData("events.k8s.io", "reason!=Killing,regarding.name=p7")]
+    public async Task An_event_is_selected_without_decoding_most_others(string group, string selector)
+    {
+        KindCache cache = await LoadedAsync(group, "events");
+        for (int i = 0; i < 200; i++)
+            Feed(cache, $"shop/e{i}", 100 + i, StartedEvent.Replace("web-5d8f7c9b64-x2k7q", $"p{i}", StringComparison.Ordinal));
+        var filter = new ObjectFilter(cache.Resource, "", Selector.Everything, FieldSelector.Parse(selector));
+
+        Assert.Equal("e7", Assert.Single(filter.Select(cache.Objects!)).Name);
+        Assert.True(filter.Matches(ObjectCodec.AtRevision(cache.Peek("shop", "e7")!, 1000)));
+        Assert.InRange(cache.Objects!.Range().Count(o => o.Expanded is not null), 1, 50);
+    }
+
     [Fact]
     public async Task The_index_by_node_gives_the_same_pages_as_a_scan_at_every_revision()
     {

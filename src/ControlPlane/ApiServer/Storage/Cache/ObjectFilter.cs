@@ -97,6 +97,11 @@ public sealed class ObjectFilter
             return false;
         foreach ((int index, string value, bool negated) in _fields)
         {
+            if (!negated && !obj.MayHave(index, value)) // all terms first, because reading a field may decode the object
+                return false;
+        }
+        foreach ((int index, string value, bool negated) in _fields)
+        {
             if (string.Equals(ValueOf(obj, index), value, StringComparison.Ordinal) == negated)
                 return false;
         }
