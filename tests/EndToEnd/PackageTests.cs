@@ -20,6 +20,7 @@ public sealed class PackageTests(PackageFixture packages) : IDisposable
         await CheckTarballAsync(version);
         await CheckFormAsync();
         await CheckToolAsync(version.Split("Native Build")[0]); // The tool always has the ordinary form.
+        Assert.InRange(new FileInfo(packages.Tarball).Length, 0, TestedPrograms.AreNative ? 50_000_000 : 80_000_000);
     }
 
     [Theory]
@@ -34,7 +35,6 @@ public sealed class PackageTests(PackageFixture packages) : IDisposable
 
     private async Task CheckTarballAsync(string version)
     {
-        Assert.InRange(new FileInfo(packages.Tarball).Length, 0, TestedPrograms.AreNative ? 50_000_000 : 80_000_000);
         Assert.Equal("", (await RunAsync($"tar -xpf {packages.Tarball} && find minikube-mk ! -perm -o=r")).MustSucceed().Output);
         // The executables would fail if they used this installation of .NET, which is empty.
         var alone = $"env -i DOTNET_ROOT={_folder}";

@@ -15,7 +15,8 @@ public sealed class TestingPackageTests : IDisposable
     public async Task An_ordinary_user_runs_twenty_clusters_at_once_and_nothing_is_left()
     {
         await PackageFixture.ProvideTestingAsync($"{_folder}/feed");
-        CheckContents(Directory.GetFiles($"{_folder}/feed").Single());
+        var package = Directory.GetFiles($"{_folder}/feed").Single();
+        CheckContents(package);
         await InstallAsync();
         Assert.Empty(Directory.GetFiles($"{_folder}/project", "mk-*", SearchOption.AllDirectories));
 
@@ -30,6 +31,9 @@ public sealed class TestingPackageTests : IDisposable
             var left = await RunAsync("find home -name 'mk-*'; pgrep -af \"$PWD/.*mk-testing-hos[t]\" || true");
             return (left.Output.Length == 0, left.Output);
         });
+
+        // Four hosts and the portable one must fit into 250 MB.
+        Assert.InRange(new FileInfo(package).Length, 0, 58_000_000);
     }
 
     private static void CheckContents(string package)
@@ -41,8 +45,6 @@ public sealed class TestingPackageTests : IDisposable
         var host = archive.Entries.Where(entry => entry.FullName.StartsWith("hosts/", StringComparison.Ordinal)).Select(e => e.Name);
         if (TestedPrograms.AreNative) Assert.Equal("mk-testing-host", Assert.Single(host));
         else Assert.Contains("System.Private.CoreLib.dll", host);
-        // Four hosts and the portable one must fit into 250 MB.
-        Assert.InRange(new FileInfo(package).Length, 0, 58_000_000);
 
         string Read(string name)
         {
