@@ -14,7 +14,6 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
     {
         var token = await ComposeFixture.ReadyAsync();
         var size = (await compose.ShellAsync("docker image inspect -f '{{.Size}}' mk:local")).MustSucceed();
-        Assert.InRange(long.Parse(size.Output, CultureInfo.InvariantCulture), 1, 278_000_000);
         var nodes = (await compose.KubectlAsync("get nodes --no-headers")).MustSucceed();
         Assert.Equal(3, nodes.Output.Split('\n').Count(l => l.Contains(" Ready ", StringComparison.Ordinal)));
         (await compose.KubectlAsync($"apply -f {LocalClusterFixture.Root}/deploy/examples/web.yaml")).MustSucceed();
@@ -39,6 +38,7 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         (await compose.ComposeAsync("start store-1 apiserver-1")).MustSucceed();
         await compose.HealthyAsync();
         (await compose.KubectlAsync("get deployment web")).MustSucceed();
+        Assert.InRange(long.Parse(size.Output, CultureInfo.InvariantCulture), 1, 278_000_000);
     }
 
     /// <summary>Only Docker's name server knows the name of a container, so it stands for all names outside the cluster.</summary>
