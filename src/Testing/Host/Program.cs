@@ -22,23 +22,6 @@ public static class Program
         ["kube-apiserver", .. var flags] => await EnvtestPrograms.RunApiServerAsync(flags),
         ["up", .. var flags] => await UpCommand.RunAsync(flags),
         ["--version"] => new FlagResult<object>(null, 0, $"mk-testing-host v{FlagBinder.Version}").Report(),
-        _ => Usage(isAsked: args is ["--help" or "-h"]),
+        _ => Usage.Print(isAsked: args is ["--help" or "-h"]),
     };
-
-    private static int Usage(bool isAsked)
-    {
-        (isAsked ? Console.Out : Console.Error).WriteLine("""
-            Runs whole control planes with simulated nodes in one unprivileged process.
-
-            Usage: mk-testing-host COMMAND [flags]
-
-            Commands:
-              serve            Start and stop clusters for the package MiniKube.Testing, until standard input is closed
-              envtest DIR      Make a folder for KUBEBUILDER_ASSETS, whose programs run the next two commands
-              etcd             Run a store, with the flags of etcd
-              kube-apiserver   Run an API server, with the flags of kube-apiserver
-              up               Run the cluster of `mk up --simulated`
-            """);
-        return isAsked ? 0 : 1;
-    }
 }
