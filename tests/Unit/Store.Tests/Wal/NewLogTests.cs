@@ -11,11 +11,11 @@ public sealed class NewLogTests
     public async Task Only_the_first_segment_of_a_log_that_starts_small_is_small()
     {
         var disk = new MemoryWalDisk();
-        using var log = WriteAheadLog.Create(disk, Options with { StartsSmall = true }, new WalOwner(7, 1),
-            RecoveredState.Bootstrap([(1, new byte[4 << 10])]));
+        var options = new WalOptions { SegmentBytes = 2 << 20, FirstSegmentBytes = 1 << 20, StartsSmall = true };
+        using var log = WriteAheadLog.Create(disk, options, new WalOwner(7, 1), RecoveredState.Bootstrap([(1, new byte[200 << 10])]));
         await log.SettleAsync();
 
-        Assert.Equal([16L << 10, 64L << 10], disk.List().Select(name => disk.Open(name).Length).Order());
+        Assert.Equal([1L << 20, 2L << 20], disk.List().Select(name => disk.Open(name).Length).Order());
     }
 
     /// <param name="memberBytes">With large entries, a part of the first write can survive.</param>
