@@ -56,7 +56,7 @@ public sealed class EtcdctlTests(OurStore store) : IClassFixture<OurStore>
         Assert.Contains("is healthy",
             (await Etcdctl.RunAsync(Arguments("endpoint", "health"))).Error
                 + await RunAsync("endpoint", "health"), StringComparison.Ordinal);
-        Assert.Contains("local", await RunAsync("member", "list"), StringComparison.Ordinal);
+        Assert.Matches(", started, (local|one), ", await RunAsync("member", "list")); // in this process, or as a program
         Assert.Equal("", await RunAsync("alarm", "list"));
         Assert.Contains(store.Address, await RunAsync("endpoint", "hashkv"), StringComparison.Ordinal);
         Assert.Contains("Finished defragmenting", await RunAsync("defrag"), StringComparison.Ordinal);
