@@ -105,7 +105,7 @@ internal sealed record BuildFolder(
             {
                 File.SetUnixFileMode(temporary, isProgram ? Runnable : Readable);
                 content.CopyTo(written);
-                written.Flush(flushToDisk: isProgram);
+                if (isProgram) DurableFiles.Flush(written);
             }
 
             File.Move(temporary, file, overwrite: true);
