@@ -85,8 +85,8 @@ public sealed class ReferenceTests
     public void The_native_executable_has_every_program() =>
         Assert.Empty(Programs().Except(References(Repository.SourceProjects().Single(p => p.Assembly == "mk-native").File)));
 
-    private static string[] Programs() =>
-        [.. Repository.SourceProjects().Where(p => File.Exists(Path.ChangeExtension(p.File, "runtimeconfig.json"))).Select(p => p.Assembly)];
+    private static string[] Programs() => [.. Repository.SourceProjects()
+        .Where(p => File.Exists(Path.ChangeExtension(p.File, "runtimeconfig.json"))).Select(p => p.Assembly)];
 
     private static List<string> References(string file)
     {

@@ -90,7 +90,8 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
 
     /// <summary>containerd has a folder for each container that runs, so a status from before a reboot does not count.</summary>
     private bool Works(Pod pod) => pod.IsReady && ContainerOf(pod) is { State.Running.StartedAt: { } start, ContainerID: { } id }
-        && (pod.Spec!.Containers![0].ReadinessProbe is not null || (time.GetUtcNow() - start.Value).Duration() >= MinRunTime || HasSynced(pod))
+        && (pod.Spec!.Containers![0].ReadinessProbe is not null || (time.GetUtcNow() - start.Value).Duration() >= MinRunTime
+            || HasSynced(pod))
         && !cluster.Nodes.HasEnded(NodeOf(pod), id.Split('/')[^1]);
 
     /// <summary>Whether the running container has logged that it has read its objects from the API, as the provisioner does.</summary>

@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
-/// <summary>Settings of the .NET runtime that keep some twenty processes small and quiet on one machine. The benchmarks' README has the
-/// measurements behind them.</summary>
+/// <summary>Settings of the .NET runtime that keep some twenty processes small and quiet on one machine. The file tuning.md of the
+/// benchmarks has the measurements behind them.</summary>
 internal static class DotnetSettings
 {
     /// <summary>For the processes whose work grows with the cluster: store, API server, scheduler and controller manager. Methods that are
