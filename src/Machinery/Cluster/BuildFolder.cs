@@ -83,7 +83,7 @@ internal sealed record BuildFolder(
         CreateFolder(Binaries);
         using var content = File.OpenRead(Executable);
         var (file, entry) = (Path.Combine(Binaries, NativeForm.FileName), Path.Combine(Root, NativeForm.FileName));
-        var isNew = !IsComplete(file, content);
+        var isNew = !IsComplete(file, content) || !File.GetUnixFileMode(file).HasFlag(Runnable);
         if (isNew) Write(file, content, isProgram: true);
         var linked = Links.Select(name => Path.Combine(Binaries, name)).Append(entry).Count(link => Link(link, file));
         if (isNew || linked > 0) Array.ForEach([Binaries, Root, Home], DurableFiles.SyncFolder);

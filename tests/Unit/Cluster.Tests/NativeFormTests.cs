@@ -70,6 +70,16 @@ public sealed class NativeFormTests : IDisposable
         Assert.False(File.Exists($"{build.Binaries}/mk.tmp"));
     }
 
+    [Fact]
+    public void A_copy_that_has_lost_its_mode_is_made_again()
+    {
+        var build = Build();
+        build.Install();
+        File.SetUnixFileMode($"{build.Binaries}/mk", UnixFileMode.UserRead);
+        build.Install();
+        Assert.True(File.GetUnixFileMode($"{build.Binaries}/mk").HasFlag(UnixFileMode.OtherExecute));
+    }
+
     [Theory]
     [InlineData("proc/7/cmdline", 2, true)]
     [InlineData("proc/7/maps", 2, true)]
