@@ -45,15 +45,7 @@ internal sealed class ProtobufCache(TimeProvider time, long maxListedBytes = 64 
 
     public async Task<long> PrepareAsync(ProtobufForm form, IReadOnlyList<StoredObject> items, CancellationToken cancellationToken)
     {
-        long bytes = 0;
-        List<StoredObject> missing = [];
-        foreach (StoredObject obj in items)
-        {
-            if (EntryOf(form, obj) is { } entry && (entry.Item is not null || !HasRoomFor(entry.Length)))
-                bytes += entry.Length;
-            else
-                missing.Add(obj);
-        }
+        List<StoredObject> missing = ToEncode(form, items, out long bytes);
         int taken = 0;
         var helpers = new Task[Math.Clamp(missing.Count / ChunkItems, 1, Math.Min(Environment.ProcessorCount, MaxThreads)) - 1];
         for (int i = 0; i < helpers.Length; i++)
@@ -76,9 +68,28 @@ internal sealed class ProtobufCache(TimeProvider time, long maxListedBytes = 64 
         }
     }
 
+    /// <summary>The objects whose length is unknown, and as many others as there is room for.</summary>
+    internal List<StoredObject> ToEncode(ProtobufForm form, IReadOnlyList<StoredObject> items, out long otherBytes)
+    {
+        List<StoredObject> missing = [];
+        long planned = otherBytes = 0;
+        foreach (StoredObject obj in items)
+        {
+            Entry? entry = EntryOf(form, obj);
+            if (entry is not null && (entry.Item is not null || !HasRoomFor(planned + entry.Length)))
+            {
+                otherBytes += entry.Length;
+                continue;
+            }
+            planned += entry?.Length ?? 0;
+            missing.Add(obj);
+        }
+        return missing;
+    }
+
     private static Entry? EntryOf(ProtobufForm form, StoredObject obj) => obj.Encoded is Entry entry && entry.Form == form ? entry : null;
 
-    private bool HasRoomFor(int bytes) => Volatile.Read(ref _listedBytes) + bytes <= maxListedBytes;
+    private bool HasRoomFor(long bytes) => Volatile.Read(ref _listedBytes) + bytes <= maxListedBytes;
 
     /// <returns>The total length.</returns>
     private long Encode(ProtobufForm form, List<StoredObject> objects, int start, int end)

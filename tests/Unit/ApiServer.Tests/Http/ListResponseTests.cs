@@ -72,6 +72,17 @@ public class ListResponseTests
     }
 
     [Fact]
+    public async Task A_list_of_many_objects_sends_several_pieces_at_once()
+    {
+        using var sent = new Pieces();
+        await AnswerAsync(sent, 17_000, "application/json", "", "", itemBytes: 100);
+
+        long pieces = sent.Length / BodySender.PieceBytes;
+        Assert.InRange(sent.Flushes, pieces / 4, pieces / 2);
+        Assert.Equal(17_000, JsonNode.Parse(sent.ToArray())!["items"]!.AsArray().Count);
+    }
+
+    [Fact]
     public async Task An_error_does_not_keep_the_encoding_of_the_list()
     {
         var http = new DefaultHttpContext { Response = { Headers = { ContentEncoding = "gzip" } } };
@@ -81,7 +92,7 @@ public class ListResponseTests
         Assert.Equal(0, http.Response.Headers.ContentEncoding.Count);
     }
 
-    private static async Task AnswerAsync(Pieces sent, int items, string accept, string query, string encoding)
+    private static async Task AnswerAsync(Pieces sent, int items, string accept, string query, string encoding, int itemBytes = ItemBytes)
     {
         var http = new DefaultHttpContext();
         http.Request.Headers.Accept = accept;
@@ -89,7 +100,7 @@ public class ListResponseTests
         http.Request.QueryString = new QueryString(query);
         http.Response.Body = sent;
         var request = new ApiRequest(http, default, Requests.Context(new InMemoryObjects(), "", "configmaps", "list"), []);
-        string text = Convert.ToHexString(new byte[ItemBytes / 2]);
+        string text = Convert.ToHexString(new byte[itemBytes / 2]);
         StoredObject[] page = [.. Enumerable.Range(0,
             items).Select(i => StoredObjects.ConfigMap("default", $"c{i}", labels: $$"""{"a":"{{text}}"}"""))];
         await ListResponse.WriteAsync(request, request.Format(forms: true), new ListPage(page, 5, null, null));
@@ -100,6 +111,10 @@ public class ListResponseTests
     private sealed class Pieces : MemoryStream
     {
         public int Largest { get; private set; }
+
+        public int Flushes { get; private set; }
+
+        public override void Flush() => Flushes++;
 
         public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {

@@ -61,6 +61,17 @@ public sealed class ProtobufCacheTests
     }
 
     [Fact]
+    public async Task After_a_sweep_only_what_can_be_kept_is_encoded_in_advance()
+    {
+        var cache = new ProtobufCache(_time, maxListedBytes: 300 * ItemBytes);
+        byte[] expected = await ListAsync(cache);
+        _time.Advance(2 * ProtobufCache.SweepInterval);
+
+        Assert.Equal(_objects[..300], cache.ToEncode(Form, _objects, out _));
+        Assert.Equal(expected, await ListAsync(cache));
+    }
+
+    [Fact]
     public void Recent_events_are_encoded_once_even_if_lists_have_no_room()
     {
         var cache = new ProtobufCache(_time, maxListedBytes: 0, maxEventBytes: 2 * ItemBytes);

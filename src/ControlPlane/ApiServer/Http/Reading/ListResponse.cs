@@ -12,7 +12,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>
-/// Writes a list as the response. A large list is streamed in every format, so it needs only the memory of its largest object.
+/// Writes a list as the response. A large list is streamed in every format, so it is never in memory as a whole.
 /// </summary>
 public static class ListResponse
 {
@@ -90,6 +90,7 @@ public static class ListResponse
             http.Response.ContentLength = parts.Head.Length + parts.ItemBytes + parts.End.Length;
         var piece = new ArrayBufferWriter<byte>((int)Math.Min(parts.ItemBytes + 512, BodySender.PieceBytes));
         piece.Write(parts.Head.Span);
+        int pieces = 0;
         for (int i = 0; i < page.Items.Count; i++)
         {
             http.RequestAborted.ThrowIfCancellationRequested();
@@ -111,10 +112,24 @@ public static class ListResponse
                     gzip.Dispose();
                 body = packed.GetBuffer().AsMemory(0, (int)packed.Length);
             }
-            await BodySender.SendAsync(http, body);
+            await SendPieceAsync(http, body, waits: isLast || pieces++ % PiecesPerSend(page) == 0);
             packed.SetLength(0);
             piece.ResetWrittenCount();
         }
+    }
+
+    /// <summary>Each send waits several times for a thread, behind all other requests of a busy server. So a list of many objects sends
+    /// more at once: up to 16 bytes for each, which is twice what the page itself takes.</summary>
+    private static int PiecesPerSend(ListPage page) => Math.Clamp(page.Items.Count / 4096, 1, 32);
+
+    /// <param name="waits">Must be true for the first piece: once something is buffered, no error can be sent instead.</param>
+    private static ValueTask SendPieceAsync(HttpContext http, ReadOnlyMemory<byte> piece, bool waits)
+    {
+        if (waits || piece.Length > BodySender.PieceBytes)
+            return BodySender.SendAsync(http, piece);
+        BodySender.Reserve(http.Response.BodyWriter, piece.Length);
+        http.Response.BodyWriter.Write(piece.Span);
+        return default;
     }
 
     /// <summary>What a streamed list consists of.</summary>
