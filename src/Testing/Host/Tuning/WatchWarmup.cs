@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -14,6 +15,7 @@ internal static class WatchWarmup
 
     public static async Task RunAsync(KubeClient admin, CancellationToken cancellationToken)
     {
+        if (!RuntimeFeature.IsDynamicCodeCompiled) return; // the native form
         var maps = admin.Resource<ConfigMap>();
         try
         {
