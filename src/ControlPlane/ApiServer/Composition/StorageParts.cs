@@ -28,7 +28,8 @@ public sealed class StorageParts : IDisposable
         Connection = new StoreConnection(options.Store, time, start: Environment.ProcessId);
         Discovery = new MemberDiscovery(Connection, options.Store, time, log);
         Client = new StoreClient(Connection, options.Store);
-        Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log);
+        Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log,
+            CompressedObjects.For);
         var apis = ApiEnablement.Parse(options.RuntimeConfig);
         if (apis.AsksForAll)
             ApiLog.OnlyStableApis(log);

@@ -7,11 +7,9 @@ namespace MiniKube.ControlPlane.ApiServer.Objects;
 
 /// <summary>One object as the cache keeps it: its complete JSON as clients get it (apiVersion, kind, resourceVersion included) and what
 /// selectors need. Immutable and shared by all readers.</summary>
-public sealed class StoredObject : ITypedObject
+public class StoredObject : ITypedObject
 {
     private readonly DeferredJson? _deferred;
-    private readonly CompressedObjects? _owner;
-    private readonly FieldHashes _fieldHashes;
     private object? _typed;
 
     public StoredObject()
@@ -30,13 +28,12 @@ public sealed class StoredObject : ITypedObject
         Fields = null!;
     }
 
-    /// <summary>A namespaced object that keeps only its compressed value. See <see cref="CompressedObjects"/>.</summary>
+    /// <summary>A namespaced object in another form, from which <see cref="Decode"/> restores the JSON and the fields.</summary>
     [SetsRequiredMembers]
-    internal StoredObject(StoredObject whole, CompressedObjects owner, byte[] compressed)
+    private protected StoredObject(StoredObject whole)
     {
         (Key, Namespace, ResourceVersion, Labels) = (whole.Key, whole.Namespace, whole.ResourceVersion, whole.Labels);
-        (Size, EncryptionKey, _owner, Compressed) = (whole.Size, whole.EncryptionKey, owner, compressed);
-        _fieldHashes = whole._owner is null ? new(whole.Fields) : whole._fieldHashes;
+        (Size, EncryptionKey) = (whole.Size, whole.EncryptionKey);
         Name = null!;
         Json = null!;
         Fields = null!;
@@ -56,12 +53,12 @@ public sealed class StoredObject : ITypedObject
     public required IReadOnlyDictionary<string, string> Labels { get; init; }
 
     /// <summary>Values of the kind's selectable fields, in the order of their names. Objects can share the array.</summary>
-    public required string[] Fields { get => field ?? _owner?.Expand(this).Fields ?? _deferred!.Fields; init; }
+    public required string[] Fields { get => field ?? Decode()?.Fields ?? _deferred!.Fields; init; }
 
-    public required byte[] Json { get => field ?? _owner?.Expand(this).Json ?? _deferred!.Value.Json; init; }
+    public required byte[] Json { get => field ?? Decode()?.Json ?? _deferred!.Value.Json; init; }
 
     /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
-    public int Size { get => IsDeferred || Compressed is not null ? field : Json.Length; private init; }
+    public int Size { get => IsDecoded ? Json.Length : field; private protected init; }
 
     /// <summary>An estimate of the object's memory. A parsed label takes about 100 bytes, however short it is.</summary>
     internal long Footprint => field > 0 ? field : field = Size + (100L * Labels.Count);
@@ -74,11 +71,8 @@ public sealed class StoredObject : ITypedObject
 
     internal bool IsDeferred => _deferred is not null;
 
-    /// <summary>The stored value, if the object keeps it instead of its JSON and fields.</summary>
-    internal byte[]? Compressed { get; }
-
-    /// <summary>What <see cref="Compressed"/> was recently decoded to. Only <see cref="CompressedObjects"/> sets it.</summary>
-    internal StoredObject? Expanded { get; set; }
+    /// <summary>Whether <see cref="Json"/> and <see cref="Fields"/> can be read without any work.</summary>
+    internal virtual bool IsDecoded => !IsDeferred;
 
     /// <summary>Identifies the key that the stored value is encrypted with; empty if it is not encrypted.</summary>
     public string EncryptionKey { get; init; } = "";
@@ -110,16 +104,12 @@ public sealed class StoredObject : ITypedObject
     }
 
     /// <summary>False if it is known without decoding the object that one of its <see cref="Fields"/> has another value.</summary>
-    internal bool MayHave(int field, string value) => _owner is null || _fieldHashes.MayHave(field, value);
+    internal virtual bool MayHave(int field, string value) => true;
 
-    /// <summary>This object at another revision, without decoding it. Null if it is not compressed.</summary>
-    internal StoredObject? CompressedAt(long revision)
-    {
-        return _owner is null ? null
-            : new(this, _owner, Compressed!) { ResourceVersion = revision, Size = Size - Digits(ResourceVersion) + Digits(revision) };
+    /// <summary>This object at another revision, if it is kept in a form that does not contain the revision.</summary>
+    internal virtual StoredObject? UndecodedAt(long revision) => null;
 
-        static int Digits(long number) => number.ToString(CultureInfo.InvariantCulture).Length;
-    }
+    private protected virtual StoredObject? Decode() => null;
 
     /// <summary>Frees the typed record of an object that has been replaced or deleted, and is kept only for watches.</summary>
     internal void MarkOutdated() => _typed = null;

@@ -44,7 +44,7 @@ public static class ObjectCodec
 
     /// <summary>The same object at another revision, as a delete event shows it.</summary>
     public static StoredObject AtRevision(StoredObject obj, long revision) =>
-        obj.IsDeferred ? DeferredAt(obj, revision) : obj.CompressedAt(revision) ?? CopyAt(obj, revision);
+        obj.IsDeferred ? DeferredAt(obj, revision) : obj.UndecodedAt(revision) ?? CopyAt(obj, revision);
 
     private static StoredObject CopyAt(StoredObject obj, long revision) => new()
     {

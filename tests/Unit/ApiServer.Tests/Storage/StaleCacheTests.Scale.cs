@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api.Selectors;
 using Mvccpb;
 
@@ -30,12 +31,13 @@ public sealed partial class StaleCacheTests
         KindCache[] caches = [await LoadedAsync("", "events"), await LoadedAsync("events.k8s.io", "events")];
         ByteString value = Feed(caches[0], "shop/e", 999, StartedEvent.ReplaceLineEndings(""));
 
-        Assert.InRange(Assert.Single(caches.Select(c => c.Peek("shop", "e")!.Compressed).Distinct())!.Length, 1, value.Length * 0.4);
+        byte[] shared = Assert.Single(caches.Select(c => ((CompressedObject)c.Peek("shop", "e")!).Compressed).Distinct());
+        Assert.InRange(shared.Length, 1, value.Length * 0.4);
         foreach (KindCache cache in caches)
         {
             var (kept, whole) = (cache.Peek("shop", "e")!, ObjectCodec.Decode(cache.Resource, "shop/e", value.Span, 999));
             StoredObject deleted = ObjectCodec.AtRevision(kept, 1000);
-            Assert.Null(kept.Expanded);
+            Assert.Null(((CompressedObject)kept).Expanded);
             Assert.Equal(Describe(whole), Describe(kept));
             Assert.Equal(Describe(ObjectCodec.AtRevision(whole, 1000)), Describe(deleted));
         }
@@ -55,7 +57,7 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal("e7", Assert.Single(filter.Select(cache.Objects!)).Name);
         Assert.True(filter.Matches(ObjectCodec.AtRevision(cache.Peek("shop", "e7")!, 1000)));
-        Assert.InRange(cache.Objects!.Range().Count(o => o.Expanded is not null), 1, 50);
+        Assert.InRange(cache.Objects!.Range().Count(o => o is CompressedObject { Expanded: not null }), 1, 50);
     }
 
     [Fact]

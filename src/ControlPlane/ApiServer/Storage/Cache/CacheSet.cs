@@ -29,11 +29,11 @@ public sealed partial class CacheSet
     private volatile bool _fillsCustomResources;
 
     public CacheSet(IReadOnlyCollection<ResourceDescriptor> resources, StoreConnection connection, StoreClient client, StorageKeys keys,
-        StoreEncryption encryption, TimeProvider time, ILogger log)
+        StoreEncryption encryption, TimeProvider time, ILogger log, Func<ResourceDescriptor, KeptForm?> formOf)
     {
         (_client, _time, _log) = (client, time, log);
         _root = Encoding.UTF8.GetBytes(keys.Root);
-        _create = resource => new KindCache(resource, client, Feed!, keys, encryption, log) { Twin = TwinOf };
+        _create = resource => new KindCache(resource, client, Feed!, keys, encryption, log) { Twin = TwinOf, Keep = formOf(resource) };
         Encryption = encryption;
         Health = connection.Health;
         Feed = new StoreFeed(connection, time, log) { BeforeChanges = FetchKeysAsync, OnChange = Route, OnGap = InvalidateAll };

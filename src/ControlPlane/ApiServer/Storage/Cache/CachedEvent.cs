@@ -23,7 +23,7 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
 
     /// <summary>Whether labels and selectable fields are known to be unchanged. Equal ones usually share an instance.</summary>
     public bool KeepsSelection { get; } =
-        previous is { IsDeferred: false, Compressed: null } && obj is { IsDeferred: false, Compressed: null }
+        previous is { IsDecoded: true } && obj.IsDecoded
         && ReferenceEquals(previous.Labels, obj.Labels) && ReferenceEquals(previous.Fields, obj.Fields);
 
     public long Revision => Object.ResourceVersion;

@@ -44,7 +44,7 @@ public sealed partial class KindCache
             Plaintext plain = _encryption.Decrypt(Resource, kv);
             ReadOnlyMemory<byte> value = ForeignValues.ToOwnForm(Resource, plain.Value);
             StoredObject obj = ObjectCodec.Decode(Resource, Tail(kv), value.Span, kv.ModRevision, plain.Key);
-            return new Decoded(_compressed?.Compress(obj, value.Span, Twin?.Invoke(this)?.Objects?.Find(obj.Key)) ?? obj, null, false);
+            return new Decoded(Keep?.Invoke(obj, value.Span, Twin?.Invoke(this)?.Objects?.Find(obj.Key)) ?? obj, null, false);
         }
         catch (CryptographicException e)
         {

@@ -24,7 +24,6 @@ public sealed partial class KindCache
     private readonly StoreEncryption _encryption;
     private readonly ILogger _log;
     private readonly string _folder;
-    private readonly CompressedObjects? _compressed;
 
     private volatile Contents? _contents;
     private Task? _loading;
@@ -42,8 +41,6 @@ public sealed partial class KindCache
         _encryption = encryption;
         _log = log;
         _folder = keys.Folder(resource);
-        if (resource is { TimeToLive: not null, Namespaced: true })
-            _compressed = new((key, value, revision) => ObjectCodec.Decode(resource, key, value, revision));
     }
 
     public ResourceDescriptor Resource { get; }
@@ -70,6 +67,9 @@ public sealed partial class KindCache
     internal long? RetiredAt { get; set; }
 
     internal string Folder => _folder;
+
+    /// <summary>Null if objects are kept as they are decoded.</summary>
+    internal KeptForm? Keep { get; init; }
 
     /// <summary>Finds another cache of the same stored objects, with which this one can share memory.</summary>
     internal Func<KindCache, KindCache?>? Twin { get; init; }

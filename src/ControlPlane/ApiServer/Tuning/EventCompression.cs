@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace MiniKube.ControlPlane.ApiServer.Objects;
+namespace MiniKube.ControlPlane.ApiServer.Tuning;
 
 /// <summary>LZ77 with a preset dictionary of the text that Events have in common. The compressors of .NET take no dictionary, and gain
 /// little on such short texts. The format is never stored or sent. A byte below 128 is the number of literal bytes that follow. Any other

@@ -2,8 +2,9 @@ using System.Text;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Tuning;
 
-namespace MiniKube.ApiServer.Tests.Objects;
+namespace MiniKube.ApiServer.Tests.Tuning;
 
 public sealed class CompressedObjectsTests
 {
@@ -29,12 +30,12 @@ public sealed class CompressedObjectsTests
         StoredObject[] all = [.. Enumerable.Range(0, CompressedObjects.MaxExpanded + 5).Select(i => Compress($"{i}"))];
         byte[][] read = [.. all.Select(o => o.Json)];
 
-        Assert.Equal(all[..5], all.Where(o => o.Expanded is null));
+        Assert.Equal(all[..5], all.Where(o => o is CompressedObject { Expanded: null }));
         Assert.Equal(read[0], all[0].Json);
     }
 
     [Fact]
-    public void A_large_object_is_not_compressed() => Assert.Null(Compress(new string('x', EventCompression.MaxBytes)).Compressed);
+    public void A_large_object_is_not_compressed() => Assert.True(Compress(new string('x', EventCompression.MaxBytes)).IsDecoded);
 
     [Fact]
     public void An_outdated_twin_is_not_used() => Assert.Equal(Compress("new").Json, Compress("new", twin: Compress("old")).Json);

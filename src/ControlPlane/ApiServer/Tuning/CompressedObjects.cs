@@ -1,4 +1,11 @@
-namespace MiniKube.ControlPlane.ApiServer.Objects;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+
+namespace MiniKube.ControlPlane.ApiServer.Tuning;
 
 /// <summary>Keeps the objects of one cache as their compressed stored values, and decodes them again when they are read. This is for
 /// Events: the start of a pod causes five, they are served in two groups, and most are never read. Thread-safe.</summary>
@@ -9,7 +16,12 @@ internal sealed class CompressedObjects(Func<string, byte[], long, StoredObject>
     internal const int MaxExpanded = 2048;
 
     private readonly Lock _gate = new();
-    private readonly Queue<StoredObject> _expanded = new();
+    private readonly Queue<CompressedObject> _expanded = new();
+
+    /// <summary>Null for all resources but Events.</summary>
+    public static KeptForm? For(ResourceDescriptor resource) => resource is { TimeToLive: not null, Namespaced: true }
+        ? new CompressedObjects((key, value, revision) => ObjectCodec.Decode(resource, key, value, revision)).Compress
+        : null;
 
     /// <summary>Returns an equal object that takes less memory, or the same one if it is too large to be decoded repeatedly.</summary>
     /// <param name="value">What <paramref name="whole"/> was decoded from.</param>
@@ -18,13 +30,13 @@ internal sealed class CompressedObjects(Func<string, byte[], long, StoredObject>
     {
         if (value.Length > EventCompression.MaxBytes)
             return whole;
-        return twin?.Compressed is { } shared && value.SequenceEqual(EventCompression.Expand(shared))
-            ? new StoredObject(whole, this, shared) { Key = twin.Key }
-            : new StoredObject(whole, this, EventCompression.Compress(value));
+        return twin is CompressedObject { Compressed: var shared } && value.SequenceEqual(EventCompression.Expand(shared))
+            ? new CompressedObject(whole, this, shared) { Key = twin.Key }
+            : new CompressedObject(whole, this, EventCompression.Compress(value));
     }
 
     /// <summary>Decodes an object. It keeps the result until <see cref="MaxExpanded"/> others have been decoded.</summary>
-    public StoredObject Expand(StoredObject obj)
+    public StoredObject Expand(CompressedObject obj)
     {
         if (obj.Expanded is { } known)
             return known;
@@ -37,6 +49,40 @@ internal sealed class CompressedObjects(Func<string, byte[], long, StoredObject>
             return obj.Expanded = whole;
         }
     }
+}
+
+/// <summary>A namespaced object that keeps its compressed value instead of its JSON and fields.</summary>
+internal sealed class CompressedObject : StoredObject
+{
+    private readonly CompressedObjects _owner;
+    private readonly FieldHashes _fieldHashes;
+
+    [SetsRequiredMembers]
+    public CompressedObject(StoredObject whole, CompressedObjects owner, byte[] compressed)
+        : base(whole)
+    {
+        (_owner, Compressed) = (owner, compressed);
+        _fieldHashes = whole is CompressedObject other ? other._fieldHashes : new(whole.Fields);
+    }
+
+    public byte[] Compressed { get; }
+
+    /// <summary>What <see cref="Compressed"/> was recently decoded to. Only <see cref="CompressedObjects"/> sets it.</summary>
+    public StoredObject? Expanded { get; set; }
+
+    internal override bool IsDecoded => false;
+
+    internal override bool MayHave(int field, string value) => _fieldHashes.MayHave(field, value);
+
+    internal override StoredObject UndecodedAt(long revision) => new CompressedObject(this, _owner, Compressed)
+    {
+        ResourceVersion = revision,
+        Size = Size - Digits(ResourceVersion) + Digits(revision),
+    };
+
+    private protected override StoredObject Decode() => _owner.Expand(this);
+
+    private static int Digits(long number) => number.ToString(CultureInfo.InvariantCulture).Length;
 }
 
 /// <summary>A few bits of the hash of each selectable field, with which a selector rejects most objects without decoding them.</summary>
