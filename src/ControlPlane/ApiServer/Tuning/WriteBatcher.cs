@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 
@@ -12,7 +13,7 @@ internal sealed class WriteBatcher(Action<Action> schedule)
     internal const int MaxWrites = 16;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string User, string Namespace), WriteBatch> _open = [];
+    private readonly Dictionary<(string? User, string Namespace), WriteBatch> _open = [];
 
     public WriteBatcher()
         : this(action => ThreadPool.UnsafeQueueUserWorkItem(static run => run(), action, preferLocal: false))
@@ -42,7 +43,8 @@ internal sealed class WriteBatcher(Action<Action> schedule)
     /// <summary>Adds a request to a batch. The task completes when the request can start.</summary>
     public Task JoinAsync(RequestContext c)
     {
-        var key = (c.User.Name, c.Namespace);
+        // Nodes count as one user. They make most writes of a large cluster, but each makes only one at a time.
+        var key = (NodeIdentity.IsNode(c.User) && !c.Resource.IsCustom ? null : c.User.Name, c.Namespace);
         lock (_gate)
         {
             if (!_open.TryGetValue(key, out WriteBatch? batch))
@@ -56,7 +58,7 @@ internal sealed class WriteBatcher(Action<Action> schedule)
     }
 
     /// <summary>Runs the batch once it is full or has stopped growing.</summary>
-    private void Schedule((string, string) key, WriteBatch batch, int previousCount) => schedule(() =>
+    private void Schedule((string?, string) key, WriteBatch batch, int previousCount) => schedule(() =>
     {
         lock (_gate)
         {

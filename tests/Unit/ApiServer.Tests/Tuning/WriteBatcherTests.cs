@@ -24,6 +24,15 @@ public sealed class WriteBatcherTests
     });
 
     [Fact]
+    public Task Nodes_share_a_batch_only_with_each_other() => Task.Run(async () =>
+    {
+        await RunAsync(WriteAsync("u"), WriteAsync("n", "system:node:a", ns: "other"), WriteAsync("a", "system:node:a"),
+            WriteAsync("b", "system:node:b"));
+
+        Assert.Equal(["u1", "u2", "n1", "n2", "a1", "b1", "a2", "b2"], _steps);
+    });
+
+    [Fact]
     public Task A_full_batch_takes_no_more_writes() => Task.Run(async () =>
     {
         await RunAsync([.. Enumerable.Range(0, WriteBatcher.MaxWrites).Select(_ => WriteAsync("a")), WriteAsync("b")]);
@@ -64,7 +73,8 @@ public sealed class WriteBatcherTests
 
     private async Task WriteAsync(string name, string user = "alice", string ns = "default", Task? wait = null, IDisposable? held = null)
     {
-        RequestContext c = Requests.Context(new InMemoryObjects(), "", "pods", ns: ns, user: new UserInfo { Name = user });
+        var caller = new UserInfo { Name = user, Groups = [NodeIdentity.Group] }; // the name decides whether it is a node
+        RequestContext c = Requests.Context(new InMemoryObjects(), "", "pods", ns: ns, user: caller);
         await _batcher.JoinAsync(c);
         c.BeginWrite();
         if (held is not null)
