@@ -8,8 +8,6 @@ namespace MiniKube.ControlPlane.ApiServer.Authentication;
 /// </summary>
 public static class CallerCredentials
 {
-    private static readonly string[] Prefixes = ["Impersonate-", "X-Remote-"];
-
     /// <param name="identity">The headers that proxies use.</param>
     public static void Remove(IHeaderDictionary headers, RequestHeaderOptions identity)
     {
@@ -23,6 +21,10 @@ public static class CallerCredentials
     }
 
     // Some servers convert underscores of header names to hyphens.
-    private static bool IsCredential(string header) =>
-        Prefixes.Any(p => header.Replace('_', '-').StartsWith(p, StringComparison.OrdinalIgnoreCase));
+    private static bool IsCredential(string header)
+    {
+        string name = header.Replace('_', '-');
+        return name.StartsWith("Impersonate-", StringComparison.OrdinalIgnoreCase)
+            || name.StartsWith("X-Remote-", StringComparison.OrdinalIgnoreCase);
+    }
 }

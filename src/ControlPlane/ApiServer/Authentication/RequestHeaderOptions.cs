@@ -30,7 +30,17 @@ public sealed record RequestHeaderOptions
     public bool IsIdentity(string header)
     {
         string name = header.Replace('_', '-');
-        return UsernameHeaders.Concat(UidHeaders).Concat(GroupHeaders).Contains(name, StringComparer.OrdinalIgnoreCase)
-            || ExtraHeaderPrefixes.Any(p => name.StartsWith(p, StringComparison.OrdinalIgnoreCase));
+        foreach (string prefix in ExtraHeaderPrefixes)
+            if (name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
+                return true;
+        return IsIn(UsernameHeaders) || IsIn(UidHeaders) || IsIn(GroupHeaders);
+
+        bool IsIn(string[] headers)
+        {
+            foreach (string known in headers)
+                if (name.Equals(known, StringComparison.OrdinalIgnoreCase))
+                    return true;
+            return false;
+        }
     }
 }

@@ -30,7 +30,13 @@ public sealed record UserInfo
     /// <summary>The API server itself.</summary>
     public static UserInfo ApiServer { get; } = new() { Name = "system:apiserver", Groups = [Masters, Authenticated] };
 
-    public bool InGroup(string group) => Groups.Contains(group, StringComparer.Ordinal);
+    public bool InGroup(string group)
+    {
+        for (int i = Groups.Count - 1; i >= 0; i--)
+            if (Groups[i] == group)
+                return true;
+        return false;
+    }
 
     /// <summary>With all members, even empty ones, so that expressions can use them.</summary>
     /// <param name="nameMember">The member for the name.</param>

@@ -29,7 +29,8 @@ public sealed class UpdateVerb(ObjectRegistry registry, IAdmissionGate admission
             Namespace = request.Context.Namespace,
             Name = request.Context.Name,
             MayCreate = request.Resource.Strategy.AllowCreateOnUpdate && request.Context.Subresource.Length == 0,
-            Change = old => ValueTask.FromResult(body?.Copy() ?? Read(request, query, old?.Extent)),
+            // An attempt changes its object. Few updates need a second attempt, so that one reads the body again.
+            Change = old => ValueTask.FromResult(Interlocked.Exchange(ref body, null) ?? Read(request, query, old?.Extent)),
         };
         UpdateResult result = await registry.UpdateAsync(request.Context, update, admission, request.Aborted);
         int status = result.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK;
