@@ -34,7 +34,8 @@ public sealed class FlowStatus(IObjectReader objects, IObjectWriter writer, Time
                 return;
             _writing = true;
         }
-        _ = Task.Run(WriteAsync);
+        using (ExecutionContext.SuppressFlow()) // the writes must not be traced as a part of the request that noticed the change
+            _ = Task.Run(WriteAsync);
     }
 
     private async Task WriteAsync()
