@@ -31,7 +31,6 @@ public sealed class FlowBootstrap(IObjectReader objects, IObjectWriter writer) :
         where T : class, IKubeObject
     {
         ResourceDescriptor descriptor = objects.Resource(FlowConfiguration.Group, resource);
-        foreach (T item in defaults)
-            await _standard.KeepAsync(descriptor, ApiObject.Of(item), cancellationToken);
+        await Task.WhenAll(defaults.Select(item => _standard.KeepAsync(descriptor, ApiObject.Of(item), cancellationToken)));
     }
 }

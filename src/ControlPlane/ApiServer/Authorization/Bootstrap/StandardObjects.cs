@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -6,7 +7,8 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 
-/// <summary>Reconciles the server's standard objects. Reads only the cache, and writes only what differs. Not thread-safe.</summary>
+/// <summary>Reconciles the server's standard objects. Reads only the cache, and writes only what differs.
+/// Different objects may be reconciled at the same time.</summary>
 /// <remarks>Servers with different flags or versions want different content, and must not keep overwriting each other. So an update
 /// records a checksum of the content, which no longer matches after an edit. Such edits are reverted. Content with a matching checksum
 /// counts as another server's, whoever wrote it, and is replaced only at startup, or when the wanted content changes.</remarks>
@@ -15,7 +17,7 @@ internal sealed class StandardObjects(IObjectReader reader, IObjectWriter writer
     private const string ChecksumAnnotation = "mk.dev/content-checksum";
 
     /// <summary>The checksum of the content that this server last put in place, by object.</summary>
-    private readonly Dictionary<(string Resource, string Key), string> _published = [];
+    private readonly ConcurrentDictionary<(string Resource, string Key), string> _published = [];
 
     /// <summary>Whether the content of another server is replaced every time, because all servers derive it from the store.</summary>
     public bool AlwaysReplaces { get; init; }
