@@ -10,6 +10,7 @@ public sealed class PosixWalDisk : IWalDisk
 #pragma warning restore CA1001
 {
     private const int ZeroChunk = 256 << 10;
+    private const int UrgentSyncBytes = 4 << 20;
     private static readonly TimeSpan ThrottlePause = TimeSpan.FromMilliseconds(10);
     private const int NoSpaceOnDevice = 28;
     private const int QuotaExceeded = 122;
@@ -45,7 +46,7 @@ public sealed class PosixWalDisk : IWalDisk
             using (SafeFileHandle handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, Shared))
             {
                 FileModes.Set(path, FileModes.PrivateFile);
-                if (_syncs) FillWithZeros(handle, size);
+                if (_syncs) FillWithZeros(handle, size, throttled ? ZeroChunk : UrgentSyncBytes);
                 else MakeSparse(handle, size);
             }
 
@@ -101,14 +102,14 @@ public sealed class PosixWalDisk : IWalDisk
     /// Syncs regularly and pauses in between. Otherwise the disk would receive the whole segment at once, and every other sync would have
     /// to wait for it.
     /// </summary>
-    private void FillWithZeros(SafeFileHandle handle, long size)
+    private void FillWithZeros(SafeFileHandle handle, long size, int bytesPerSync)
     {
         if (RandomAccess.GetLength(handle) > size) RandomAccess.SetLength(handle, size);
         var zeros = new byte[Math.Min(size, ZeroChunk)];
         for (long at = 0; at < size; at += zeros.Length)
         {
             RandomAccess.Write(handle, zeros.AsSpan(0, (int)Math.Min(zeros.Length, size - at)), at);
-            if (at > 0) DurableFiles.SyncData(handle);
+            if (at > 0 && at % bytesPerSync == 0) DurableFiles.SyncData(handle);
             _unthrottled.Wait(ThrottlePause);
         }
 
