@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Etcdserverpb;
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -155,14 +156,16 @@ internal sealed class StoreServer : IAsyncDisposable
         kv.BindService(direct);
         app.Use(direct.HandleAsync);
         app.UseRouting();
-        app.MapGrpcService(kv);
-        app.MapGrpcService(pipeline.Apply(Etcdserverpb.Watch.BindService(services.GetRequiredService<WatchService>())));
-        app.MapGrpcService(pipeline.Apply(Lease.BindService(services.GetRequiredService<LeaseService>())));
-        app.MapGrpcService(pipeline.Apply(Cluster.BindService(services.GetRequiredService<ClusterService>())));
-        app.MapGrpcService(pipeline.Apply(Maintenance.BindService(services.GetRequiredService<MaintenanceService>())));
-        app.MapGrpcService(pipeline.Apply(Etcdserverpb.Auth.BindService(services.GetRequiredService<AuthService>())));
-        app.MapGrpcService(pipeline.Apply(V3lockpb.Lock.BindService(services.GetRequiredService<LockService>())));
-        app.MapGrpcService(pipeline.Apply(V3electionpb.Election.BindService(services.GetRequiredService<ElectionService>())));
+        Route(kv);
+        Route(pipeline.Apply(Etcdserverpb.Watch.BindService(services.GetRequiredService<WatchService>())));
+        Route(pipeline.Apply(Lease.BindService(services.GetRequiredService<LeaseService>())));
+        Route(pipeline.Apply(Cluster.BindService(services.GetRequiredService<ClusterService>())));
+        Route(pipeline.Apply(Maintenance.BindService(services.GetRequiredService<MaintenanceService>())));
+        Route(pipeline.Apply(Etcdserverpb.Auth.BindService(services.GetRequiredService<AuthService>())));
+        Route(pipeline.Apply(V3lockpb.Lock.BindService(services.GetRequiredService<LockService>())));
+        Route(pipeline.Apply(V3electionpb.Election.BindService(services.GetRequiredService<ElectionService>())));
+
+        void Route(ServerServiceDefinition service) => app.MapGrpcService(UntypedMethods.Of(service));
     }
 }
 
