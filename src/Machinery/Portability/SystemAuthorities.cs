@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Security.Cryptography.X509Certificates;
 
 namespace MiniKube.Machinery.Portability;
 
-/// <summary>Puts off reading the machine's certificate authorities until a client needs them. On Linux, .NET parses all of them for the
+/// <summary>Puts off reading the machine's certificate authorities until a chain needs them. On Linux, .NET parses all of them for the
 /// first chain that it builds, and again every five minutes, even if the chain's policy names its own roots. It has no setting for that,
 /// so this class puts empty lists into its private cache. That can only remove trust. Thread-safe.</summary>
 public static class SystemAuthorities
@@ -15,6 +16,9 @@ public static class SystemAuthorities
     private const BindingFlags PrivateStatic = BindingFlags.NonPublic | BindingFlags.Static;
 
     private static readonly Lock Gate = new();
+
+    /// <summary>The names of the self-signed authorities that the process has loaded or created.</summary>
+    private static readonly HashSet<string> Roots = new(StringComparer.Ordinal);
 
     /// <summary>.NET's cache, while it has the empty lists.</summary>
     private static FieldInfo? _deferred;
@@ -70,6 +74,31 @@ public static class SystemAuthorities
         Require();
         return wasDeferred && verification();
     }
+
+    /// <summary>Remembers the roots among these authorities for <see cref="RequireIfIncomplete"/>. This grants no trust.</summary>
+    public static void NoteRoots(IEnumerable<X509Certificate2> authorities)
+    {
+        lock (Gate)
+        {
+            if (_deferred is not null) Roots.UnionWith(authorities.Where(a => IssuerOf(a) == SubjectOf(a)).Select(SubjectOf));
+        }
+    }
+
+    /// <summary>Call it before presenting a chain, which .NET completes from the machine's intermediates. They stay deferred only if
+    /// each issuer is in the chain or is known to be a root.</summary>
+    public static void RequireIfIncomplete(IReadOnlyList<X509Certificate2> chain)
+    {
+        lock (Gate)
+        {
+            if (_deferred is null || Roots.IsSupersetOf(chain.Select(IssuerOf).Except(chain.Select(SubjectOf)))) return;
+        }
+
+        Require();
+    }
+
+    private static string IssuerOf(X509Certificate2 certificate) => Convert.ToHexString(certificate.IssuerName.RawData);
+
+    private static string SubjectOf(X509Certificate2 certificate) => Convert.ToHexString(certificate.SubjectName.RawData);
 
     /// <summary>The roots and the intermediates. .NET treats a null handle as an empty list.</summary>
     private static object? EmptyLists() =>

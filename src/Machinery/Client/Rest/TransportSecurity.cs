@@ -35,7 +35,12 @@ internal sealed class TransportSecurity
             return options;
         }
 
-        options.LocalCertificateSelectionCallback = (_, _, _, _, _) => security.Certificate();
+        options.LocalCertificateSelectionCallback = (_, _, _, _, _) =>
+        {
+            var certificate = security.Certificate();
+            SystemAuthorities.RequireIfIncomplete([certificate]);
+            return certificate;
+        };
         return options;
     }
 
@@ -69,6 +74,7 @@ internal sealed class TransportSecurity
         try
         {
             authorities.ImportFromPem(source.Read());
+            SystemAuthorities.NoteRoots(authorities);
             return authorities;
         }
         catch (CryptographicException e)
@@ -96,7 +102,9 @@ internal sealed class TransportSecurity
     private SslStreamCertificateContext? WithIntermediates()
     {
         var all = Authorities(_config.ClientCertificate!);
-        return all.Count < 2 ? null : SslStreamCertificateContext.Create(Certificate(), [.. all.Skip(1)], offline: true);
+        if (all.Count < 2) return null;
+        SystemAuthorities.RequireIfIncomplete([.. all]);
+        return SslStreamCertificateContext.Create(Certificate(), [.. all.Skip(1)], offline: true);
     }
 
     // Called for each handshake, so that the next connection uses a renewed certificate.

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -15,6 +16,7 @@ public sealed class CertificateAuthority : IDisposable
     {
         _certificate = certificate;
         _time = time;
+        SystemAuthorities.NoteRoots([certificate]);
     }
 
     public X509Certificate2 Certificate => _certificate;

@@ -62,11 +62,18 @@ public static class ClientTls
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_InnerStream")]
     private static extern Stream InnerStream(AuthenticatedStream stream);
 
+    private static X509Certificate2 Presented(X509Certificate2 certificate)
+    {
+        // .NET accepts null from the callback, and then presents nothing.
+        if (certificate is not null) SystemAuthorities.RequireIfIncomplete([certificate]);
+        return HandshakeKeys.For(certificate!);
+    }
+
     private static SslClientAuthenticationOptions Create(RemoteCertificateValidationCallback verify,
         Func<X509Certificate2>? certificate) => new()
         {
             RemoteCertificateValidationCallback = verify,
-            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => HandshakeKeys.For(certificate()),
+            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => Presented(certificate()),
             AllowTlsResume = false,
 
             // Otherwise the platform requests any URL that a certificate names as its issuer, even before the validation callback.

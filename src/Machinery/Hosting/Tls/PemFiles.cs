@@ -46,6 +46,7 @@ public static class PemFiles
     {
         var bundle = new X509Certificate2Collection();
         bundle.ImportFromPemFile(path);
+        SystemAuthorities.NoteRoots(bundle);
         return bundle.Count > 0 ? bundle : throw new CryptographicException($"{path} holds no certificate");
     }
 

@@ -21,6 +21,7 @@ internal sealed class ServedCertificate(Func<X509Certificate2> certificate)
             {
                 var now = certificate();
                 if (_context is not null && ReferenceEquals(now, _certificate)) return _context;
+                SystemAuthorities.RequireIfIncomplete([now, .. Intermediates.Of(now)]);
                 _context = SslStreamCertificateContext.Create(HandshakeKeys.For(now), [.. Intermediates.Of(now)], offline: true);
                 _certificate = now;
                 return _context;

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Node.Agent.Reporting;
 
@@ -107,6 +108,7 @@ internal sealed class ReportServer : IDisposable
         limit.CancelAfter(HandshakeLimit);
         var own = PemFiles.LoadCertificate(_paths.PkiFile($"kubelet-{node}.crt"), _paths.PkiFile($"kubelet-{node}.key"));
         var trust = PemFiles.LoadBundle(_paths.PkiFile("ca.crt"));
+        SystemAuthorities.RequireIfIncomplete([own, .. trust]);
         await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own, trust, offline: true),
