@@ -55,6 +55,12 @@ internal sealed record BuildFolder(
         }
     }
 
+    public void KeepFor(string script)
+    {
+        using var turn = Lock();
+        UnusedBuilds.AddScript(Root, script);
+    }
+
     private IDisposable Lock()
     {
         while (true)

@@ -39,6 +39,11 @@ public abstract class ProgramForm
     /// <exception cref="ClusterException">Its folder could not be made.</exception>
     public string Sibling(string name) => Provide(Path.Combine(Folder, name));
 
+    /// <summary>Keeps other builds from deleting <see cref="Folder"/> while this script names it.</summary>
+    public virtual void KeepFor(string script)
+    {
+    }
+
     /// <summary>Adds what hints cannot tell from <see cref="Folder"/>.</summary>
     internal virtual Invocation Describe(Invocation invocation) => invocation;
 
@@ -104,6 +109,11 @@ internal sealed class NativeForm : ProgramForm
     {
         if (_isAlone && $"{path}/".StartsWith($"{Folder}/", StringComparison.Ordinal)) _ = _installation.Value;
         return path;
+    }
+
+    public override void KeepFor(string script)
+    {
+        if (_installation.IsValueCreated) _build.KeepFor(script);
     }
 
     internal override Invocation Describe(Invocation invocation)

@@ -1,12 +1,17 @@
+using MiniKube.Machinery.Hosting.Tls;
+
 namespace MiniKube.Machinery.Cluster;
 
-/// <summary>Deletes each <see cref="BuildFolder"/> that no process runs from, no pod mounts and no unit would start.</summary>
+/// <summary>Deletes each <see cref="BuildFolder"/> that no process runs from, no pod mounts and no unit or script starts.</summary>
 /// <param name="processes">The folder <c>/proc</c>.</param>
 /// <param name="units">The folder with the units of systemd.</param>
 internal sealed class UnusedBuilds(string processes, string units, TimeProvider time)
 {
     /// <summary>Only folders with this file are ours.</summary>
     private const string Marker = "last-used";
+
+    /// <summary>Lists the scripts that were written to start a build. Each keeps the build for as long as it names it.</summary>
+    private const string Scripts = "scripts";
 
     /// <summary>A command that has asked for its build may not have started anything from it yet.</summary>
     private static readonly TimeSpan MinAge = TimeSpan.FromHours(1);
@@ -19,9 +24,12 @@ internal sealed class UnusedBuilds(string processes, string units, TimeProvider 
         File.SetLastWriteTimeUtc(marker, time.GetUtcNow().UtcDateTime);
     }
 
+    public static void AddScript(string build, string script) =>
+        PemFiles.WritePublic(Path.Combine(build, Scripts), string.Join('\n', ScriptsOf(build).Union([script])));
+
     public void Delete(string home)
     {
-        foreach (var build in new DirectoryInfo(home).GetDirectories().Where(build => IsOld(build) && !IsUsed(build.Name)))
+        foreach (var build in new DirectoryInfo(home).GetDirectories().Where(build => IsOld(build) && !IsUsed(build)))
         {
             try
             {
@@ -41,20 +49,23 @@ internal sealed class UnusedBuilds(string processes, string units, TimeProvider 
         && time.GetUtcNow().UtcDateTime - marker.LastWriteTimeUtc > MinAge;
 
     /// <summary>Looks for the end of the path, because the mount table has it relative to its file system.</summary>
-    private bool IsUsed(string id) => (Directory.Exists(units) ? Directory.GetFiles(units, "mk-*.service") : [])
+    private bool IsUsed(DirectoryInfo build) => (Directory.Exists(units) ? Directory.GetFiles(units, "mk-*.service") : [])
+        .Concat(ScriptsOf(build.FullName))
         .Concat(ProcessFiles.SelectMany(name =>
             Directory.EnumerateDirectories(processes).Where(f => char.IsAsciiDigit(f[^1])).Select(f => Path.Combine(f, name))))
-        .Any(file => Mentions(file, $"/{id}/lib"));
+        .Any(file => Read(file).Contains($"/{build.Name}/lib", StringComparison.Ordinal));
 
-    private static bool Mentions(string file, string text)
+    private static IEnumerable<string> ScriptsOf(string build) => Read(Path.Combine(build, Scripts)).Split('\n').Where(File.Exists);
+
+    private static string Read(string file)
     {
         try
         {
-            return File.ReadAllText(file).Contains(text, StringComparison.Ordinal);
+            return File.ReadAllText(file);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false; // The process has ended, or belongs to another user.
+            return ""; // The file or its process is gone, or belongs to another user.
         }
     }
 }

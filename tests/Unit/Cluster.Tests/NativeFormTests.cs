@@ -145,6 +145,21 @@ public sealed class NativeFormTests : IDisposable
         Assert.EndsWith($"chmod -R o+rX '{package}'", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_script_keeps_its_build_until_it_is_deleted()
+    {
+        var (form, script) = (new NativeForm(Download, Build()), $"{_root}/etcd");
+        Directory.CreateDirectory($"{_root}/proc");
+        File.WriteAllText(script, $"exec {form.Sibling("mk-store")}");
+        form.KeepFor(script);
+        File.SetLastWriteTimeUtc($"{Home}/{Id}/last-used", DateTime.UnixEpoch);
+        Build().Unused.Delete(Home);
+        Assert.True(Directory.Exists(form.Folder));
+        File.Delete(script);
+        Build().Unused.Delete(Home);
+        Assert.False(Directory.Exists(form.Folder));
+    }
+
     private static IEnumerable<(string, Stream)> Documents()
     {
         yield return ("examples/web.yaml", new MemoryStream("example"u8.ToArray()));

@@ -21,13 +21,15 @@ internal static class EnvtestCommand
         {
             folder, print,
         };
-        command.SetAction((result, _) =>
+        command.SetAction(async (result, _) =>
         {
             var path = result.GetValue(folder) is { Length: > 0 } given ? Path.GetFullPath(given)
                 : throw new CommandException("the name of the folder must not be empty");
             var host = ProgramForm.Current.Sibling("mk-testing-host");
             if (!File.Exists(host)) throw new CommandException($"{host} is missing from this installation");
-            return ForegroundProgram.RunAsync(new ProcessStartInfo(host, ["envtest", path, "--print", result.GetValue(print)!]));
+            var code = await ForegroundProgram.RunAsync(new ProcessStartInfo(host, ["envtest", path, "--print", result.GetValue(print)!]));
+            if (code == 0) ProgramForm.Current.KeepFor(Path.Combine(path, "kube-apiserver"));
+            return code;
         });
         return command;
     }
