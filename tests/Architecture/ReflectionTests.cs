@@ -20,7 +20,12 @@ public sealed class ReflectionTests
 
     [Fact]
     public void Projects_are_built_with_the_AOT_analyzers() =>
-        Assert.Empty(AssembliesWhere(module => !module.Assembly.CustomAttributes.Any(SaysAotCompatible)));
+        Assert.Empty(AssembliesWhere(module => !Says(module, "IsAotCompatible")));
+
+    /// <summary>Trimming turns a feature guard off in every program, and partial trimming cuts assemblies that are marked.</summary>
+    [Fact]
+    public void Trimming_another_program_does_not_remove_the_fallback_on_reflection() => Assert.Empty(AssembliesWhere(module =>
+        module.GetTypeReferences().Any(type => type.Name == "FeatureGuardAttribute") || Says(module, "IsTrimmable")));
 
     /// <summary>The analyzers miss <c>Add&lt;T&gt;</c> in a collection expression. Cast the elements to <see cref="JsonNode"/>.</summary>
     [Fact]
@@ -37,6 +42,6 @@ public sealed class ReflectionTests
         }),
     ];
 
-    private static bool SaysAotCompatible(CustomAttribute attribute) =>
-        attribute.AttributeType.Name == "AssemblyMetadataAttribute" && attribute.ConstructorArguments[0].Value is "IsAotCompatible";
+    private static bool Says(ModuleDefinition module, string key) => module.Assembly.CustomAttributes.Any(attribute =>
+        attribute.AttributeType.Name == "AssemblyMetadataAttribute" && key.Equals(attribute.ConstructorArguments[0].Value));
 }

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using MiniKube.Machinery.Hosting.Logging;
 using MiniKube.Machinery.Hosting.Options;
 
@@ -13,6 +15,12 @@ public sealed class OptionsShapeTests
 
     [Fact]
     public void A_group_in_the_options_of_another_program_needs_no_setter() => Assert.Equal(Expected, Bind<OwnOptions>().Logging);
+
+    [Fact]
+    public void Trimming_is_told_to_keep_the_options_of_another_program() =>
+        Assert.All(typeof(FlagBinder).GetMethods().Where(method => method.Name == nameof(FlagBinder.Bind)), bind => Assert.Equal(
+            DynamicallyAccessedMemberTypes.PublicProperties | DynamicallyAccessedMemberTypes.PublicParameterlessConstructor,
+            bind.GetGenericArguments()[0].GetCustomAttribute<DynamicallyAccessedMembersAttribute>()?.MemberTypes));
 
     private static T Bind<T>()
         where T : class => FlagBinder.Bind<T>("test", ["-v", "5", "--logging-format=json"], "T", _ => null).Options!;

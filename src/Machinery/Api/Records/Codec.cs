@@ -66,7 +66,6 @@ internal abstract class Codec(Type itemType)
         var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : null;
         if (definition != typeof(IReadOnlyList<>) && definition != typeof(IReadOnlyDictionary<,>))
             return ScalarCodecs.For(type) ?? throw new NotSupportedException($"{type} is not a type of the API");
-        return RecordCatalogAttribute.Of(user)?.CodecOf(type)
-            ?? (ReflectedRecords.IsEnabled ? ReflectedRecords.CodecOf(type, user) : throw ReflectedRecords.NotGenerated(type));
+        return RecordCatalogAttribute.Of(user)?.CodecOf(type) ?? ReflectedRecords.CodecOf(type, user);
     }
 }

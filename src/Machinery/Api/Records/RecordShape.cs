@@ -7,8 +7,7 @@ namespace MiniKube.Machinery.Api.Records;
 internal sealed record RecordShape(Func<ApiRecord> Create, MemberShape[] Members)
 {
     /// <exception cref="NotSupportedException">No shape was generated, and reflection is off.</exception>
-    public static RecordShape Of(Type type) => RecordCatalogAttribute.Of(type.Assembly)?.ShapeOf(type)
-        ?? (ReflectedRecords.IsEnabled ? ReflectedRecords.ShapeOf(type) : throw ReflectedRecords.NotGenerated(type));
+    public static RecordShape Of(Type type) => RecordCatalogAttribute.Of(type.Assembly)?.ShapeOf(type) ?? ReflectedRecords.ShapeOf(type);
 }
 
 /// <summary>One property of a record. Its type and attributes are loaded only when they are asked for.</summary>

@@ -9,17 +9,26 @@ namespace MiniKube.Machinery.Api.Records;
 internal static class ReflectedRecords
 {
     private const string Reason = "Reads a record by reflection.";
+    private const string Kept = "A trimmed program without the generator keeps its own records.";
 
-    /// <summary>Trimming and native compilation replace this with false.</summary>
-    [FeatureGuard(typeof(RequiresUnreferencedCodeAttribute))]
-    [FeatureGuard(typeof(RequiresDynamicCodeAttribute))]
-    public static bool IsEnabled { get; } = !(AppContext.TryGetSwitch("MiniKube.GeneratedShapesOnly", out var isSet) && isSet);
+    /// <summary>A feature guard would also turn reflection off in other people's trimmed programs.</summary>
+    [FeatureSwitchDefinition("MiniKube.GeneratedShapesOnly")]
+    private static bool IsGeneratedOnly => AppContext.TryGetSwitch("MiniKube.GeneratedShapesOnly", out var isSet) && isSet;
 
-    public static NotSupportedException NotGenerated(Type type) =>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Kept)]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = Kept)]
+    public static RecordShape ShapeOf(Type type) => IsGeneratedOnly ? throw NotGenerated(type) : Reflect(type);
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Kept)]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = Kept)]
+    public static Codec CodecOf(Type collection, Assembly user) =>
+        IsGeneratedOnly ? throw NotGenerated(collection) : CreateCodec(collection, user);
+
+    private static NotSupportedException NotGenerated(Type type) =>
         new($"{type} was not described by MiniKube.Generator, and reflection is off in this program");
 
     [RequiresUnreferencedCode(Reason), RequiresDynamicCode(Reason)]
-    public static RecordShape ShapeOf(Type type) => new(() => (ApiRecord)Activator.CreateInstance(type)!,
+    private static RecordShape Reflect(Type type) => new(() => (ApiRecord)Activator.CreateInstance(type)!,
     [
         .. from property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
            let json = property.GetCustomAttribute<JsonPropertyNameAttribute>()
@@ -28,7 +37,7 @@ internal static class ReflectedRecords
     ]);
 
     [RequiresUnreferencedCode(Reason), RequiresDynamicCode(Reason)]
-    public static Codec CodecOf(Type collection, Assembly user)
+    private static Codec CreateCodec(Type collection, Assembly user)
     {
         var codec = collection.GenericTypeArguments.Length == 1 ? typeof(ListCodec<>) : typeof(DictionaryCodec<>);
         return (Codec)Activator.CreateInstance(codec.MakeGenericType(collection.GenericTypeArguments[^1]), user)!;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace MiniKube.Machinery.Hosting.Options;
@@ -9,14 +10,19 @@ public static class FlagBinder
 {
     internal const string ConfigFlag = "config";
 
+    /// <summary>What trimming must keep of an options type in a program without the generator.</summary>
+    public const DynamicallyAccessedMemberTypes Needed = DynamicallyAccessedMemberTypes.PublicProperties
+        | DynamicallyAccessedMemberTypes.PublicParameterlessConstructor;
+
     /// <param name="component">The name shown in help and errors: <c>mk-scheduler</c>.</param>
     /// <param name="envPrefix">Of the environment variables: <c>MK_SCHEDULER</c> for <c>MK_SCHEDULER_SECURE_PORT</c>.</param>
     /// <remarks>A record that declares <c>--config</c> itself reads that file itself.</remarks>
-    public static FlagResult<T> Bind<T>(string component, string[] args, string envPrefix)
+    public static FlagResult<T> Bind<[DynamicallyAccessedMembers(Needed)] T>(string component, string[] args, string envPrefix)
         where T : class => Bind<T>(component, args, envPrefix, Environment.GetEnvironmentVariable);
 
     /// <summary>As above, with the environment given.</summary>
-    public static FlagResult<T> Bind<T>(string component, string[] args, string envPrefix, Func<string, string?> environment)
+    public static FlagResult<T> Bind<[DynamicallyAccessedMembers(Needed)] T>(string component, string[] args, string envPrefix,
+        Func<string, string?> environment)
         where T : class
     {
         var shape = OptionsShape.Of(typeof(T));

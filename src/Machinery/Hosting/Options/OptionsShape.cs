@@ -26,9 +26,9 @@ public sealed record OptionsMember(string PropertyName, Type Type, FlagAttribute
 public sealed record OptionsShape(
     Func<object> Create, OptionsMember[] Members, Func<object, int, object?> Get, Func<object, int, object?, object> With)
 {
-    /// <summary>Trimming and native compilation replace this with false.</summary>
-    [FeatureGuard(typeof(RequiresUnreferencedCodeAttribute))]
-    private static bool CanReflect { get; } = !(AppContext.TryGetSwitch("MiniKube.GeneratedShapesOnly", out var isSet) && isSet);
+    /// <summary>A feature guard would also turn reflection off in other people's trimmed programs.</summary>
+    [FeatureSwitchDefinition("MiniKube.GeneratedShapesOnly")]
+    private static bool IsGeneratedOnly => AppContext.TryGetSwitch("MiniKube.GeneratedShapesOnly", out var isSet) && isSet;
 
     private bool IsReflected { get; init; }
 
@@ -36,7 +36,8 @@ public sealed record OptionsShape(
     internal static OptionsShape Of(Type type) => OptionsCatalogAttribute.ShapeOf(type) ?? Reflected(type);
 
     /// <summary>For the options of programs that use this library without the source generator.</summary>
-    internal static OptionsShape Reflected(Type type) => CanReflect
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "FlagBinder keeps the type, and the program keeps its groups.")]
+    internal static OptionsShape Reflected(Type type) => !IsGeneratedOnly
         ? Reflect(type)
         : throw new NotSupportedException($"{type} was not described by MiniKube.Generator, and reflection is off in this program");
 

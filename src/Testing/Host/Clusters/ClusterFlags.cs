@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.Scheduler;
@@ -67,7 +68,8 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
         Store = options.Store with { AttemptTimeout = StorePatience, WriteBudget = StorePatience, ReadBudget = StorePatience },
     };
 
-    private static T Bind<T>(ProcessSpec planned, IReadOnlyList<string> own, IReadOnlyList<string> users)
+    private static T Bind<[DynamicallyAccessedMembers(FlagBinder.Needed)] T>(ProcessSpec planned, IReadOnlyList<string> own,
+        IReadOnlyList<string> users)
         where T : class
     {
         var program = Path.GetFileName(planned.FileName);
