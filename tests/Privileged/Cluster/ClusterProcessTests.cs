@@ -76,7 +76,7 @@ public sealed class ClusterProcessTests : IDisposable
     [Fact]
     public async Task A_restart_that_fails_is_tried_again()
     {
-        InstallFailingMk();
+        await InstallFailingMkAsync();
         var failed = await KilledFromOutsideAsync();
         Assert.Equal($"ended sleeper {failed.Pid} 137 --state {_paths.Root}", await CallOfMkAsync(2));
         await _sleeper.StopAsync(default);
@@ -85,7 +85,7 @@ public sealed class ClusterProcessTests : IDisposable
     [Fact]
     public async Task A_process_that_cannot_be_recorded_is_killed()
     {
-        InstallFailingMk();
+        await InstallFailingMkAsync();
         FillDisk();
         await Assert.ThrowsAsync<IOException>(() => _sleeper.StartAsync(default));
         Assert.Contains(" 137 ", await CallOfMkAsync(1), StringComparison.Ordinal);
@@ -167,10 +167,11 @@ public sealed class ClusterProcessTests : IDisposable
 
     private void FillDisk() => File.CreateSymbolicLink(Path.Combine(_paths.Run, "sleeper.json.tmp"), "/dev/full");
 
-    private void InstallFailingMk()
+    private async Task InstallFailingMkAsync()
     {
         File.WriteAllText(_paths.Binary("mk.calls"), "");
-        File.WriteAllText(_paths.Binary("mk"), "#!/bin/sh\necho \"$@\" >>\"$0.calls\"; exit 1\n");
+        // A child writes it. A file that this process has open while another test forks could not be run.
+        await Tool.RunAsync("sh", ["-c", "cat >$0", _paths.Binary("mk")], "#!/bin/sh\necho \"$@\" >>\"$0.calls\"; exit 1\n");
         File.SetUnixFileMode(_paths.Binary("mk"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 

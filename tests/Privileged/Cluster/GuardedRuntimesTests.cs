@@ -5,6 +5,8 @@ using MiniKube.Machinery.Cluster.Processes;
 namespace MiniKube.Cluster.Tests;
 
 /// <summary>The script, with a runtime whose container is a process that sleeps.</summary>
+// A child that another test is starting would inherit a script while it is open for writing, and it could not be run.
+[CollectionDefinition(nameof(GuardedRuntimesTests), DisableParallelization = true), Collection(nameof(GuardedRuntimesTests))]
 public sealed class GuardedRuntimesTests : IDisposable
 {
     private readonly ClusterPaths _paths = new(Directory.CreateTempSubdirectory("mk-crun").FullName);

@@ -61,7 +61,8 @@ public sealed class KubeconfigTests : IAsyncLifetime
     public async Task A_plugin_gets_its_arguments_and_the_cluster_and_is_run_again_after_a_401()
     {
         var script = Path.Combine(_folder, "sub", "plugin");
-        await File.WriteAllTextAsync(script, """
+        // A child writes it. A file that this process has open while another test forks could not be run.
+        await Machinery.Cluster.Processes.Tool.RunAsync("sh", ["-c", "cat >\"$0\"", script], """
             #!/bin/sh
             echo "$KUBERNETES_EXEC_INFO" >>"$0.log"
             echo "{\"status\": {\"token\": \"$1-$WORD-$(wc -l <"$0.log")\"}}"
