@@ -49,7 +49,9 @@ public sealed class KubeConfigDocument
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or DecodeException)
         {
-            var reason = e.Message.Replace("error converting YAML to JSON: ", "", StringComparison.Ordinal);
+            var reason = e is UnauthorizedAccessException
+                ? Directory.Exists(file) ? "is a directory" : "permission denied"
+                : e.Message.Replace("error converting YAML to JSON: ", "", StringComparison.Ordinal);
             throw new KubeConfigException($"error loading config file \"{file}\": {reason}", e);
         }
     }

@@ -76,7 +76,8 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
         if (users.Select(NameOf).Intersect(Reserved, StringComparer.Ordinal).FirstOrDefault() is { } reserved)
             throw new FlagException($"{program}: {reserved} cannot be set in a test cluster");
         var bound = FlagBinder.Bind<T>(program, Replace(Replace(planned.Arguments, own), users), "MK", environment: _ => null);
-        return bound.Options ?? throw new FlagException($"{program}: {bound.Text.Split('\n')[0].Replace("Error: ", "", StringComparison.Ordinal)}");
+        return bound.Options
+            ?? throw new FlagException($"{program}: {bound.Text.Split('\n')[0].Replace("Error: ", "", StringComparison.Ordinal)}");
     }
 
     private static string[] Replace(IEnumerable<string> flags, IReadOnlyList<string> replacements) =>

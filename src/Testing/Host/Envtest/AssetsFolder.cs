@@ -28,6 +28,11 @@ internal sealed class AssetsFolder(string folder, IReadOnlyList<string> host)
     {
         if (Servers.Select(FileOf).FirstOrDefault(IsForeign) is { } foreign)
             throw new IOException($"{foreign} was not written by mk envtest; remove it, or choose another folder");
+        for (var part = folder; part is not null; part = Path.GetDirectoryName(part))
+        {
+            if (File.Exists(part)) throw new IOException($"cannot create {folder}: {part} is not a directory");
+        }
+
         Directory.CreateDirectory(folder);
         foreach (var name in Servers) WriteScript(name, Starting(host[^1], [.. host, name]));
         return IsForeign(FileOf("kubectl")) ? null : WriteKubectl(searchPath);

@@ -31,7 +31,10 @@ internal sealed record PatchText(string MediaType, JsonNode Body)
         }
         catch (Exception e) when (e is DecodeException or JsonException)
         {
-            throw new CommandException($"unable to parse \"{text}\": {e.Message}");
+            var reason = (e as JsonException ?? e.InnerException) is JsonException { LineNumber: { } line, BytePositionInLine: { } column }
+                ? $"invalid JSON at line {line + 1}, column {column + 1}"
+                : e.Message;
+            throw new CommandException($"unable to parse \"{text}\": {reason}");
         }
     }
 

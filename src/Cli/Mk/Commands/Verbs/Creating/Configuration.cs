@@ -136,6 +136,7 @@ internal static class Configuration
 
         public static byte[] Bytes(string file)
         {
+            if (Directory.Exists(file)) throw new CommandException($"error reading {file}: is a directory");
             try
             {
                 return System.IO.File.ReadAllBytes(file);
