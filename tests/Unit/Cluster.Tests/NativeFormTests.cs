@@ -7,6 +7,8 @@ using MiniKube.Machinery.Cluster.Processes;
 namespace MiniKube.Cluster.Tests;
 
 /// <summary>A copy of the shell stands in for the executable: it has system libraries, and can print the name that started it.</summary>
+// A child that another test is starting would inherit the copy while it is open for writing, and it could not be run.
+[CollectionDefinition(nameof(NativeFormTests), DisableParallelization = true), Collection(nameof(NativeFormTests))]
 public sealed class NativeFormTests : IDisposable
 {
     private const string Id = "0123456789ab", Next = "ba9876543210";
