@@ -69,6 +69,9 @@ internal sealed class Applier
         if (replayThrough == 0) _replayed.SetResult();
     }
 
+    /// <summary>The size of the state after the last batch. Any thread can read it.</summary>
+    public long StateBytes { get; private set; }
+
     /// <summary>Batches that took long to apply.</summary>
     public long SlowBatches { get; private set; }
 
@@ -229,6 +232,7 @@ internal sealed class Applier
         }
 
         _at = new SnapshotPoint(index, term, batch.Configuration);
+        StateBytes = _machine.Size;
         _snapshots.MaybeTake(_machine, _members, _at, bytes);
         Answer();
     }

@@ -90,4 +90,12 @@ public sealed record ConsensusOptions
 
     /// <summary>Receives metrics.</summary>
     public MetricRegistry Metrics { get; init; } = new();
+
+    /// <summary><see cref="CatchUpEntries"/>, and more for a large state. A member takes longer to restart with it, and its snapshot
+    /// costs far more than the entries that were missed meanwhile.</summary>
+    internal ulong CatchUpEntriesFor(long stateBytes)
+    {
+        const long SmallState = 128 << 20, BytesPerEntry = 2 << 10, MaxFurtherEntries = 250_000;
+        return CatchUpEntries + (ulong)Math.Clamp((stateBytes - SmallState) / BytesPerEntry, 0, MaxFurtherEntries);
+    }
 }

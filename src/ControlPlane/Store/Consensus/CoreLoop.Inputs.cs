@@ -88,7 +88,7 @@ internal sealed partial class CoreLoop
     private void Trim()
     {
         if (_released >= _core.FirstIndex) _core.Compact(_released);
-        ulong keep = _options.CatchUpEntries;
+        ulong keep = _options.CatchUpEntriesFor(_applier.StateBytes);
         if (_applied < _core.FirstIndex + keep + (keep / 4)) return;
         bool tooLong = _applied > _core.FirstIndex + (keep * SlowFollowerFactor);
         _core.Compact(tooLong ? _applied - keep : Math.Min(_applied - keep, _core.SlowestMatch()));
