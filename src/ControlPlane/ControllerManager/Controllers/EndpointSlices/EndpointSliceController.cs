@@ -1,7 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
@@ -32,6 +31,7 @@ public sealed class EndpointSliceController : KeyedController
         var slices = Watch<EndpointSlice>();
         var nodes = Watch<Node>();
         var pods = Watch<Pod>().IndexByNode();
+        services.AddIndex(ServiceSelection.BySelector, ServiceSelection.IndexKeys);
         slices.AddIndex(ByService, s => IsManaged(s) ? [KeyOfService(s)] : []);
         slices.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
@@ -53,8 +53,7 @@ public sealed class EndpointSliceController : KeyedController
             await RemoveStaleAsync(key, cancellationToken);
             return;
         }
-        var selector = Selector.From(service.Spec!.Selector);
-        var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels)).ToList();
+        var pods = ServiceSelection.PodsOf(service, _pods);
         var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
         var client = Client.Resource<EndpointSlice>();
         TraceStep.Current?.About("Service", service.Namespace, service.Name).Say(
@@ -146,10 +145,7 @@ public sealed class EndpointSliceController : KeyedController
     private void EnqueueServices(Pod pod)
     {
         foreach (var slice in _slices.ByIndex(StaleEndpoints.ByPod, pod.Uid)) Enqueue(slice);
-        foreach (var service in _services.InNamespace(pod.Namespace))
-        {
-            if (ServicePods.IsManaged(service) && Selector.Matches(service.Spec!.Selector!, pod.Labels)) Queue.Add(service.Key);
-        }
+        foreach (var service in ServiceSelection.ServicesOf(pod, _services)) Queue.Add(service.Key);
     }
 
     internal static string KeyOfService(EndpointSlice slice) =>

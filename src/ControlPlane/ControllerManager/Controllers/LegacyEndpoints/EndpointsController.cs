@@ -3,7 +3,6 @@ using System.Globalization;
 using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
@@ -27,6 +26,7 @@ public sealed class EndpointsController : KeyedController
         var services = Watch<Service>();
         var endpoints = Watch<Endpoints>();
         var pods = Watch<Pod>();
+        services.AddIndex(ServiceSelection.BySelector, ServiceSelection.IndexKeys);
         endpoints.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _endpoints, _pods, _guard) = (services.Lister, endpoints.Lister, pods.Lister, guard);
         services.AddDeleteEventHandler(s => _deletions[s.Key] = VersionOf(s));
@@ -60,8 +60,7 @@ public sealed class EndpointsController : KeyedController
             await RemoveStaleAsync(existing, cancellationToken);
             return;
         }
-        var selector = Selector.From(service.Spec!.Selector);
-        var wanted = EndpointsPlan.For(service, _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels)), existing);
+        var wanted = EndpointsPlan.For(service, ServiceSelection.PodsOf(service, _pods), existing);
         if (wanted is null || (existing is null && service.IsBeingDeleted)) return;
         var client = Client.Resource<Endpoints>();
         var write = existing is null ? client.CreateAsync(wanted, cancellationToken) : client.UpdateAsync(wanted, cancellationToken);
@@ -111,9 +110,6 @@ public sealed class EndpointsController : KeyedController
     private void EnqueueServices(Pod pod)
     {
         foreach (var endpoints in _endpoints.ByIndex(StaleEndpoints.ByPod, pod.Uid)) Queue.Add(endpoints.Key);
-        foreach (var service in _services.InNamespace(pod.Namespace))
-        {
-            if (ServicePods.IsManaged(service) && Selector.Matches(service.Spec!.Selector!, pod.Labels)) Queue.Add(service.Key);
-        }
+        foreach (var service in ServiceSelection.ServicesOf(pod, _services)) Queue.Add(service.Key);
     }
 }
