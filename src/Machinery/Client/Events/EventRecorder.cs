@@ -127,7 +127,7 @@ public sealed class EventRecorder : IEventRecorder
     {
         if (plan.IsRepeat && await TryCountAsync(plan, cancellationToken)) return plan.Event;
         var created = plan.IsRepeat ? _correlator.Recreate(plan.Event) : plan.Event;
-        await _client.CreateAsync(created, cancellationToken);
+        await _client.SendCreateAsync(created, cancellationToken);
         return created;
     }
 

@@ -107,6 +107,10 @@ public sealed class ResourceClient<T>
         WriteOptions? options, CancellationToken cancellationToken) =>
             SendAsync(HttpMethod.Patch, Type.Path(ns, name, subresource) + QueryText.Of(options), body, PatchType(kind), cancellationToken);
 
+    /// <summary>Creates an object without decoding the response.</summary>
+    internal Task SendCreateAsync(T obj, CancellationToken cancellationToken) =>
+        SendRawAsync(HttpMethod.Post, Type.Path(obj.Metadata?.Namespace), Body(obj), Json, null, cancellationToken);
+
     /// <summary>Patches an object without decoding the response.</summary>
     internal Task SendPatchAsync(string? ns, string name, PatchKind kind, ReadOnlyMemory<byte> body, CancellationToken cancellationToken) =>
         SendRawAsync(HttpMethod.Patch, Type.Path(ns, name), body, PatchType(kind), null, cancellationToken);

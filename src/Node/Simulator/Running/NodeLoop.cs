@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Machinery.Client.Informers;
@@ -155,7 +156,7 @@ internal sealed class NodeLoop
         var now = _connections.Time.GetSteadyNow();
         if (simulated.RenewAt <= now)
         {
-            var leases = simulated.Client.Resource<Lease>();
+            var leases = simulated.Client.Resource<Lease>(ObjectReader.Default);
             // Nodes that start together would otherwise renew together for ever, and delay other requests each time.
             var spread = simulated.RenewAt == default ? 0.5 + Random.Shared.NextDouble() : 1;
             var held = simulated.Lease ?? await leases.FindAsync(NodePlan.LeaseNamespace, node.Name, cancellationToken);
@@ -164,7 +165,7 @@ internal sealed class NodeLoop
             var written = held is null
                 ? await leases.CreateAsync(renewed, cancellationToken)
                 : await leases.UpdateAsync(renewed, cancellationToken);
-            simulated.Lease = new Lease { Metadata = written.Metadata! with { ManagedFields = null } };
+            simulated.Lease = new Lease { Metadata = written.Metadata };
             simulated.RenewAt = now + (_options.LeaseInterval * spread);
         }
 
