@@ -32,15 +32,6 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
 
     private static readonly string[] ClientRate = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
 
-    /// <summary>The settings of <c>mk up</c> keep idle processes small. With a heap of gigabytes, they would collect very often, and stop
-    /// the process for seconds to collect the old generation.</summary>
-    private static readonly Dictionary<string, string> LargeHeaps = new()
-    {
-        ["DOTNET_gcConcurrent"] = "1",
-        ["DOTNET_GCgen0size"] = "2000000", // hexadecimal: 32 MiB
-        ["DOTNET_GCConserveMemory"] = "6",
-    };
-
     private readonly ClusterSpec _spec = new() { Stores = Stores, PodCidr = "10.128.0.0/9" };
     private readonly int[] _ports = LoopbackPorts.Free(3 + (3 * Stores));
 
@@ -85,7 +76,7 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
         $"--node-ca-cert-file={paths.PkiFile("ca.crt")}", $"--node-ca-key-file={paths.PkiFile("ca.key")}",
     ], new Dictionary<string, string>(RuntimeSettings.Server)
     {
-        ["DOTNET_GCgen0size"] = "4000000",
+        ["DOTNET_GCgen0size"] = clusterNodes < ManyNodes ? "4000000" : "8000000",
         ["DOTNET_GCConserveMemory"] = "0",
         ["DOTNET_gcConcurrent"] = "1",
 
@@ -104,7 +95,21 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
     /// <param name="flags">They replace those of the same names.</param>
     private Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
         [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags],
-        clusterNodes < ManyNodes ? usual.Environment : LargeHeaps.UnionBy(usual.Environment, setting => setting.Key).ToDictionary());
+        clusterNodes < ManyNodes ? usual.Environment : LargeHeaps(component).UnionBy(usual.Environment, s => s.Key).ToDictionary());
+
+    /// <summary>The settings of <c>mk up</c> keep idle processes small. With a heap of gigabytes, they would collect very often, and stop
+    /// the process for seconds to collect the old generation.</summary>
+    private static Dictionary<string, string> LargeHeaps(string component)
+    {
+        var newObjects = component == ProcessUsage.ApiServer ? "8000000" : "2000000"; // hexadecimal: 128 and 32 MiB
+        return new()
+        {
+            ["DOTNET_gcConcurrent"] = "1",
+            ["DOTNET_GCgen0size"] = newObjects,
+            ["DOTNET_GCGen0MaxBudget"] = newObjects, // the store and the API server have lower limits built in
+            ["DOTNET_GCConserveMemory"] = "6",
+        };
+    }
 
     private static string NameOf(string flag) => flag.Split('=')[0];
 
