@@ -2,6 +2,7 @@ using MiniKube.Cli.Mk.Drills;
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Cli.Mk.Drills.Report;
 using MiniKube.Cli.Mk.Drills.Scenarios;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 
@@ -100,6 +101,12 @@ public sealed class DrillTests
         Assert.Contains("<code>mk kill store-1</code>", page, StringComparison.Ordinal);
         Assert.DoesNotContain("http", page, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("kubernetes.io/config.mirror", false)]
+    [InlineData("example.com/note", true)]
+    public void Static_pods_may_be_replaced(string annotation, bool isAudited) => Assert.Equal(isAudited, PodAudit.IsAudited(
+        new Pod { Metadata = new() { Annotations = new Dictionary<string, string> { [annotation] = "1" } } }));
 
     [Fact]
     public void Only_pods_of_lost_nodes_may_be_replaced()

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 
@@ -16,9 +17,12 @@ public static class PodAudit
         var service = await client.Resource<Pod>().ListAsync(DrillWorkload.Namespace, new ListOptions { LabelSelector = App.Web.Selector },
             cancellationToken);
         var system = await client.Resource<Pod>().ListAsync("kube-system", null, cancellationToken);
-        return [.. service.Items.Concat(system.Items).Where(p => p.Metadata?.DeletionTimestamp is null).Select(p => new AuditedPod(
+        return [.. service.Items.Concat(system.Items).Where(IsAudited).Select(p => new AuditedPod(
             p.Metadata!.Uid!, p.Name, p.Spec?.NodeName ?? "", p.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0))];
     }
+
+    /// <summary>In the kubeadm layout, mirror pods stand for the processes that drills kill on purpose.</summary>
+    internal static bool IsAudited(Pod pod) => pod.Metadata?.DeletionTimestamp is null && !MirrorPod.Is(pod);
 
     /// <param name="lostNodes">Nodes whose pods had to be replaced.</param>
     /// <returns>A line for each pod.</returns>
