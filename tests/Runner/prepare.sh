@@ -53,6 +53,8 @@ projects_to_build() {
 }
 
 build() {
+  # The native build skips the analyzers. Running them here would rebuild every assembly, and therefore the executable.
+  [ -z "${native:-}" ] || has_lint || local -x RunAnalyzers=false
   { echo '<Solution>'; projects_to_build | sed 's,.*,<Project Path="../&" />,'; echo '</Solution>'; } >artifacts/planned.slnx
   compile tests/Lint &&
     compile artifacts/planned.slnx "-p:CustomAfterMicrosoftCommonTargets=$PWD/tests/Lint/FewerAnalyzers.targets" \
