@@ -18,6 +18,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeToRecover = TimeSpan.FromSeconds(15);
 
     private readonly Lock _gate = new();
     private readonly List<(long Revision, TaskCompletionSource Reached)> _waiters = [];
@@ -29,6 +30,9 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     private bool _hasConnected;
     private long _missed;
     private long _revision;
+
+    /// <summary>When the watch left a silent member; 0 once it has caught up again.</summary>
+    private long _moved;
 
     /// <summary>All changes up to this revision have been passed on.</summary>
     public long Revision => Volatile.Read(ref _revision);
@@ -57,6 +61,10 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     /// <summary>Called when changes were lost, with the revision up to which they are missing: what was derived from them must be read
     /// again.</summary>
     public required Action<long> OnGap { get; init; }
+
+    /// <summary>If the next member accepts the watch and seems silent too, it is probably this server that is slow. Each further move would
+    /// discard the changes that are on their way, so a busy server would never catch up.</summary>
+    private bool IsRecovering => IsConnected && Volatile.Read(ref _moved) is > 0 and var at && time.GetElapsedTime(at) < TimeToRecover;
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -103,9 +111,15 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     {
         var (member, before) = (_following, Revision);
         if (await WaitForAsync(told, Stall, cancellationToken))
+        {
+            Volatile.Write(ref _moved, 0);
             return true;
-        if (Revision == before && ReferenceEquals(member, _following))
+        }
+        if (Revision == before && ReferenceEquals(member, _following) && !IsRecovering)
+        {
+            Volatile.Write(ref _moved, time.GetTimestamp());
             Leave(member);
+        }
         if (await WaitForAsync(told, patience, cancellationToken))
             return true;
         Missed(told);

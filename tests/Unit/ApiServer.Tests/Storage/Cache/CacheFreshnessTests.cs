@@ -96,6 +96,43 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         Assert.True(await _feed!.CatchUpAsync(9, TimeSpan.FromSeconds(30), default));
     }
 
+    [Theory]
+    [InlineData(1, false, false)]
+    [InlineData(1, true, true)]
+    [InlineData(20, false, true)]
+    public async Task After_a_move_the_watch_gets_time_to_catch_up(int silentSeconds, bool hasCaughtUp, bool movesAgain)
+    {
+        // Deadlines of calls are compared with the real clock.
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(1));
+        var feed = new StoreFeed(_connection!, time, NullLogger.Instance) { OnChange = _ => { }, OnGap = _ => { } };
+        _following = Task.WhenAll(_following, feed.RunAsync(_end.Token));
+        await EventuallyAsync(_ => feed.IsConnected);
+        await MissAsync(1);
+        await EventuallyAsync(_ => !feed.IsConnected);
+        await ReconnectAsync();
+        if (hasCaughtUp) Assert.True(await feed.CatchUpAsync(5, TimeSpan.Zero, default));
+
+        await MissAsync(silentSeconds);
+        _store.EndWatches();
+        await EventuallyAsync(_ => !feed.IsConnected);
+        await ReconnectAsync();
+
+        Assert.Equal(movesAgain, !feed.Ended.Contains("no watching today", StringComparison.Ordinal));
+
+        async Task MissAsync(int seconds)
+        {
+            Task<bool> waiting = feed.CatchUpAsync(9, TimeSpan.Zero, default);
+            time.Advance(TimeSpan.FromSeconds(seconds));
+            Assert.False(await waiting);
+        }
+
+        Task ReconnectAsync() => EventuallyAsync(_ =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(10));
+            return feed.IsConnected;
+        });
+    }
+
     [Fact]
     public async Task Without_the_store_it_is_the_stores_trouble_alone()
     {
