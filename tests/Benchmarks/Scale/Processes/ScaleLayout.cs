@@ -76,9 +76,12 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
         $"--node-ca-cert-file={paths.PkiFile("ca.crt")}", $"--node-ca-key-file={paths.PkiFile("ca.key")}",
     ], new Dictionary<string, string>(RuntimeSettings.Server)
     {
-        ["DOTNET_GCgen0size"] = clusterNodes < ManyNodes ? "4000000" : "8000000",
+        ["DOTNET_GCgen0size"] = clusterNodes < ManyNodes ? "4000000" : "20000000",
         ["DOTNET_GCConserveMemory"] = "0",
         ["DOTNET_gcConcurrent"] = "1",
+
+        // Otherwise .NET sends a ping after each renewal of a Lease to measure the round trip, which a kubelet in Go does not.
+        ["DOTNET_SYSTEM_NET_HTTP_SOCKETSHTTPHANDLER_HTTP2FLOWCONTROL_DISABLEDYNAMICWINDOWSIZING"] = "1",
 
         // Otherwise each handshake searches all authorities of the machine.
         ["SSL_CERT_FILE"] = paths.PkiFile("ca.crt"),
@@ -101,13 +104,17 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
     /// the process for seconds to collect the old generation.</summary>
     private static Dictionary<string, string> LargeHeaps(string component)
     {
-        var newObjects = component == ProcessUsage.ApiServer ? "8000000" : "2000000"; // hexadecimal: 128 and 32 MiB
+        var newObjects = component == ProcessUsage.ApiServer ? "18000000" : "4000000"; // hexadecimal: 384 and 64 MiB
         return new()
         {
             ["DOTNET_gcConcurrent"] = "1",
             ["DOTNET_GCgen0size"] = newObjects,
             ["DOTNET_GCGen0MaxBudget"] = newObjects, // the store and the API server have lower limits built in
-            ["DOTNET_GCConserveMemory"] = "6",
+            ["DOTNET_GCConserveMemory"] = "4",
+            ["DOTNET_TieredPGO"] = "1",
+
+            // A saturated API server would add 160 threads, among which its one watch on the store gets too little CPU time.
+            ["DOTNET_ThreadPool_ForceMinWorkerThreads"] = $"{Environment.ProcessorCount + 2:x}",
         };
     }
 
