@@ -61,6 +61,20 @@ public sealed class HealthAndMetricsTests
         Assert.Throws<ArgumentException>(() => counter.With("only one"));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1000)]
+    public void Label_values_of_any_length_find_their_own_series(int length)
+    {
+        var (counter, prefix) = (new MetricRegistry().Counter("test_total", "A test.", "name"), new string('x', length));
+        var series = counter.With(prefix + "a");
+
+        Assert.Same(series, counter.With(prefix + "a"));
+        Assert.NotSame(series, counter.With(prefix + "b"));
+        counter.Remove(prefix + "a");
+        Assert.NotSame(series, counter.With(prefix + "a"));
+    }
+
     [Fact]
     public async Task Metrics_can_be_written_while_series_are_added_and_removed()
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -53,12 +54,15 @@ public abstract class LabelledMetric<TSeries>(string name, string help, string t
     {
         if (values.Length != labels.Length)
             throw new ArgumentException($"{Name} has {labels.Length} labels, not {values.Length}", nameof(values));
-        var key = Key(values);
-        return _series.TryGetValue(key, out var series) ? series : _series.GetOrAdd(key, _ => Create());
+        var key = Key(values, stackalloc char[256]);
+        if (!_series.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(key.Text, out var series))
+            series = _series.GetOrAdd(key.ToString(), _ => Create());
+        key.Clear();
+        return series;
     }
 
     /// <summary>Forgets a series whose subject is gone.</summary>
-    public void Remove(params ReadOnlySpan<string> values) => _series.TryRemove(Key(values), out _);
+    public void Remove(params ReadOnlySpan<string> values) => _series.TryRemove(Key(values, []).ToStringAndClear(), out _);
 
     internal override void RemoveMatching(Predicate<IReadOnlyDictionary<string, string>> matches)
     {
@@ -80,17 +84,20 @@ public abstract class LabelledMetric<TSeries>(string name, string help, string t
         foreach (var (key, series) in Sorted(_series)) WriteOne(text, key, series);
     }
 
-    private string Key(ReadOnlySpan<string> values)
+    /// <param name="buffer">A longer key is built in a rented array.</param>
+    private DefaultInterpolatedStringHandler Key(scoped ReadOnlySpan<string> values, Span<char> buffer)
     {
-        if (values.Length == 0) return "";
-        var key = new StringBuilder();
+        var key = new DefaultInterpolatedStringHandler(0, 0, null, buffer);
         for (var i = 0; i < values.Length; i++)
         {
-            if (i > 0) key.Append(',');
-            key.Append(labels[i]).Append("=\"").Append(Escape(values[i])).Append('"');
+            if (i > 0) key.AppendLiteral(",");
+            key.AppendLiteral(labels[i]);
+            key.AppendLiteral("=\"");
+            key.AppendFormatted(Escape(values[i]));
+            key.AppendLiteral("\"");
         }
 
-        return key.ToString();
+        return key;
     }
 
     private void ReadKey(string key, Dictionary<string, string> values)
