@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using System.Text.Json;
 
@@ -84,6 +85,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
     }
 
     /// <returns>The position after the closing quote.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int EndOfString(int at)
     {
         ReadOnlySpan<byte> json = _json;

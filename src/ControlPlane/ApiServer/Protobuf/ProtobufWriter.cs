@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using MiniKube.Machinery.Api.Schema;
@@ -8,6 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Protobuf;
 
 /// <summary>Converts the JSON text of an object to protobuf in one pass, with the field numbers of its schema. Members that the schema
 /// does not know, and values of another type, have no form in protobuf and are left out.</summary>
+/// <remarks>Methods with a <see cref="Utf8JsonReader"/> are not inlined: their callers would clear its memory for every value.</remarks>
 public ref struct ProtobufWriter
 {
     private readonly MessageBuffer _output;
@@ -120,6 +122,7 @@ public ref struct ProtobufWriter
         }
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private readonly void Time()
     {
         if (!_json.Reader().TryGetDateTimeOffset(out DateTimeOffset time))
@@ -128,12 +131,14 @@ public ref struct ProtobufWriter
         _output.Integer(2, time.UtcTicks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private readonly void Real(int number)
     {
         if (_json.Reader().TryGetDouble(out double real))
             _output.Real(number, real);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private readonly void Base64(int number)
     {
         if (_json.Reader().TryGetBytesFromBase64(out byte[]? bytes))
@@ -192,6 +197,7 @@ public ref struct ProtobufWriter
 
     private readonly void Text(int number) => _output.Bytes(number, _json.IsEscaped ? Unescaped() : _json.Content);
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private readonly byte[] Unescaped() => Encoding.UTF8.GetBytes(_json.Reader().GetString()!);
 
     private readonly bool TryGetInteger(out long integer)
