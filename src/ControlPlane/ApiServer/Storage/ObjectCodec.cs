@@ -26,7 +26,8 @@ public static class ObjectCodec
     {
         if (resource.StoredAs is { } form)
             value = ObjectJson.ToBytes(form.FromStored(ObjectJson.Parse(value, ObjectJson.Caches)));
-        Metadata found = Scan(value, checksRest: resource.Strategy.SelectableFields.Count == 0); // reading fields parses everything
+        bool hasFields = resource.Strategy.SelectableFields.Count > 0;
+        Metadata found = Scan(value, checksRest: !hasFields); // reading fields parses the rest
         byte[] json = WithResourceVersion(value, found, revision);
         int slash = resource.Namespaced ? tail.IndexOf('/') : -1;
         return new StoredObject
@@ -36,7 +37,8 @@ public static class ObjectCodec
             Name = tail[(slash + 1)..],
             ResourceVersion = revision,
             Labels = found.Labels is { } labels ? SharedValues.Dictionary(labels) : NoLabels,
-            Fields = Fields(resource, json),
+            // Metadata has no selectable field, and is often half of the text.
+            Fields = hasFields ? Fields(resource, [.. value[..found.Start], .. value[found.End..]]) : [],
             Json = json,
             EncryptionKey = encryptionKey,
         };
@@ -196,7 +198,8 @@ public static class ObjectCodec
     }
 
     /// <param name="Start">Offset right after the brace that opens metadata.</param>
-    private readonly record struct Metadata(int Start, bool IsEmpty, bool HasResourceVersion, Dictionary<string, string>? Labels);
+    /// <param name="End">Offset of the brace that closes it.</param>
+    private readonly record struct Metadata(int Start, int End, bool IsEmpty, bool HasResourceVersion, Dictionary<string, string>? Labels);
 
     private static Metadata Scan(ReadOnlySpan<byte> value, bool checksRest = true)
     {
@@ -243,7 +246,7 @@ public static class ObjectCodec
             else
                 reader.Skip();
         }
-        return new Metadata(start, empty, versioned, labels);
+        return new Metadata(start, (int)reader.TokenStartIndex, empty, versioned, labels);
     }
 
     private static Dictionary<string, string> ReadLabels(ref Utf8JsonReader reader)

@@ -44,6 +44,21 @@ public sealed class ObjectCodecTests
         });
     }
 
+    [Theory]
+    [InlineData("""{"metadata":{},"spec":{"nodeName":"n1"},"status":{"phase":"Running"}}""")]
+    [InlineData("""{"spec":{"nodeName":"n1"}, "metadata" : { "labels":{"a":"}"} } ,"status":{"phase":"Running"}}""")]
+    public void FieldsAreReadBeforeAndAfterTheMetadata(string stored)
+    {
+        StoredObject pod = ObjectCodec.Decode(StoredObjects.Pods, "ns/a", Encoding.UTF8.GetBytes(stored), 7);
+
+        Assert.Contains("n1", pod.Fields);
+        Assert.Contains("Running", pod.Fields);
+    }
+
+    [Fact]
+    public void NoKindReadsASelectableFieldFromMetadata() => Assert.DoesNotContain(
+        ResourceTable.All.SelectMany(r => r.Strategy.SelectableFields.Keys), key => key.StartsWith("metadata", StringComparison.Ordinal));
+
     [Fact]
     public void EmptyMetadataTakesTheRevisionToo()
     {
