@@ -66,7 +66,7 @@ public sealed class Connection
         ];
 
         // A verb's own option takes precedence, such as --user of `create rolebinding`.
-        foreach (var option in options.Where(o => !command.Options.Any(own => own.Name == o.Name))) command.Options.Add(option);
+        foreach (var option in options.ExceptBy(command.Options.Select(own => own.Name), o => o.Name)) command.Options.Add(option);
         command.SetAction(async (result, cancellation) =>
         {
             await using var session = Open(result);

@@ -5,10 +5,10 @@ namespace MiniKube.Cli.Mk.Commands.Handover;
 internal sealed class KubectlCommand
 {
     private readonly KubectlCommand? _parent;
-    private readonly string[] _flags;
+    private readonly string _flags;
     private readonly Dictionary<string, KubectlCommand> _subcommands = [];
 
-    private KubectlCommand(KubectlCommand? parent, string flags) => (_parent, _flags) = (parent, flags.Split(' '));
+    private KubectlCommand(KubectlCommand? parent, string flags) => (_parent, _flags) = (parent, flags);
 
     public IEnumerable<string> SubcommandNames => _subcommands.Keys;
 
@@ -37,5 +37,5 @@ internal sealed class KubectlCommand
     /// <summary>Whether the flag exists, and does not take the next word as its value.</summary>
     public bool IsSwitch(string flag) => Lists(flag);
 
-    private bool Lists(string entry) => _flags.Contains(entry) || Root._flags.Contains(entry);
+    private bool Lists(string entry) => _flags.Split(' ').Contains(entry) || Root._flags.Split(' ').Contains(entry);
 }
