@@ -88,8 +88,10 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         progress.StepAsync(step, async () =>
         {
             var started = 0;
-            foreach (var process in cluster.Processes.Where(p => includes(p.Spec)))
-                if (await process.StartAsync(cancellationToken).ConfigureAwait(false)) started++;
+            // The store is first and alone, because it refuses to start without its data.
+            var groups = cluster.Processes.Where(p => includes(p.Spec)).GroupBy(p => p.Spec.Kind != ProcessKind.Store).OrderBy(g => g.Key);
+            foreach (var group in groups)
+                started += (await Task.WhenAll(group.Select(p => p.StartAsync(cancellationToken))).ConfigureAwait(false)).Count(s => s);
             return started;
         }, started => started == 0 ? "all are running" : $"{started} started");
 

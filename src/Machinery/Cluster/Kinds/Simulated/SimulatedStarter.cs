@@ -30,11 +30,8 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
         var host = cluster.Process(SimulatedLayout.Host);
         if (!host.IsRunning) SimulatedFolder.ClearReady(_paths);
         await StartAsync(host, IsHostReady, cancellationToken).ConfigureAwait(false);
-        await progress.StepAsync("nodes", () => StartNodesAsync(cancellationToken), n => $"{n} simulated").ConfigureAwait(false);
-        if (cluster.Processes.FirstOrDefault(p => p.Spec.Kind == ProcessKind.Console) is not { } console) return;
-        // The console writes a new token when it listens.
-        if (!console.IsRunning) PemFiles.WritePrivate(_paths.ConsoleToken, "");
-        await StartAsync(console, _ => ConsoleProcess.Url(_spec, _paths) is not null, cancellationToken).ConfigureAwait(false);
+        var nodes = progress.StepAsync("nodes", () => StartNodesAsync(cancellationToken), n => $"{n} simulated");
+        await Task.WhenAll(nodes, StartConsoleAsync(cancellationToken)).ConfigureAwait(false);
     }
 
     public async Task StopAsync(CancellationToken cancellationToken)
@@ -45,6 +42,14 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
                 .ConfigureAwait(false);
             process.Forget();
         }
+    }
+
+    private async Task StartConsoleAsync(CancellationToken cancellationToken)
+    {
+        if (cluster.Processes.FirstOrDefault(p => p.Spec.Kind == ProcessKind.Console) is not { } console) return;
+        // The console writes a new token when it listens.
+        if (!console.IsRunning) PemFiles.WritePrivate(_paths.ConsoleToken, "");
+        await StartAsync(console, _ => ConsoleProcess.Url(_spec, _paths) is not null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>If it is not, prints every few seconds how far it has come.</summary>
