@@ -121,7 +121,7 @@ public static class RequestParts
         var creating = new CreationPermission(admission, authorizer);
         var get = new GetVerb(s.Caches);
         var protobuf = new ProtobufCache(time);
-        var list = new ListVerb(s.Caches, s.Compactor, readers) { Protobuf = protobuf };
+        var list = new ListVerb(s.Caches, s.Compactor, readers) { Protobuf = protobuf, PiecesPerSend = ListPace.PiecesPerSend };
         return new ResourceDispatcher
         {
             Get = get,

@@ -63,7 +63,6 @@ internal sealed class ManagedFields
     /// <summary>The entries for the wire: appliers first, then by time and name.</summary>
     public JsonArray ToJson()
     {
-        if (_rows.Count == 1) return new JsonArray(Write(_rows.Values.First()));
         if (_rows.Count > MaxUpdaters) Cap();
         var rows = _rows.Values
             .OrderBy(r => r.Manager.Operation, StringComparer.Ordinal).ThenBy(r => r.Time, StringComparer.Ordinal)

@@ -9,6 +9,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
@@ -103,7 +104,8 @@ public class ListResponseTests
         string text = Convert.ToHexString(new byte[itemBytes / 2]);
         StoredObject[] page = [.. Enumerable.Range(0,
             items).Select(i => StoredObjects.ConfigMap("default", $"c{i}", labels: $$"""{"a":"{{text}}"}"""))];
-        await ListResponse.WriteAsync(request, request.Format(forms: true), new ListPage(page, 5, null, null));
+        await ListResponse.WriteAsync(request, request.Format(forms: true), new ListPage(page, 5, null, null),
+            piecesPerSend: ListPace.PiecesPerSend(items));
         await http.Response.CompleteAsync();
     }
 

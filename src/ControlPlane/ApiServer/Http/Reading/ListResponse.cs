@@ -22,7 +22,8 @@ public static class ListResponse
     /// </summary>
     private const int WholeBytes = 1024 * 1024;
 
-    public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page, IProtobufCache? cache = null)
+    public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page, IProtobufCache? cache = null,
+        int piecesPerSend = 1)
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
         var writer = new ObjectWriter(request.Resource, format, ObjectResponse.Include(request.Http), request.Context.Time);
@@ -34,7 +35,7 @@ public static class ListResponse
             var form = ProtobufForm.Of(request.Resource.Schema, format.Form);
             cache = format.Form == ObjectForm.Full ? cache : null;
             long? itemBytes = cache is null ? null : await cache.PrepareAsync(form, page.Items, request.Aborted);
-            await SendAsync(request.Http, format, page, InProtobuf(form, page, cache, itemBytes));
+            await SendAsync(request.Http, format, page, InProtobuf(form, page, cache, itemBytes), piecesPerSend);
             return;
         }
         if (size > (format.Yaml || format.Pretty ? WholeBytes : BodySender.PieceBytes))
@@ -42,7 +43,7 @@ public static class ListResponse
             byte[] head = writer.ListHead(page.Revision, page.Continue, page.Remaining);
             var parts = new Parts(head, (output, obj, isFirst) => writer.WriteItem(output, obj.Json, isFirst),
                 ObjectWriter.ListEnd.ToArray(), size - 1, format.Form == ObjectForm.Full);
-            await SendAsync(request.Http, format, page, parts);
+            await SendAsync(request.Http, format, page, parts, piecesPerSend);
             return;
         }
         await BodyWriter.WriteAsync(request.Http, StatusCodes.Status200OK, format, Whole(writer, page, size));
@@ -78,7 +79,7 @@ public static class ListResponse
         }
     }
 
-    private static async Task SendAsync(HttpContext http, ResponseFormat format, ListPage page, Parts parts)
+    private static async Task SendAsync(HttpContext http, ResponseFormat format, ListPage page, Parts parts, int piecesPerSend)
     {
         http.Response.StatusCode = StatusCodes.Status200OK;
         http.Response.ContentType = format.ContentType;
@@ -112,15 +113,11 @@ public static class ListResponse
                     gzip.Dispose();
                 body = packed.GetBuffer().AsMemory(0, (int)packed.Length);
             }
-            await SendPieceAsync(http, body, waits: isLast || pieces++ % PiecesPerSend(page) == 0);
+            await SendPieceAsync(http, body, waits: isLast || pieces++ % piecesPerSend == 0);
             packed.SetLength(0);
             piece.ResetWrittenCount();
         }
     }
-
-    /// <summary>Each send waits several times for a thread, behind all other requests of a busy server. So a list of many objects sends
-    /// more at once: up to 16 bytes for each, which is twice what the page itself takes.</summary>
-    private static int PiecesPerSend(ListPage page) => Math.Clamp(page.Items.Count / 4096, 1, 32);
 
     /// <param name="waits">Must be true for the first piece: once something is buffered, no error can be sent instead.</param>
     private static ValueTask SendPieceAsync(HttpContext http, ReadOnlyMemory<byte> piece, bool waits)

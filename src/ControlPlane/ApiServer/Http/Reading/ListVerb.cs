@@ -19,6 +19,9 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, IResponseTrac
     /// <summary>Null if each list encodes its objects itself.</summary>
     public IProtobufCache? Protobuf { get; init; }
 
+    /// <summary>For a number of objects, how many pieces of their list are sent together.</summary>
+    internal Func<int, int> PiecesPerSend { get; init; } = _ => 1;
+
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
         ResponseFormat format = request.Format(forms: true);
@@ -32,7 +35,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, IResponseTrac
     public async Task SendAsync(ApiRequest request, ResponseFormat format, ListPage page)
     {
         using IDisposable? tracked = readers?.Track(request, () => page.Items.Sum(o => o.Footprint));
-        await ListResponse.WriteAsync(request, format, page, Protobuf);
+        await ListResponse.WriteAsync(request, format, page, Protobuf, PiecesPerSend(page.Items.Count));
     }
 
     /// <summary>The requested objects, at one revision. The page can end early; see <see cref="ListPage.CheckComplete"/>.</summary>
