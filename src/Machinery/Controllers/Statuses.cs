@@ -9,7 +9,12 @@ public static class Statuses
 {
     /// <summary>Whether the API server would store the same for both. It leaves out most zero values, so a plan can simply count.</summary>
     public static bool Same<T>(T? stored, T wanted)
-        where T : class, new() => JsonNode.DeepEquals(Normalized(stored ?? new T()), Normalized(wanted));
+        where T : class, new()
+    {
+        stored ??= new T();
+        return ApiJson.Serialize(stored).AsSpan().SequenceEqual(ApiJson.Serialize(wanted))
+            || JsonNode.DeepEquals(Normalized(stored), Normalized(wanted));
+    }
 
     private static JsonObject Normalized(object status)
     {

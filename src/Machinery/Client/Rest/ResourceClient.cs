@@ -91,6 +91,10 @@ public sealed class ResourceClient<T>
     public Task<T> UpdateStatusAsync(T obj, CancellationToken cancellationToken) =>
         UpdateSubresourceAsync(obj, "status", cancellationToken);
 
+    /// <summary>Updates the status without decoding the response, for a caller whose watch brings the same object.</summary>
+    public Task WriteStatusAsync(T obj, CancellationToken cancellationToken) =>
+        SendRawAsync(HttpMethod.Put, Type.Path(obj.Metadata?.Namespace, obj.Name, "status"), Body(obj), Json, null, cancellationToken);
+
     /// <summary>Replaces the part of the object that a subresource such as <c>approval</c> is for.</summary>
     public Task<T> UpdateSubresourceAsync(T obj, string subresource, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Put, Type.Path(obj.Metadata?.Namespace, obj.Name, subresource), Body(obj), Json, cancellationToken);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
@@ -118,10 +117,7 @@ internal sealed class PodLoop
         {
             if (step.Status is { } status)
             {
-                // The response is not decoded, because the watch brings the same pod.
-                var body = ApiJson.Serialize(pod with { ApiVersion = "v1", Kind = "Pod", Status = status });
-                var path = pods.Type.Path(pod.Namespace, pod.Name, "status");
-                (await node.Client.Raw.SendAsync(HttpMethod.Put, path, body, "application/json", null, cancellationToken)).EnsureSuccess();
+                await pods.WriteStatusAsync(pod with { ApiVersion = "v1", Kind = "Pod", Status = status }, cancellationToken);
                 Record(node, pod, step.Events);
             }
             else if (step.Deletes)
