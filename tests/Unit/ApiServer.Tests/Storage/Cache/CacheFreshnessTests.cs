@@ -106,7 +106,7 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(1));
         var feed = new StoreFeed(_connection!, time, NullLogger.Instance) { OnChange = _ => { }, OnGap = _ => { } };
         _following = Task.WhenAll(_following, feed.RunAsync(_end.Token));
-        await EventuallyAsync(_ => feed.IsConnected);
+        await ReconnectAsync();
         await MissAsync(1);
         await EventuallyAsync(_ => !feed.IsConnected);
         await ReconnectAsync();
