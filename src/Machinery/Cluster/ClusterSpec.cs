@@ -72,6 +72,10 @@ public sealed record ClusterSpec
     /// <summary>Each is <c>URL</c> for Docker Hub, or <c>REGISTRY=URL</c>. Null for none.</summary>
     public IReadOnlyList<string>? RegistryMirrors { get; init; }
 
+    /// <summary>The <see cref="ClusterParts"/> that are left out. The same on all machines. Null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Disabled { get; init; }
+
     /// <summary>If the processes run in the containers of <c>docker compose</c>: the first three numbers of their addresses.</summary>
     public string? ContainerNetwork { get; init; }
 
@@ -123,6 +127,9 @@ public sealed record ClusterSpec
 
     internal IClusterPlan Plan => Kind.PlanOf(this);
 
+    /// <param name="part">One of <see cref="ClusterParts"/>.</param>
+    public bool IsDisabled(string part) => Disabled?.Contains(part) == true;
+
     public string NodeName(int node) => Topology.NodeName(node);
 
     public string NodeIp(int node) => Topology.NodeIp(node);
@@ -141,7 +148,7 @@ public sealed record ClusterSpec
             ApiServers = each,
             Schedulers = each,
             ControllerManagers = each,
-            CloudControllerManagers = machine.LoadBalancerPool.Count > 0 ? each : 0,
+            CloudControllerManagers = machine.LoadBalancerPool.Count > 0 || machine.LoadBalancersOnNodes ? each : 0,
             ConsolePort = ConsolePort * each,
         };
     }

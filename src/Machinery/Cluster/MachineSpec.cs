@@ -38,11 +38,19 @@ public sealed record MachineSpec
     /// <summary>The resolver configuration for pods. Null for that of the machine.</summary>
     public string? ResolvConf { get; init; }
 
+    /// <summary>The socket of a container runtime that the user runs, as <c>unix://PATH</c>. Null for our own containerd.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RuntimeEndpoint { get; init; }
+
     /// <summary>The same on all machines: <c>auto</c>, <c>vxlan</c>, or <c>none</c> for another CNI plugin.</summary>
     public string PodNetwork { get; init => field = value ?? field; } = "auto";
 
     /// <summary>The same on all machines: the networks from which Services of type LoadBalancer get their addresses.</summary>
     public IReadOnlyList<string> LoadBalancerPool { get; init => field = value ?? field; } = [];
+
+    /// <summary>The same on all machines: Services of type LoadBalancer get the nodes' addresses. There is no pool then.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LoadBalancersOnNodes { get; init; }
 
     /// <summary>The same on all machines: further names and addresses in the certificates of the API servers.</summary>
     public IReadOnlyList<string> TlsSans { get; init => field = value ?? field; } = [];

@@ -19,11 +19,21 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ApiAddress { get; init; }
 
+    /// <inheritdoc cref="ClusterSpec.Disabled"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Disabled { get; init; }
+
+    /// <inheritdoc cref="MachineSpec.LoadBalancersOnNodes"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LoadBalancersOnNodes { get; init; }
+
     public static ClusterSettings Of(ClusterSpec spec, ClusterPaths paths) => new(spec.Machine!.Version, paths.Root, spec.PodCidr,
         spec.ServiceCidr, spec.ProxyMode, spec.Machine.PodNetwork, spec.Machine.LoadBalancerPool, spec.Machine.TlsSans,
         spec.RegistryMirrors, spec.Machine.Backups)
     {
         ApiAddress = spec.Machine.ApiAddress,
+        Disabled = spec.Disabled,
+        LoadBalancersOnNodes = spec.Machine.LoadBalancersOnNodes,
     };
 
     /// <exception cref="JsonException">The text is not one of <see cref="ToJson"/>.</exception>
@@ -33,16 +43,22 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
     public string ToJson() => JsonSerializer.Serialize(this, JoiningJson.Default.ClusterSettings);
 
     /// <summary>The spec of a machine, with these settings in place of its own.</summary>
-    public ClusterSpec ApplyTo(ClusterSpec spec) =>
-        (spec with { PodCidr = PodCidr, ServiceCidr = ServiceCidr, ProxyMode = ProxyMode, RegistryMirrors = RegistryMirrors })
-        .On(spec.Machine! with
-        {
-            PodNetwork = PodNetwork,
-            LoadBalancerPool = LoadBalancerPool,
-            TlsSans = TlsSans,
-            Backups = Backups,
-            ApiAddress = ApiAddress,
-        });
+    public ClusterSpec ApplyTo(ClusterSpec spec) => (spec with
+    {
+        PodCidr = PodCidr,
+        ServiceCidr = ServiceCidr,
+        ProxyMode = ProxyMode,
+        RegistryMirrors = RegistryMirrors,
+        Disabled = Disabled,
+    }).On(spec.Machine! with
+    {
+        PodNetwork = PodNetwork,
+        LoadBalancerPool = LoadBalancerPool,
+        LoadBalancersOnNodes = LoadBalancersOnNodes,
+        TlsSans = TlsSans,
+        Backups = Backups,
+        ApiAddress = ApiAddress,
+    });
 
     /// <summary>Below 0 if the version is older than the cluster's, above 0 if it is newer. Patch releases count as the same.</summary>
     public int CompareVersion(string version) => Release(version).CompareTo(Release(Version));
