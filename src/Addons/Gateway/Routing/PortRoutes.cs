@@ -20,6 +20,9 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
 
     public bool IsTls => isTls;
 
+    /// <summary>The port that clients connect to, if a Service maps it to another port of the pod.</summary>
+    public int? PublicPort { get; init; }
+
     /// <summary>The routes of each listener, by the listener's host name.</summary>
     public HostTable<HostTable<Route>> Listeners { get; } = new();
 
