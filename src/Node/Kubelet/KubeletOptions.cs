@@ -43,6 +43,13 @@ public sealed record KubeletOptions
     [Flag("pod-logs-dir", "Directory for the logs of pods. The default is /var/log/pods, or a directory in --root-dir if that is set.")]
     public string? PodLogsDir { get; init; }
 
+    [Flag("standard-paths", "Give pods and CSI drivers this node's directories when they name /var/lib/kubelet, /var/log/pods or "
+        + "/var/log/containers, and the directory of --cni-conf-file when they name /etc/cni/net.d.")]
+    public bool StandardPaths { get; init; }
+
+    [Flag("cni-bin-dir", "Directory of the runtime's CNI plugins. Pods get it when they name /opt/cni/bin.")]
+    public string? CniBinDir { get; init; }
+
     [Flag("register-node", "Register the node with the API server. The default is true.")]
     public bool? RegisterNode { get; init; }
 

@@ -26,7 +26,8 @@ public sealed class KubeletParts : IAsyncDisposable
         Log = logs.CreateLogger("kubelet");
         if (!Directory.Exists(settings.RootDir)) KubeletPaths.MakePrivate(settings.RootDir);
         Facts = MachineFacts.Read(settings.RootDir);
-        Paths = new KubeletPaths(settings.RootDir, settings.LogRoot);
+        Paths = settings.ToPaths();
+        Paths.CreateSharedFolders();
         Client = KubeClient.FromConfig(NodeIdentity.Load(settings, time),
             new KubeClientOptions { UserAgent = "kubelet/" + NodeBuilder.Version, TimeProvider = time, LoggerFactory = logs });
         Informers = new InformerFactory(Client, logs, time);

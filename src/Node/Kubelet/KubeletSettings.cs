@@ -3,6 +3,7 @@ using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet;
@@ -10,7 +11,7 @@ namespace MiniKube.Node.Kubelet;
 /// <summary>The settings in force: flags over file over defaults, checked. Immutable.</summary>
 public sealed record KubeletSettings
 {
-    public const string DefaultRoot = "/var/lib/kubelet";
+    public const string DefaultRoot = StandardPaths.Kubelet;
 
     private const string DefaultResolvConf = "/etc/resolv.conf";
 
@@ -32,6 +33,10 @@ public sealed record KubeletSettings
     public required string RootDir { get; init; }
 
     public required string LogRoot { get; init; }
+
+    public bool HasStandardPaths { get; init; }
+
+    public string? CniBinDir { get; init; }
 
     public required string CgroupRoot { get; init; }
 
@@ -116,6 +121,18 @@ public sealed record KubeletSettings
             : throw new FlagException("shutdownGracePeriodCriticalPods must be between 0 and shutdownGracePeriod");
     }
 
+    public KubeletPaths ToPaths()
+    {
+        List<(string Standard, string? Own)> folders = [(StandardPaths.CniPrograms, CniBinDir)];
+        if (HasStandardPaths)
+            folders.AddRange((StandardPaths.Kubelet, RootDir), (StandardPaths.PodLogs, LogRoot),
+                (StandardPaths.ContainerLogs, new KubeletPaths(RootDir, LogRoot).ContainerLogs),
+                (StandardPaths.CniConfiguration, Path.GetDirectoryName(CniConfFile)));
+        var given = folders.Where(f => !string.IsNullOrEmpty(f.Own))
+            .Select(f => (f.Standard, Path.TrimEndingDirectorySeparator(Path.GetFullPath(f.Own!))));
+        return new KubeletPaths(RootDir, LogRoot) { Standard = new([.. given]) };
+    }
+
     private static KubeletSettings Of(KubeletOptions flags, string machineName)
     {
         var root = flags.RootDir.Length > 0 ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.RootDir))
@@ -129,7 +146,9 @@ public sealed record KubeletSettings
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
             CniConfFile = flags.CniConfFile,
-            LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
+            CniBinDir = flags.CniBinDir,
+            HasStandardPaths = flags.StandardPaths,
+            LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? StandardPaths.PodLogs : Path.Combine(root, "logs")),
             CgroupRoot = flags.CgroupRoot ?? "/",
             CgroupDriver = NodeFlags.Driver(flags.CgroupDriver, flags.CgroupRoot ?? "/"),
             NodeAddresses = [.. flags.NodeIp.Select(EndpointRules.Canonical)],

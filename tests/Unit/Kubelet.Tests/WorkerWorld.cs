@@ -224,7 +224,7 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
         };
         var probes = new ProbeResults();
         var hooks = new HookRunner(new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time)), Time);
-        var ids = new RuntimeIdIndex();
+        var (ids, links) = (new RuntimeIdIndex(), new ContainerLogLinks(Runtime, paths, NullLogger.Instance));
         var plugin = TestVolumes.Projected(paths, new ProjectedSources(this, Tokens), Time);
         var starts = new StartQueue(2, Time);
         var podRuntime = new QueuedRuntime(new PodRuntime(Runtime), starts);
@@ -239,7 +239,8 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
             State = new RuntimeStateReader(Runtime, _ => false),
             Volumes = TestVolumes.Manager(paths, new StoredObjects(), Time, plugin, new EmptyDirType(paths)),
             Starter = new ContainerStarter(Images, subPaths, new(new EnvironmentBuilder(this), this, paths, node, guards), podRuntime,
-                new PostStartHooks(hooks, probes, killer, this), guards, ids, this),
+                new PostStartHooks(hooks, probes, killer, this), guards, ids, links, this),
+            LogLinks = links,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
             Killer = killer,

@@ -6,8 +6,8 @@ namespace MiniKube.Node.Kubelet.Cleanup;
 
 /// <summary>Once a minute: orphans, logs, images when the disk is too full, and the access records of removed images.</summary>
 public sealed class CleanupLoop(
-    OrphanCollector orphans, LogRotation logs, ImageCollector images, ImagePuller puller, Task podsKnown, Func<bool> diskPressure,
-    TimeProvider time, ILogger log)
+    OrphanCollector orphans, LogRotation logs, ContainerLogLinks links, ImageCollector images, ImagePuller puller, Task podsKnown,
+    Func<bool> diskPressure, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
@@ -17,6 +17,7 @@ public sealed class CleanupLoop(
         {
             if (podsKnown.IsCompletedSuccessfully) await TryAsync(() => orphans.RunOnceAsync(cancellationToken));
             await TryAsync(() => logs.RunOnceAsync(cancellationToken));
+            await TryAsync(() => links.RepairAsync(cancellationToken));
             await TryAsync(() => images.RunOnceAsync(diskPressure, cancellationToken));
             await TryAsync(() => puller.ForgetRemovedImagesAsync(cancellationToken));
             await Task.WhenAny(podsKnown.IsCompleted ? Task.Delay(Period, time, cancellationToken) : podsKnown,

@@ -43,7 +43,7 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     public CleanupLoop Cleanup() => new(
         new OrphanCollector(pods.Manager, parts.Runtime, pods.Volumes, parts.Cgroups, parts.Paths, Settings.CgroupRoot,
             pods.Manifests?.Applied ?? Task.CompletedTask, parts.Log),
-        new LogRotation(parts.Runtime, Settings.LogMaxBytes, Settings.LogMaxFiles, parts.Time),
+        new LogRotation(parts.Runtime, Settings.LogMaxBytes, Settings.LogMaxFiles, parts.Time), pods.Services.LogLinks,
         pods.UnusedImages, pods.Images, Task.WhenAll(pods.Source.Synced, pods.Manifests?.Tried ?? Task.CompletedTask), HasFullDisk,
         parts.Time, parts.Log);
 

@@ -152,7 +152,7 @@ internal sealed class PodParts : IAsyncDisposable
     private PodServices NewServices(IReadOnlyList<IPodGuard> guards)
     {
         var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
-        var (probes, ids) = (new ProbeResults(), new RuntimeIdIndex());
+        var (probes, ids, links) = (new ProbeResults(), new RuntimeIdIndex(), new ContainerLogLinks(runtime, _parts.Paths, _parts.Log));
         var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time);
         IPodRuntime podRuntime = new QueuedRuntime(new FixedImageNames(new PodRuntime(runtime), _parts.Channel, time), starts);
         if (_repair is not null) podRuntime = new CheckedSandboxes(podRuntime, runtime, _repair);
@@ -167,7 +167,8 @@ internal sealed class PodParts : IAsyncDisposable
             State = new RuntimeStateReader(runtime, Cni.IsStale),
             Volumes = Volumes,
             Starter = new ContainerStarter(Images, new QueuedSubPaths(SubPaths, starts), NewConfigGenerator(guards), podRuntime,
-                new PostStartHooks(hooks, probes, killer, events), guards, ids, events),
+                new PostStartHooks(hooks, probes, killer, events), guards, ids, links, events),
+            LogLinks = links,
             Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
             UserNamespaces = new UserNamespaces(runtime, _parts.Paths, _parts.Settings.UserNamespaceIds, Random.Shared),
             Killer = killer,

@@ -30,7 +30,7 @@ public sealed record StartContext(Pod Pod, string SandboxId, Cri.PodSandboxConfi
 /// <summary>Starts one container, in the steps of Kubernetes' <c>startContainer</c>.</summary>
 public sealed class ContainerStarter(
     ImagePuller images, ISubPathMounter subPaths, ContainerConfigGenerator configs, IPodRuntime runtime, PostStartHooks postStart,
-    IReadOnlyList<IPodGuard> guards, RuntimeIdIndex ids, IEventRecorder events)
+    IReadOnlyList<IPodGuard> guards, RuntimeIdIndex ids, ContainerLogLinks logLinks, IEventRecorder events)
 {
     /// <exception cref="StartException">It could not be started; carries the waiting reason.</exception>
     public async Task StartAsync(StartContext context, Container container, int restartCount, CancellationToken cancellationToken)
@@ -49,6 +49,7 @@ public sealed class ContainerStarter(
 
             // Step 3: Start the container.
             await StartContainerAsync(context.Pod, container, id, cancellationToken);
+            logLinks.Add(context.Pod, container.Name, id, Path.Combine(context.Sandbox.LogDirectory, config.LogPath));
         }
 
         // Step 4: Execute the postStart hook.

@@ -13,6 +13,17 @@ public sealed class KubeletPaths(string root, string logRoot)
 
     public string Logs => logRoot;
 
+    /// <summary>Has a link to the log of each container.</summary>
+    public string ContainerLogs => root == StandardPaths.Kubelet || logRoot == StandardPaths.PodLogs
+        ? StandardPaths.ContainerLogs
+        : Path.Combine(root, "container-logs");
+
+    /// <summary>What pods and plugins call the folders of the node. By default, nothing is translated.</summary>
+    public StandardPaths Standard { get; init; } = new();
+
+    /// <summary>Where plugins keep their sockets and state.</summary>
+    public string Plugins => Path.Combine(root, "plugins");
+
     public string Pods => Path.Combine(root, "pods");
 
     /// <summary>A file system in memory for what must not touch the disk.</summary>
@@ -94,6 +105,13 @@ public sealed class KubeletPaths(string root, string logRoot)
     public string SubPaths(string uid) => Path.Combine(Pod(uid), SubPathsFolder);
 
     public string SubPaths(string uid, string container) => Path.Combine(SubPaths(uid), Step(container));
+
+    /// <summary>Creates the folders that other software mounts, and expects to exist before the first pod starts.</summary>
+    public void CreateSharedFolders()
+    {
+        foreach (var folder in (string[])[Plugins, PluginRegistry, Logs]) Directory.CreateDirectory(folder, PrivateFolder);
+        Directory.CreateDirectory(ContainerLogs);
+    }
 
     /// <summary>Makes a folder that other users of the node cannot enter, or closes one that is there.</summary>
     public static void MakePrivate(string folder)
