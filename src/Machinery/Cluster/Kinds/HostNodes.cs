@@ -22,7 +22,10 @@ internal abstract class HostNodes(LocalCluster cluster) : INodeProvider
     public virtual RuntimeMachine PrepareRuntime()
     {
         RuntimeCopies.Ensure(Cluster.Paths, Programs.Find);
-        return RuntimeMachine.Read();
+        var machine = RuntimeMachine.Read() with { HasNodeCniPrograms = true };
+        foreach (var n in Cluster.Spec.NodeNumbers)
+            NodeCniPrograms.Prepare(new NodeFolders(n, Cluster.Paths).CniPrograms, machine.CniFolder);
+        return machine;
     }
 
     public abstract Task ConfigureAsync(int node, Func<int?, Task> write, Progress progress);

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -45,6 +46,7 @@ public static class ContainerdProcess
             .DistinctBy(Path.GetFileName).Select(program => Handler(node, program, machine.HasSystemd))
             .Concat(machine.Shims.Select(shim => Handler(shim, GuardedRuntimes.RunscOptionsOf(n, paths))));
         var hasOwnCni = machine.HasOwnCni;
+        var cniPrograms = machine.HasNodeCniPrograms ? new NodeFolders(n, paths).CniPrograms : machine.CniFolder;
         return $"""
             version = 2
             root = "{node}/containerd"
@@ -66,7 +68,8 @@ public static class ContainerdProcess
 
             [plugins."io.containerd.grpc.v1.cri"]
               sandbox_image = "{Images.PauseImage.Name}"
-              netns_mounts_under_state_dir = true
+              # The agents of other CNI plugins look for the namespaces of pods in /var/run/netns.
+              netns_mounts_under_state_dir = {(hasOwnCni ? "false" : "true")}
               restrict_oom_score_adj = {(machine.MayLowerOomScores ? "false" : "true")}
               # The defaults of containerd 2: containers without root can bind ports below 1024, and ping.
               enable_unprivileged_ports = true
@@ -78,7 +81,7 @@ public static class ContainerdProcess
               stream_server_address = "127.0.0.1"
               stream_server_port = "0"
               [plugins."io.containerd.grpc.v1.cri".cni]
-                bin_dir = "{(hasOwnCni ? OwnCni.Programs : machine.CniFolder)}"
+                bin_dir = "{(hasOwnCni ? OwnCni.Programs : cniPrograms)}"
                 conf_dir = "{(hasOwnCni ? OwnCni.Configuration : node + "/cni")}"
                 conf_template = "{(hasOwnCni ? "" : node + "/cni.template")}"
               [plugins."io.containerd.grpc.v1.cri".containerd]

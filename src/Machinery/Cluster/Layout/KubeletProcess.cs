@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -21,6 +22,7 @@ public static class KubeletProcess
     {
         var node = spec.NodeName(n);
         var name = $"kubelet-{node}";
+        var folders = new NodeFolders(n, paths);
         return new ProcessSpec
         {
             Name = name,
@@ -40,7 +42,9 @@ public static class KubeletProcess
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
                 $"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}",
                 $"--cni-conf-file={ContainerdProcess.CniConfigFile(n, paths)}",
-                $"--root-dir={paths.Node(n)}/kubelet",
+                $"--cni-bin-dir={folders.CniPrograms}",
+                $"--root-dir={folders.Kubelet}",
+                "--standard-paths=true",
                 $"--cgroup-root={NodeCgroup.Root(n)}",
                 $"--capacity=cpu={spec.NodeCpu},memory={spec.NodeMemory}",
                 $"--nodes-on-machine={spec.NodeNumbers.Count}",

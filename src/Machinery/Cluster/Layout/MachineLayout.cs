@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -70,6 +71,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--cgroup-root", machine.HasSystemd ? null : NodeCgroup.Root(1)),
         ("--cgroup-driver", machine.HasSystemd ? "systemd" : null),
         ("--cni-conf-file", machine.HasPodNetwork ? ContainerdProcess.CniConfigFile(1, paths) : null),
+        ("--cni-bin-dir", NodeFolders.HasCniFolders(machine) ? new NodeFolders(1, paths).CniPrograms : null),
         ("--resolv-conf", machine.ResolvConf ?? "/etc/resolv.conf"));
 
     private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, spec, paths), "proxy"),

@@ -13,8 +13,11 @@ internal sealed record RuntimeMachine(string CniFolder, bool MayLowerOomScores, 
     /// <summary>Whether the user installs the CNI plugin.</summary>
     public bool HasOwnCni { get; init; }
 
+    /// <summary>Whether each node has a folder of CNI plugins, which stands in for <see cref="CniFolder"/>.</summary>
+    public bool HasNodeCniPrograms { get; init; }
+
     /// <summary>A node of <c>docker compose</c>, which may lack CAP_SYS_RESOURCE.</summary>
-    public static RuntimeMachine Container { get; } = new("/usr/lib/cni", MayLowerOomScores: false, []);
+    public static RuntimeMachine Container { get; } = new("/usr/lib/cni", MayLowerOomScores: false, []) { HasNodeCniPrograms = true };
 
     public static RuntimeMachine Read() => new(DebianPackages.CniFolder(File.Exists) ?? Container.CniFolder,
         KernelChecks.OfMachine.MayLowerOomScores, RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? ""));

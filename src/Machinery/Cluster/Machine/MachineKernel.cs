@@ -18,26 +18,29 @@ public static class MachineKernel
     {
         await cluster.Faults.MountDisksAsync(cancellationToken).ConfigureAwait(false);
         await LocalMachine.PrepareKernelAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
-        await PrepareAsync(cluster, cancellationToken).ConfigureAwait(false);
+        await PrepareAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Raises the kernel's limits again if somebody has lowered them.</summary>
     public static void RaiseLimits() => new KernelSettings().Raise();
 
-    internal static async Task PrepareAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    internal static async Task PrepareAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
     {
         (await Tool.RunAsync("sh", ["-c", Mounts, "mounts", cluster.Paths.Root, UnifiedControllers], cancellationToken: cancellationToken)
             .ConfigureAwait(false)).Require();
+        await new NodeFolders(1, cluster.Paths).MountOnMachineAsync(cluster.Spec.Machine!, progress, cancellationToken)
+            .ConfigureAwait(false);
         MachineApiAddress.Write(cluster.Spec.Machine!.ApiAddress, cluster.Paths);
         await MachineFirewall.OpenAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Removes the proxy's rules and routes, and closes the firewall again.</summary>
+    /// <summary>Removes the proxy's rules and routes and the node's mounts, and closes the firewall again.</summary>
     internal static async Task ReleaseAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         var proxy = cluster.Process("proxy").Spec;
         await Tool.RunAsync(proxy.FileName, [.. proxy.Arguments, "--cleanup"], cancellationToken: cancellationToken).ConfigureAwait(false);
         await MachineFirewall.CloseAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
+        await new NodeFolders(1, cluster.Paths).ReleaseAsync(cancellationToken).ConfigureAwait(false);
         await Tool.RunAsync("sh", ["-c", ShellScripts.Inline("release-mounts.sh"), UnifiedControllers],
             cancellationToken: cancellationToken).ConfigureAwait(false);
     }

@@ -21,6 +21,8 @@ internal class LocalNodes(LocalCluster cluster) : HostNodes(cluster)
         await progress.StepAsync("network", () => network.RunAsync(isRunning, cancellationToken), ClusterStarter.Created("namespace"))
             .ConfigureAwait(false);
         await NodeMounts.EnsureAsync(Cluster.Spec, Cluster.Paths, cancellationToken).ConfigureAwait(false);
+        foreach (var n in Cluster.Spec.NodeNumbers)
+            await new NodeFolders(n, Cluster.Paths).MountInNamespaceAsync(progress, cancellationToken).ConfigureAwait(false);
     }
 
     public override Task ConfigureAsync(int node, Func<int?, Task> write, Progress progress) => write(null);

@@ -14,7 +14,7 @@ internal sealed class MachineNodes(LocalCluster cluster) : HostNodes(cluster)
         MemberChecks.FindAsync(Cluster, cancellationToken);
 
     public override Task CreateAsync(Progress progress, CancellationToken cancellationToken) =>
-        MachineKernel.PrepareAsync(Cluster, cancellationToken);
+        MachineKernel.PrepareAsync(Cluster, progress, cancellationToken);
 
     public override RuntimeMachine PrepareRuntime()
     {
