@@ -34,12 +34,14 @@ public sealed class KubeletParts : IAsyncDisposable
         Recorder = new EventRecorder(Client, "kubelet", settings.NodeName, time, logs.CreateLogger<EventRecorder>());
         Events = new LoggedEvents(Recorder, Log);
         Channel = CriRuntime.Connect(settings.RuntimeEndpoint);
-        Runtime = new CriRuntime(Channel, time);
+        RuntimeMetrics = new RuntimeMetrics(Metrics, time);
+        Runtime = new CriRuntime(Channel, time, RuntimeMetrics);
         var pids = NodeRoomReader.ReadPidLimits(settings.NodesOnMachine);
         Pids = pids with { OnePod = settings.PodMaxPids ?? pids.OnePod };
-        Cgroups = settings.CgroupDriver == CgroupDriver.Systemd
+        IPodCgroups cgroups = settings.CgroupDriver == CgroupDriver.Systemd
             ? new SystemdPodCgroups(CgroupFiles, new SystemdSlices(), Log)
             : CgroupFiles;
+        Cgroups = new MeasuredCgroups(cgroups, name => CgroupFiles.Exists(settings.CgroupDriver.PathOf(name)), Metrics, time);
         Node = Describe(settings, Facts, Pids) with { HasCgroupV2 = CgroupFiles.Unified, CanLimitSwap = SwapController.IsAvailable() };
         _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
         Room = new NodeRoomReader(
@@ -67,6 +69,8 @@ public sealed class KubeletParts : IAsyncDisposable
     public IEventRecorder Events { get; }
 
     public Grpc.Net.Client.GrpcChannel Channel { get; }
+
+    public RuntimeMetrics RuntimeMetrics { get; }
 
     public CriRuntime Runtime { get; }
 

@@ -41,7 +41,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     {
         var loops = new NodeLoops(_parts, _pods);
         var events = loops.RuntimeEvents();
-        var certificates = new NodeCertificates(_parts.Settings, _parts.Client, _parts.Time, _parts.Log);
+        var certificates = new NodeCertificates(_parts.Settings, _parts.Client, _parts.Metrics, _parts.Time, _parts.Log);
         return new LoopGroup(_parts.Time)
             .Add("informers", _parts.Informers.RunAsync)
             .Add("events", _parts.Recorder.RunAsync)
@@ -83,7 +83,8 @@ public sealed class KubeletProcess : IAsyncDisposable
     private void AddHealth()
     {
         _parts.Health.Add("ping", HealthEndpoints.All, () => null);
-        _parts.Metrics.Observe("kubelet_running_pods", "Pods this kubelet is concerned with.", () => _pods.Manager.List().Count);
+        _parts.Metrics.Gauge("kubelet_node_name", "Always 1. The label has the name of the node.", "node")
+            .With(_parts.Settings.NodeName).Set(1);
     }
 
     private async Task ShutDownAsync(CancellationTokenSource kubelet, CancellationToken cancellationToken)

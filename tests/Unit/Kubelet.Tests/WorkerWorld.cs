@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Probes;
 
@@ -61,6 +62,8 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
     public PodWorker Worker { get; private set; } = null!;
 
     public ProbeMetrics ProbeMetrics { get; private set; } = null!;
+
+    public MetricRegistry Metrics { get; } = new(includeProcess: false);
 
     private readonly ExitReports _exits;
 
@@ -247,6 +250,7 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
             Cgroups = this,
             Prober = this,
             Probes = probes,
+            Metrics = new PodMetrics(Metrics),
             CrashBackOff = Doubling(),
             Status = this,
             Events = this,

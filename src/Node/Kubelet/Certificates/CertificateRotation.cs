@@ -5,13 +5,14 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.Node.Kubelet.Certificates;
 
 /// <summary>Renews one certificate of the node through a CertificateSigningRequest, each time with a new key. The old certificate stays in
 /// use until the new one is issued.</summary>
 public sealed class CertificateRotation(KubeClient client, CertificateFile file, CertificateTemplate template, TimeProvider time,
-    ILogger log)
+    ILogger log, Counter? errors = null)
 {
     /// <summary>How long to wait for the approval and the signer before making a new request.</summary>
     private static readonly TimeSpan SigningTimeout = TimeSpan.FromMinutes(15);
@@ -72,6 +73,7 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
+            errors?.Increment();
             log.CertificateNotRenewed(template.Signer,
                 e is OperationCanceledException ? "it was not approved and signed in time" : e.Message);
             return false;

@@ -1,12 +1,13 @@
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Certificates;
 
 /// <summary>The certificates of a running kubelet, and their renewal if it is enabled.</summary>
-public sealed class NodeCertificates(KubeletSettings settings, KubeClient api, TimeProvider time, ILogger log)
+public sealed class NodeCertificates(KubeletSettings settings, KubeClient api, MetricRegistry registry, TimeProvider time, ILogger log)
 {
     private readonly CertificateFile? _requested = settings.ServerTlsBootstrap ? NodeIdentity.Serving(settings) : null;
     private readonly Func<X509Certificate2> _configured = Configured(settings, time);
@@ -19,20 +20,24 @@ public sealed class NodeCertificates(KubeletSettings settings, KubeClient api, T
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var loops = new LoopGroup(time);
+        var metrics = new CertificateMetrics(registry, time);
+        metrics.ObserveServer(Serving);
         if (settings.RotateCertificates)
         {
             var client = NodeIdentity.Client(settings);
-            loops.Add("client certificate", Rotation(client, CertificateTemplate.Client(settings.NodeName)).RunAsync);
+            metrics.ObserveClient(() => client.Current);
+            loops.Add("client certificate", Rotation(client, CertificateTemplate.Client(settings.NodeName), metrics.ClientErrors).RunAsync);
             loops.Add("kubeconfig", new KubeconfigReloader(settings.Kubeconfig, client, time, log).RunAsync);
         }
         if (_requested is not null)
             loops.Add("serving certificate",
-                Rotation(_requested, CertificateTemplate.Serving(settings.NodeName, settings.NodeAddresses)).RunAsync);
+                Rotation(_requested, CertificateTemplate.Serving(settings.NodeName, settings.NodeAddresses), metrics.ServerErrors)
+                    .RunAsync);
         if (settings.RotateCertificates || _requested is not null) await loops.RunAsync(cancellationToken);
     }
 
-    private CertificateRotation Rotation(CertificateFile file, CertificateTemplate template) =>
-        new(api, file, template, time, log);
+    private CertificateRotation Rotation(CertificateFile file, CertificateTemplate template, Counter errors) =>
+        new(api, file, template, time, log, errors);
 
     private static Func<X509Certificate2> Configured(KubeletSettings settings, TimeProvider time)
     {

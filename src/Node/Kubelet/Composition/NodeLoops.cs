@@ -4,6 +4,7 @@ using MiniKube.Node.Kubelet.Certificates;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Protections.PodDisks;
@@ -30,7 +31,7 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     public NodeLease Lease() => new(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode, parts.Time, parts.Log);
 
     public RuntimeEventLoop RuntimeEvents() =>
-        new(new ContainerdEvents(parts.Channel, parts.Time), parts.Runtime, pods.Manager, parts.Time, parts.Log);
+        new(new ContainerdEvents(parts.Channel, parts.Time), parts.Runtime, pods.Manager, parts.Metrics, parts.Time, parts.Log);
 
     public Task RunStaticPodsAsync(CancellationToken cancellationToken)
     {
@@ -76,8 +77,9 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     {
         var sources = new SummarySources(Settings, parts.Paths, parts.Runtime, parts.CgroupFiles, parts.Room, parts.Node.MemoryBytes,
             new BackgroundWalks<PodStorage>(parts.Time, parts.Log), parts.Time);
-        return new StatsSummary(new SummaryReader(sources, pods.Manager.List, pods.Volumes.Records), parts.Runtime,
-            () => NodeUsage.Read(parts.CgroupFiles, Settings.CgroupDriver.PathOf(Settings.CgroupRoot), parts.Node.MemoryBytes), parts.Time);
+        var reader =
+            new SummaryReader(sources, pods.Manager.List, pods.Volumes.Records) { ReadSandboxImage = parts.Runtime.SandboxImageAsync };
+        return new StatsSummary(reader, Amount.Milli(NodeBuilder.Capacity(Settings, parts.Facts)["cpu"]) / 1e3, parts.Node.MemoryBytes);
     }
 
     private NodePressures Pressures() => NodePressures.Judge(parts.Room.Read(), Settings.Thresholds);

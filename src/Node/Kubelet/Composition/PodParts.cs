@@ -106,6 +106,7 @@ internal sealed class PodParts : IAsyncDisposable
                 Repair = _repair!,
             }
             : new RuntimePulls(_parts.Runtime, access);
+        if (pulls is RegistryPulls) pulls = new MeasuredPulls(pulls, _parts.RuntimeMetrics);
         return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, new PullSlots(), access, pulls);
 
         bool HasRoom(DiskUsage reserve) => NodePressures.HasRoomForImages(_parts.Room.Read(), _parts.Settings.Thresholds, reserve);
@@ -175,6 +176,7 @@ internal sealed class PodParts : IAsyncDisposable
             Cgroups = _parts.Cgroups,
             Prober = probers,
             Probes = probes,
+            Metrics = new PodMetrics(_parts.Metrics),
             CrashBackOff = Doubling(),
             Status = Status,
             Events = events,

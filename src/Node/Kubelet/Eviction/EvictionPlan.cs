@@ -31,16 +31,18 @@ public static class EvictionPlan
         {
             if (volume.EmptyDir?.SizeLimit is { } limit && Amount.Units(limit) is > 0 and var most
                 && usage.EmptyDirs.GetValueOrDefault(volume.Name) > most)
-                return Evicted($"Usage of EmptyDir volume \"{volume.Name}\" exceeds the limit \"{limit}\". ");
+                return Evicted(EvictionSignals.EmptyDirLimit,
+                    $"Usage of EmptyDir volume \"{volume.Name}\" exceeds the limit \"{limit}\". ");
         }
         foreach (var container in usage.Pod.Spec.AllContainers())
         {
             if (container.Resources?.Limits?.TryGetValue(Disk, out var limit) == true && Amount.Units(limit) is > 0 and var most
                 && usage.Containers.GetValueOrDefault(container.Name) > most)
-                return Evicted($"Container {container.Name} exceeded its local ephemeral storage limit \"{limit}\". ");
+                return Evicted(EvictionSignals.ContainerLimit,
+                    $"Container {container.Name} exceeded its local ephemeral storage limit \"{limit}\". ");
         }
         return PodResources.Limits(usage.Pod.Spec ?? new()).TryGetValue(Disk, out var total) && usage.Disk > Amount.Units(total)
-            ? Evicted($"Pod ephemeral local storage usage exceeds the total limit of containers {total}. ")
+            ? Evicted(EvictionSignals.PodLimit, $"Pod ephemeral local storage usage exceeds the total limit of containers {total}. ")
             : null;
     }
 
@@ -54,24 +56,25 @@ public static class EvictionPlan
     /// <returns>Null if the node has enough of everything.</returns>
     public static (Pod Pod, PodFailure Failure)? First(IReadOnlyCollection<PodUsage> pods, NodePressures pressures)
     {
-        (string Name, Func<PodUsage, long> Used)? lacking = pressures switch
+        (string Name, Func<PodUsage, long> Used, string Signal)? lacking = pressures switch
         {
-            { Memory: true } => ("memory", u => u.Memory),
-            { Disk: true } => (Disk, u => u.Disk),
-            { Files: true } => ("inodes", u => u.Files),
-            { Pids: true } => ("pids", u => u.Tasks),
+            { Memory: true } => ("memory", u => u.Memory, EvictionSignals.Memory),
+            { Disk: true } => (Disk, u => u.Disk, pressures.IsImageDisk ? EvictionSignals.ImageDisk : EvictionSignals.NodeDisk),
+            { Files: true } => ("inodes", u => u.Files, pressures.IsImageDisk ? EvictionSignals.ImageInodes : EvictionSignals.NodeInodes),
+            { Pids: true } => ("pids", u => u.Tasks, EvictionSignals.Pids),
             _ => null,
         };
-        if (lacking is not var (resource, used)) return null;
+        if (lacking is not var (resource, used, signal)) return null;
         long Excess(PodUsage usage) => used(usage) - Requested(usage, resource);
         // Pods cannot request process IDs, so many small pods of one namespace would otherwise outlast the larger ones of another.
         var namespaces = pods.ToLookup(u => u.Pod.Namespace, u => resource == "pids" ? u.Tasks : 0, StringComparer.Ordinal);
         var first = pods.OrderByDescending(u => Excess(u) > 0).ThenBy(u => u.Pod.Spec?.Priority ?? 0)
             .ThenByDescending(u => namespaces[u.Pod.Namespace].Sum()).ThenByDescending(Excess).FirstOrDefault();
-        return first is null ? null : (first.Pod, Evicted($"The node was low on resource: {resource}. ") with { IsDisruption = true });
+        var failure = Evicted(signal, $"The node was low on resource: {resource}. ") with { IsDisruption = true };
+        return first is null ? null : (first.Pod, failure);
     }
 
     private static long Requested(PodUsage usage, string resource) => Amount.Units(PodResources.Requests(usage.Pod), resource) ?? 0;
 
-    private static PodFailure Evicted(string message) => new(PodFailure.Evicted, message);
+    private static PodFailure Evicted(string signal, string message) => new(PodFailure.Evicted, message) { Signal = signal };
 }

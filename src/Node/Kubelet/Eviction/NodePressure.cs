@@ -44,6 +44,9 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     /// <summary>Less than a fifth of the disk is left, and less than 20 GiB.</summary>
     public bool IsDiskScarce { get; init; }
 
+    /// <summary>The images have a disk of their own, and that is full.</summary>
+    public bool IsImageDisk { get; init; }
+
     public bool HasFullDisk => Disk || Files;
 
     public bool IsAny => Memory || HasFullDisk || Pids;
@@ -54,13 +57,15 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds)
     {
         var images = room.Images ?? new DiskRoom(room.DiskAvailable, room.DiskTotal, room.FilesAvailable, room.FilesTotal);
+        var lacksImageSpace = thresholds.ImageDisk.IsUnder(images.Available, images.Total);
+        var lacksImageFiles = images.FilesTotal > 0 && thresholds.ImageInodes.IsUnder(images.FilesAvailable, images.FilesTotal);
         return new NodePressures(
             thresholds.Memory.IsUnder(room.MemoryAvailable, room.MemoryTotal),
-            thresholds.NodeDisk.IsUnder(room.DiskAvailable, room.DiskTotal) || thresholds.ImageDisk.IsUnder(images.Available, images.Total),
+            thresholds.NodeDisk.IsUnder(room.DiskAvailable, room.DiskTotal) || lacksImageSpace,
             (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidLimits.UnderPressure) || room.PodPidsUsed > PidLimits.UnderPressure,
-            (room.FilesTotal > 0 && thresholds.Inodes.IsUnder(room.FilesAvailable, room.FilesTotal))
-                || (images.FilesTotal > 0 && thresholds.ImageInodes.IsUnder(images.FilesAvailable, images.FilesTotal)))
+            (room.FilesTotal > 0 && thresholds.Inodes.IsUnder(room.FilesAvailable, room.FilesTotal)) || lacksImageFiles)
         {
+            IsImageDisk = room.Images is not null && (lacksImageSpace || lacksImageFiles),
             IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal),
         };
     }

@@ -14,4 +14,7 @@ public sealed record PodFailure(string Reason, string Message)
 
     /// <summary>Whether the node is the cause, not the pod. Jobs can choose not to count such failures.</summary>
     public bool IsDisruption { get; init; }
+
+    /// <summary>One of <see cref="EvictionSignals"/> for a new eviction; otherwise null.</summary>
+    public string? Signal { get; init; }
 }

@@ -23,11 +23,6 @@ public static class CgroupDrivers
         return "/" + string.Join('/', steps.Select((_, i) => string.Join('-', steps[..(i + 1)]) + Slice));
     }
 
-    /// <summary>The cgroup that containerd creates for a container or a sandbox.</summary>
-    /// <param name="podPath">A result of <see cref="PathOf"/>.</param>
-    public static string ContainerPathOf(this CgroupDriver driver, string podPath, string id) =>
-        driver == CgroupDriver.Systemd ? $"{podPath}/cri-containerd-{id}.scope" : $"{podPath}/{id}";
-
     /// <summary>The last step of the name of a slice; null for another cgroup. Namespaces and UIDs contain no underscores.</summary>
     internal static string? LastStepOf(string slicePath) => slicePath.EndsWith(Slice, StringComparison.Ordinal)
         ? Path.GetFileNameWithoutExtension(slicePath).Split('-')[^1].Replace('_', '-')

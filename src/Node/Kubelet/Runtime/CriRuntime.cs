@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Node.Kubelet.Model;
@@ -8,13 +9,14 @@ namespace MiniKube.Node.Kubelet.Runtime;
 
 /// <summary>A container runtime behind a CRI v1 socket. Thread-safe. Calls that wait for no process or network end after
 /// two minutes.</summary>
-public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) : IContainerRuntime, IImageService
+public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time, params Interceptor[] interceptors)
+    : IContainerRuntime, IImageService
 {
     public const string PauseImage = "registry.k8s.io/pause:3.6";
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(5);
-    private readonly Cri.RuntimeService.RuntimeServiceClient _runtime = new(channel);
-    private readonly Cri.ImageService.ImageServiceClient _images = new(channel);
+    private readonly Cri.RuntimeService.RuntimeServiceClient _runtime = new(channel.Intercept(interceptors));
+    private readonly Cri.ImageService.ImageServiceClient _images = new(channel.Intercept(interceptors));
     private readonly Containerd.Images.V1.Images.ImagesClient _names = new(channel);
 
     /// <param name="endpoint"><c>unix:///path</c> or a bare path.</param>
@@ -97,6 +99,20 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
         return path is { Length: > 0 } && !path.StartsWith("/proc/", StringComparison.Ordinal) ? path : null;
 
         static bool IsNetwork(JsonNode? entry) => (string?)entry?["type"] == "network";
+    }
+
+    /// <summary>Reads the image from the verbose status, because the CRI has no field for it.</summary>
+    /// <returns>Null if the runtime has not answered; the usual image if it names none.</returns>
+    public async Task<string?> SandboxImageAsync(string sandboxId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var request = new Cri.PodSandboxStatusRequest { PodSandboxId = sandboxId, Verbose = true };
+            var status = await Call(_runtime.PodSandboxStatusAsync(request, Options(cancellationToken, StatsTimeout)), cancellationToken);
+            var image = JsonNode.Parse(status.Info.GetValueOrDefault("info", "{}"))?["image"]?.ToString();
+            return string.IsNullOrEmpty(image) ? PauseImage : image;
+        }
+        catch (RuntimeException) { return null; }
     }
 
     public async Task<string> CreateContainerAsync(string sandboxId, Cri.ContainerConfig config, Cri.PodSandboxConfig sandbox,

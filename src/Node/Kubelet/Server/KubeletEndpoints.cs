@@ -40,7 +40,7 @@ public sealed class KubeletEndpoints(
         app.MapMethods("/logs/{**path}", ["GET", "HEAD"], http => new NodeLogs(NodeLogs.SystemFolder, settings.LogRoot).ServeAsync(http));
         app.MapGet("/metrics", http => WriteTextAsync(http, metrics.Render()));
         app.MapGet("/metrics/resource", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
-        app.MapGet("/metrics/cadvisor", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
+        app.MapGet("/metrics/cadvisor", async http => await WriteTextAsync(http, await stats.CadvisorMetricsAsync(http.RequestAborted)));
         app.MapGet("/metrics/probes", http => WriteTextAsync(http, probes.Render()));
         app.MapGet("/metrics/slis", async http => await WriteTextAsync(http, await health.MetricsAsync(http.RequestAborted)));
         app.MapGet("/configz", http => WriteJsonAsync(http,

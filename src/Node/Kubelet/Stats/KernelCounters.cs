@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MiniKube.Node.Kubelet.Stats;
 
 /// <summary>Reads statistics from the cgroup file system, version 1 or 2, and from /proc. Missing counters are zero.</summary>
-public sealed class KernelCounters(string cgroups = "/sys/fs/cgroup", string proc = "/proc")
+public sealed partial class KernelCounters(string cgroups = "/sys/fs/cgroup", string proc = "/proc", string blockDevices = "/sys/dev/block")
 {
     private const long TicksPerSecond = 100;
 
@@ -13,7 +13,7 @@ public sealed class KernelCounters(string cgroups = "/sys/fs/cgroup", string pro
     public DateTimeOffset BootTime => DateTimeOffset.FromUnixTimeSeconds(Table($"{proc}/stat").GetValueOrDefault("btime"));
 
     /// <returns>Null if the cgroup does not exist.</returns>
-    public Counters? OfCgroup(string path) => File.Exists($"{cgroups}/cgroup.controllers") ? Unified(cgroups + path) : Legacy(path);
+    public Counters? OfCgroup(string path) => IsUnified ? Unified(cgroups + path) : Legacy(path);
 
     /// <returns>Null if the process does not exist.</returns>
     public (Counters Counters, DateTimeOffset Started)? OfProcess(int id)
@@ -33,11 +33,8 @@ public sealed class KernelCounters(string cgroups = "/sys/fs/cgroup", string pro
     /// <returns>Null if there is none, or the process does not exist.</returns>
     public NetworkStats? NetworkOf(string process, Time now)
     {
-        List<InterfaceStats> all = [.. from line in Text($"{proc}/{process}/net/dev").Split('\n').Skip(2)
-                                       let words = Words(line.Replace(':', ' '))
-                                       where words.Length > 11 && words[0] != "lo" && !words[0].StartsWith("veth", StringComparison.Ordinal)
-                                       let numbers = Array.ConvertAll(words, word => Number(word) ?? 0)
-                                       select new InterfaceStats(words[0], numbers[1], numbers[3], numbers[9], numbers[11])];
+        List<InterfaceStats> all =
+            [.. LinksOf(process).Select(l => new InterfaceStats(l.Name, l.Received.Bytes, l.Received.Errors, l.Sent.Bytes, l.Sent.Errors))];
         return (all.Find(link => link.Name == "eth0") ?? all.MaxBy(link => link.RxBytes)) is { } main
             ? new NetworkStats(now, main.Name, main.RxBytes, main.RxErrors, main.TxBytes, main.TxErrors, all)
             : null;

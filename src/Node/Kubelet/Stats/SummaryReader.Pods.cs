@@ -30,7 +30,7 @@ public sealed partial class SummaryReader
     {
         var pod = running.Pod;
         List<ContainerStats> containers = [.. running.Containers.Select(c => Fill(new ContainerStats(c.Record.Metadata.Name), c.Record.Id,
-            _kernel.OfCgroup(Driver.ContainerPathOf(running.Cgroup, c.Record.Id)) ?? Counters.Of(c.Stats), At(c.Record.CreatedAt)))];
+            _kernel.OfCgroup(_kernel.ContainerPath(running.Cgroup, c.Record.Id)) ?? Counters.Of(c.Stats), At(c.Record.CreatedAt)))];
         return Fill(new PodStats(new(pod.Name, pod.Namespace, pod.Uid), containers), pod.Uid,
             _kernel.OfCgroup(running.Cgroup) ?? new(0, 0, 0, 0, 0, 0), At(running.Sandbox.CreatedAt));
     }
@@ -50,8 +50,6 @@ public sealed partial class SummaryReader
     {
         var layers = running.Containers.ConvertAll(c => Used(c.Stats.WritableLayer));
         var processes = parts.Cgroups.Measure(running.Cgroup).Processes.ToList();
-        var sandbox = parts.Cgroups.Measure(Driver.ContainerPathOf(running.Cgroup, running.Sandbox.Id)).Processes
-            .Concat(processes).FirstOrDefault();
         return stats with
         {
             Containers = [.. stats.Containers.Zip(layers, (container, layer) => container with
@@ -59,7 +57,7 @@ public sealed partial class SummaryReader
                 Rootfs = PodStorage.On(imageDisk, layer, Now),
                 Logs = PodStorage.On(nodeDisk, storage?.Logs.GetValueOrDefault(container.Name) ?? default, Now),
             })],
-            Network = sandbox is null ? null : _kernel.NetworkOf(sandbox, Now),
+            Network = NetworkProcess(running) is { } process ? _kernel.NetworkOf(process, Now) : null,
             Volume = storage?.Volumes is [_, ..] measured ? measured : null,
             EphemeralStorage = PodStorage.On(nodeDisk, layers.Aggregate(storage?.Ephemeral ?? default, (sum, layer) => sum + layer), Now),
             ProcessStats = new ProcessStats(processes.Count),

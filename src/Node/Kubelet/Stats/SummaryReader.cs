@@ -11,7 +11,10 @@ namespace MiniKube.Node.Kubelet.Stats;
 /// <summary>What the summary is read from.</summary>
 public sealed record SummarySources(
     KubeletSettings Settings, KubeletPaths Paths, IContainerRuntime Runtime, PodCgroups Cgroups, NodeRoomReader Room, long MemoryBytes,
-    IDiskWalks<PodStorage> Walks, TimeProvider Time);
+    IDiskWalks<PodStorage> Walks, TimeProvider Time)
+{
+    public KernelCounters Kernel { get; init; } = new();
+}
 
 /// <summary>Measures the node, its pods and their containers for <c>/stats/summary</c>. Thread-safe: requests take turns.</summary>
 /// <param name="volumes">Lists the volumes of all pods.</param>
@@ -19,7 +22,7 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
 {
     private const int SocketLevel = 1, PeerCredentials = 17; // SOL_SOCKET, SO_PEERCRED
 
-    private readonly KernelCounters _kernel = new();
+    private readonly KernelCounters _kernel = parts.Kernel;
     private readonly CpuRates _rates = new(parts.Time);
     private readonly KeyedLocks _turns = new();
 
@@ -57,13 +60,12 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
     private static DiskUsage Used(Cri.FilesystemUsage? usage) =>
         new((long)(usage?.UsedBytes?.Value ?? 0), (long)(usage?.InodesUsed?.Value ?? 0));
 
-    private NodeStats NodeStats(int runtime)
+    private Counters NodeCounters()
     {
-        var (root, boot, machine) = (Driver.PathOf(parts.Settings.CgroupRoot), _kernel.BootTime, NodeRoomReader.MemoryInfo());
+        var (root, machine) = (Driver.PathOf(parts.Settings.CgroupRoot), NodeRoomReader.MemoryInfo());
         var usage = NodeUsage.Read(parts.Cgroups, root, parts.MemoryBytes);
         var cgroup = _kernel.OfCgroup("/" + root.Trim('/')) ?? new Counters(0, 0, 0, 0, 0, 0);
-        // These are the numbers of /metrics/resource.
-        var counters = cgroup with
+        return cgroup with
         {
             CpuNanoseconds = (long)(usage.CpuSeconds * 1e9),
             Usage = Math.Max(cgroup.Usage, usage.WorkingSetBytes),
@@ -72,13 +74,18 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
             Swap = machine.GetValueOrDefault("SwapTotal") - machine.GetValueOrDefault("SwapFree"),
             SwapLimit = machine.GetValueOrDefault("SwapTotal"),
         };
+    }
+
+    private NodeStats NodeStats(int runtime)
+    {
+        var boot = _kernel.BootTime;
         (string Name, (Counters Counters, DateTimeOffset Started)? Usage)[] system =
         [
             ("kubelet", _kernel.OfProcess(Environment.ProcessId)),
             ("runtime", _kernel.OfProcess(runtime)),
             ("pods", _kernel.OfCgroup(Driver.PathOf(CgroupPath.Kubepods(parts.Settings.CgroupRoot))) is { } all ? (all, boot) : null),
         ];
-        return Fill(new NodeStats(parts.Settings.NodeName), "node", counters, boot) with
+        return Fill(new NodeStats(parts.Settings.NodeName), "node", NodeCounters(), boot) with
         {
             SystemContainers = [.. system.Where(s => s.Usage is not null)
                 .Select(s => Fill(new ContainerStats(s.Name), s.Name, s.Usage!.Value.Counters, s.Usage.Value.Started))],

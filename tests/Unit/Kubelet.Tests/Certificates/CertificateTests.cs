@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Certificates;
@@ -120,7 +121,12 @@ public sealed class CertificateTests : IDisposable
         await using var client = api.Client();
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var file = Offer(Certificate("n1", fromDay: 1, toDay: 3000), day: 0);
-        var renewal = new CertificateRotation(client, file, CertificateTemplate.Client("n1"), time, NullLogger.Instance)
+        var registry = new MetricRegistry(includeProcess: false);
+        var metrics = new CertificateMetrics(registry, time);
+        metrics.ObserveClient(() => file.Current);
+        Assert.Equal(TimeSpan.FromDays(3000).TotalSeconds, registry.Render().Series("kubelet_certificate_manager_client_ttl_seconds"));
+        var template = CertificateTemplate.Client("n1");
+        var renewal = new CertificateRotation(client, file, template, time, NullLogger.Instance, metrics.ClientErrors)
             .RenewAsync(stop.Token);
         await api.FirstRequest.WaitAsync(stop.Token);
 
@@ -128,6 +134,7 @@ public sealed class CertificateTests : IDisposable
 
         for (; !renewal.IsCompleted; time.Advance(1)) await Task.Delay(10, stop.Token);
         await renewal;
+        Assert.Equal(1, registry.Render().Series("kubelet_certificate_manager_client_expiration_renew_errors"));
         Assert.Equal(1, api.Asked);
     }
 

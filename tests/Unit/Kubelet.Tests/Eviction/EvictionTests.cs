@@ -48,6 +48,8 @@ public sealed class EvictionTests
         PodUsage[] writing = [pods[1] with { Files = 10 }, pods[3] with { Files = 2000 }];
         Assert.Equal("idle", EvictionPlan.First(writing, new NodePressures(false, false, false, Files: true))!.Value.Pod.Name);
         var (pod, failure) = EvictionPlan.First(pods, new NodePressures(Memory: true, Disk: false, Pids: false))!.Value;
+        Assert.Equal("memory.available", failure.Signal);
+        Assert.Equal("imagefs.available", EvictionPlan.First(pods, new(false, true, false) { IsImageDisk = true })!.Value.Failure.Signal);
         Assert.Equal(("low", "Evicted", "The node was low on resource: memory. "), (pod.Name, failure.Reason, failure.Message));
         Assert.True(failure.IsDisruption);
     }

@@ -76,7 +76,7 @@ public sealed class SystemdDriverTests : ISlices, IDisposable
         _cgroups.Ensure(Second, Limited);
         var pod = _mount + CgroupDriver.Systemd.PathOf(First);
         File.WriteAllText($"{pod}/memory.current", "4096");
-        Directory.CreateDirectory(CgroupDriver.Systemd.ContainerPathOf(pod, "id"));
+        Directory.CreateDirectory($"{pod}/cri-containerd-id.scope");
         var restarted = NewKubelet();
         _calls.Clear();
 

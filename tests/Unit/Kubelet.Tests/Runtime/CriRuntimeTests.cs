@@ -2,6 +2,7 @@ using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Hosting.Metrics;
 using Names = Containerd.Images.V1;
 
 namespace MiniKube.Kubelet.Tests.Runtime;
@@ -16,6 +17,17 @@ public sealed class CriRuntimeTests
         Assert.Single(await runtime.ListPodSandboxesAsync(null, default));
         Assert.Single(await runtime.ListContainersAsync(null, default));
         Assert.Single(await runtime.ListContainerStatsAsync(default));
+    }
+
+    [Fact]
+    public async Task Calls_and_their_failures_are_counted_under_the_names_of_Kubernetes()
+    {
+        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new CrowdedRuntime() });
+        var (registry, time) = (new MetricRegistry(includeProcess: false), TimeProvider.System);
+        await new CriRuntime(channel, time, new RuntimeMetrics(registry, time)).ListPodSandboxesAsync(null, default);
+        string[] names = ["total", "errors_total", "duration_seconds_count"];
+        Assert.Equal([2, 1, 2],
+            names.Select(name => registry.Render().Series($"kubelet_runtime_operations_{name}", "operation_type=list_podsandbox")));
     }
 
     [Fact]

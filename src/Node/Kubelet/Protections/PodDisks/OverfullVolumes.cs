@@ -36,7 +36,10 @@ public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, ISto
             var (source, used) = (users.First().Source, sizes.GetValueOrDefault(users.Key)?.Value ?? 0);
             if (used <= source.FolderLimit || used <= await LimitAsync(source, cancellationToken)) continue;
             var failure = new PodFailure(PodFailure.Evicted,
-                Size.Refuse($"Usage of volume \"{source.SpecName}\" exceeds the size of its claim."));
+                Size.Refuse($"Usage of volume \"{source.SpecName}\" exceeds the size of its claim."))
+            {
+                Signal = EvictionSignals.ClaimLimit,
+            };
             foreach (var pod in pods.List().Where(p => !p.IsTerminal && users.Any(u => u.PodUid == p.Uid))) pods.Evict(pod, failure);
         }
     }
