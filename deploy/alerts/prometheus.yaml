@@ -23,8 +23,23 @@ scrape_configs:
   - job_name: kubelet
     scheme: https
     tls_config: *monitoring
-    static_configs:
+    static_configs: &kubelets
       - targets: ["10.89.0.11:10250", "10.89.0.12:10250", "10.89.0.13:10250"]
+  - job_name: cadvisor
+    metrics_path: /metrics/cadvisor
+    scheme: https
+    tls_config: *monitoring
+    static_configs: *kubelets
+  - job_name: kubelet-resource
+    metrics_path: /metrics/resource
+    scheme: https
+    tls_config: *monitoring
+    static_configs: *kubelets
+  - job_name: kubelet-probes
+    metrics_path: /metrics/probes
+    scheme: https
+    tls_config: *monitoring
+    static_configs: *kubelets
   - job_name: kube-proxy
     static_configs:
       - targets: ["10.89.0.11:10249", "10.89.0.12:10249", "10.89.0.13:10249"]
