@@ -17,6 +17,11 @@ internal sealed class KernelSettings(string sysctls = "/proc/sys", string notes 
     public static Task LoadModulesAsync(CancellationToken cancellationToken) =>
         Tool.RunAsync("sh", ["-c", "modprobe --quiet --all overlay nf_conntrack"], cancellationToken: cancellationToken);
 
+    /// <summary>For CNI plugins that put pods on a bridge, such as flannel. Without it, Services fail between the pods of one node.
+    /// </summary>
+    public static Task LoadBridgeFilterAsync(CancellationToken cancellationToken) =>
+        Tool.RunAsync("sh", ["-c", "modprobe --quiet br_netfilter"], cancellationToken: cancellationToken);
+
     /// <summary>A limit that cannot be raised, as in a container, is left to <c>mk doctor</c>.</summary>
     public void Raise()
     {

@@ -30,6 +30,7 @@ public static class MachineKernel
             .ConfigureAwait(false)).Require();
         await new NodeFolders(1, cluster.Paths).MountOnMachineAsync(cluster.Spec.Machine!, progress, cancellationToken)
             .ConfigureAwait(false);
+        if (!cluster.Spec.Machine!.HasPodNetwork) await KernelSettings.LoadBridgeFilterAsync(cancellationToken).ConfigureAwait(false);
         MachineApiAddress.Write(cluster.Spec.Machine!.ApiAddress, cluster.Paths);
         await MachineFirewall.OpenAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false);
     }

@@ -147,6 +147,9 @@ take_notes() {
   sync "${notes%/*}"
 }
 
+# The images of CNI plugins and kube-proxy use the variant of iptables that has this chain. In Kubernetes, the kubelet creates it.
+hint() { iptables -w -t mangle "$1" KUBE-IPTABLES-HINT 2>/dev/null; }
+
 open() {
   take_notes
   # Docker sets this policy only if it is the one that switches forwarding on.
@@ -154,6 +157,7 @@ open() {
   rules >"$notes/rules"
   iptables-restore -w --noflush <"$notes/rules"
   held_rules >"$notes/held"
+  if hint -N; then touch "$notes/hint"; fi
   for at in $chains; do is_hooked "$at" || hook "$at"; done
   firewall_chains | change_native_chains open $comment
   open_firewalld
@@ -199,6 +203,7 @@ close() {
   fi
   while read -r name value; do { echo "$value" >"/proc/sys/net/$name"; } 2>/dev/null || true; done <"$notes/settings"
   remove_unused_host_port_chains
+  [ ! -e "$notes/hint" ] || hint -X || true
   native_chains | change_native_chains close $comment
   close_firewalld
   for at in $chains; do

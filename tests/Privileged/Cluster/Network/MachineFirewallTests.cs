@@ -108,6 +108,15 @@ public sealed class MachineFirewallTests
         blocked pod 198.51.100.1 80
         """, podNetwork: "none"));
 
+    [Theory]
+    [InlineData("", "1 0")]
+    [InlineData("iptables -t mangle -N KUBE-IPTABLES-HINT", "1 1")]
+    public async Task Plugins_find_the_hint_at_the_variant_of_iptables(string otherKubelet, string counts) =>
+        Assert.Equal(counts, await RunAsync($"""
+            {otherKubelet}
+            for action in open close; do wall $action; iptables -t mangle -S | grep KUBE-IPTABLES-HINT | wc -l; done
+            """));
+
     [Fact]
     public async Task The_rules_of_the_proxy_come_first_and_other_ports_stay_closed() => Assert.Equal("- -", await RunAsync($"""
         {Denying}
