@@ -5,7 +5,10 @@
 record=$1 mode=$2; shift 2
 umask 022
 create() {
-  [ -e "$1" ] || { create "$(dirname "$1")" && mkdir "$1" && { echo "$1" >>"$record" || true; }; }
+  [ ! -e "$1" ] || return 0
+  create "$(dirname "$1")" || return
+  echo "$1" >>"$record" && sync "$record"
+  mkdir "$1"
 }
 is_in_use() { [ -L "$1" ] || [ -n "$(find "$1" ! -type d -print -quit)" ]; }
 show() {
