@@ -19,6 +19,7 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         (await compose.KubectlAsync($"apply -f {LocalClusterFixture.Root}/deploy/examples/web.yaml")).MustSucceed();
         (await compose.KubectlAsync("rollout status deployment/web --timeout=300s")).MustSucceed();
         await ExpectPodDiskAsync();
+        (await compose.ShellAsync(NodeFolderCheck.Script)).MustSucceed();
         await AnswersAsync();
         (await compose.ShellAsync($"curl -s -m 60 http://127.0.0.1:{ComposeFixture.WebPort}/")).MustSay("Hello");
         await LoadedImageRunsAndResolvesNamesAsync();

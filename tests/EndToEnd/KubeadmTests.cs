@@ -31,6 +31,7 @@ public sealed class KubeadmTests : IAsyncLifetime
         await TheControlPlaneIsPodsAsync();
         await AStaticPodIsShownWithoutItsLabelsAsync();
         await ServicesHaveBothFamiliesAsync();
+        await RunAsync(NodeFolderCheck.Script);
         await WorkersCannotConnectToTheStoreAsync();
         await NodesCanBeExaminedWithoutTheApiAsync();
         await ANodeShutsDownInOrderAsync();

@@ -18,6 +18,7 @@ public sealed partial class MachinesTests
         await _lab.UntilAsync("m1", "kubectl create ingress web --class mk --rule '/*=web:80' || kubectl get ingress web");
         var diaries = await StartDiariesAsync("m1");
         await _lab.UntilAsync("m1", "curl -sS -m 5 $(kubectl get service web -o jsonpath={.spec.clusterIP})", "Hello");
+        await _lab.MustRunAsync("m1", NodeFolderCheck.Script);
         await TheIngressOutlivesTheFirewallAsync();
         await EmptyFilesAreWrittenAgainAsync(diaries);
         await TheMachineMovesAsync(diaries);
@@ -125,6 +126,7 @@ public sealed partial class MachinesTests
             """);
         var reset = await _lab.MustRunAsync("m1", "sudo mk reset");
         await _lab.MustRunAsync("m1", "sudo env --chdir /var/lib/mk md5sum --check <sums && ! pgrep '^mk-'");
+        await _lab.MustRunAsync("m1", "! findmnt /var/lib/kubelet && ! test -e /var/log/pods");
         await _lab.MustRunAsync("m1", $"{Assert.Single(CommandsIn(reset))} {Patiently}");
         await _lab.UntilAsync("m1", ReadDiaries, diaries);
 

@@ -50,6 +50,16 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         (await cluster.KubectlAsync("delete -f -", Manifests)).MustSucceed();
     }
 
+    [Fact]
+    public async Task Each_node_has_the_standard_folders()
+    {
+        await cluster.EnsureHealthyAsync();
+        (await cluster.ShellAsync(NodeFolderCheck.Script)).MustSucceed();
+        var own = LocalClusterFixture.Paths.Node(2);
+        (await cluster.MkAsync($"ssh node-2 -- test /var/lib/kubelet -ef {own}/kubelet -a /etc/cni/net.d -ef {own}/cni")).MustSucceed();
+        (await cluster.ShellAsync($"test /var/lib/kubelet -ef {own}/kubelet")).MustFail();
+    }
+
     /// <summary>Debian has no other shim than that of runc, so a script stands in front of it.</summary>
     [Fact]
     public async Task A_shim_that_is_installed_later_becomes_a_runtime_handler()
