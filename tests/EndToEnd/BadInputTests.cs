@@ -178,7 +178,7 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
     public async Task Pod_that_fits_nowhere_stays_pending_with_the_reason()
     {
         (await cluster.KubectlAsync(
-            "run huge --image=mk-web:1 --overrides='{\"spec\":{\"containers\":[{\"name\":\"huge\",\"image\":\"mk-web:1\",\"resources\":{\"requests\":{\"memory\":\"900Gi\"}}}]}}'"))
+            "run huge --image=mk-web:1 --overrides='{\"spec\":{\"containers\":[{\"name\":\"huge\",\"image\":\"mk-web:1\",\"resources\":{\"requests\":{\"memory\":\"900Ti\"}}}]}}'"))
             .MustSucceed();
         await Shell.UntilAsync("FailedScheduling told", async () =>
         {

@@ -88,7 +88,7 @@ public sealed class TraceTests(LocalClusterFixture cluster) : IAsyncLifetime
             metadata: {name: a-large-pod}
             spec:
               nodeSelector: {kubernetes.io/hostname: node-1}
-              containers: [{name: web, image: "mk-web:1", resources: {requests: {cpu: 64}}}]
+              containers: [{name: web, image: "mk-web:1", resources: {requests: {cpu: 6400}}}]
             """)).MustSucceed();
         await using var console = await ConsolePage.OpenAsync(cluster);
 

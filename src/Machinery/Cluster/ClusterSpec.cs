@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
@@ -37,7 +38,7 @@ public sealed record ClusterSpec
     /// <summary>0 for a cluster without load balancers.</summary>
     public int CloudControllerManagers { get; init; } = 1;
 
-    /// <summary>The CPUs that each node reports. All nodes share one machine, so this is a setting and not a measurement.</summary>
+    /// <summary>The CPUs that each node reports. For a new cluster, <c>mk up</c> sets it to those of the machine.</summary>
     public string NodeCpu { get; init; } = "2";
 
     /// <summary>The memory that each node reports, as a Kubernetes quantity.</summary>
@@ -75,6 +76,10 @@ public sealed record ClusterSpec
     /// <summary>The <see cref="ClusterParts"/> that are left out. The same on all machines. Null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Disabled { get; init; }
+
+    /// <summary>The user's flags, by the name of a <see cref="Component"/>. Each machine has its own. Null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, IReadOnlyList<string>>? ComponentFlags { get; init; }
 
     /// <summary>If the processes run in the containers of <c>docker compose</c>: the first three numbers of their addresses.</summary>
     public string? ContainerNetwork { get; init; }
@@ -123,12 +128,18 @@ public sealed record ClusterSpec
     [JsonIgnore]
     public bool IsWorker => Topology.IsWorker;
 
+    /// <summary>Null if the nodes run our own containerd.</summary>
+    [JsonIgnore]
+    public ExternalRuntime? ExternalRuntime => Topology.RuntimeEndpoint is { } endpoint ? new ExternalRuntime(endpoint) : null;
+
     internal IClusterTopology Topology => Kind.TopologyOf(this);
 
     internal IClusterPlan Plan => Kind.PlanOf(this);
 
     /// <param name="part">One of <see cref="ClusterParts"/>.</param>
     public bool IsDisabled(string part) => Disabled?.Contains(part) == true;
+
+    public string RuntimeSocket(int node, ClusterPaths paths) => ExternalRuntime?.Socket ?? paths.ContainerdSocket(node);
 
     public string NodeName(int node) => Topology.NodeName(node);
 

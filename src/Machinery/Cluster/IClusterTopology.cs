@@ -25,6 +25,9 @@ internal interface IClusterTopology
     /// <inheritdoc cref="ClusterSpec.IsWorker"/>
     bool IsWorker { get; }
 
+    /// <inheritdoc cref="MachineSpec.RuntimeEndpoint"/>
+    string? RuntimeEndpoint { get; }
+
     string NodeName(int node);
 
     string NodeIp(int node);

@@ -92,6 +92,12 @@ public sealed class FlagBinderTests : IDisposable
         Assert.StartsWith("test v1.", Bind("--version").Text);
     }
 
+    [Theory]
+    [InlineData("--secure-port=1", 0)]
+    [InlineData("--secure-port=many", 1)]
+    [InlineData("--unknown=1", 1)]
+    public void Version_checks_the_other_flags(string flag, int exitCode) => Assert.Equal(exitCode, Bind("--version", flag).ExitCode);
+
     [Fact]
     public void A_value_may_begin_with_a_dash_after_equals_and_hold_equals_itself() =>
         Assert.Equal("-a=b", Bind("--name=-a=b").Options!.Name);

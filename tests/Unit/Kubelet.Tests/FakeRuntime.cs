@@ -104,7 +104,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         get { lock (_gate) return _sandboxes.Count + _containers.Count == 0; }
     }
 
-    public Task<Cri.VersionResponse> VersionAsync(CancellationToken cancellationToken) => Task.FromResult(new Cri.VersionResponse());
+    public Task<Cri.VersionResponse> VersionAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new Cri.VersionResponse { RuntimeName = "containerd" });
 
     public List<Cri.RuntimeCondition> Conditions { get; } = [];
 

@@ -84,6 +84,13 @@ public static class CommandRunner
     internal static ParseResult Parse(RootCommand root, string[] args)
     {
         if (args is [] && root is GroupedCommands groups) throw new CommandLineException(HelpPrinter.Overview(groups));
+        var parsed = ParseWords(root, args);
+        var config = parsed.Action is HelpPrinter ? null : parsed.CommandResult.Command.Options.OfType<ConfigOption>().FirstOrDefault();
+        return config?.ReadWords(parsed) is [_, ..] words ? ParseWords(root, [.. words, .. args]) : parsed;
+    }
+
+    private static ParseResult ParseWords(RootCommand root, string[] args)
+    {
         // A word that begins with @ is text, not the name of a file with more words.
         var parsed = root.Parse(CommandLine.Normalize(root, args), new ParserConfiguration { ResponseFileTokenReplacer = null });
         return parsed is { Errors: [var first, ..], Action: not HelpPrinter }

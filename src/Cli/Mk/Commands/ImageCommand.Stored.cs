@@ -84,7 +84,7 @@ public sealed partial class ImageCommand
             try
             {
                 NodeImages.RequireRuntime(cluster, node);
-                using var images = new StoredImages(cluster.Paths.ContainerdSocket(node), time);
+                using var images = new StoredImages(cluster.Spec.RuntimeSocket(node, cluster.Paths), time);
                 await action(cluster.Spec.NodeName(node), images);
             }
             catch (Exception e) when (e is ClusterException or RpcException)

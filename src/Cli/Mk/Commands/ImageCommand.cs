@@ -120,8 +120,9 @@ public sealed partial class ImageCommand(TimeProvider time)
         try
         {
             NodeImages.RequireRuntime(cluster, node);
-            await NodeImages.LoadAsync(cluster.Paths.ContainerdSocket(node), archive.File, archive.Alias,
-                archive.Names.ToDictionary(name => name, ArchiveContents.FullName), cancellationToken);
+            var names = archive.Names.ToDictionary(name => name, ArchiveContents.FullName);
+            await (cluster.Spec.ExternalRuntime?.LoadAsync(archive.File, archive.Alias, names, cancellationToken)
+                ?? NodeImages.LoadAsync(cluster.Paths.ContainerdSocket(node), archive.File, archive.Alias, names, cancellationToken));
             return null;
         }
         catch (ClusterException e)

@@ -5,6 +5,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -41,9 +42,15 @@ public sealed class UpCommand
     private readonly Option<string?> _containers = new("--container-network") { Hidden = true };
 
     private readonly NetworkOptions _networks = new();
-    private readonly SimulatedOptions _simulated = new();
+    private readonly NodeSizeOptions _size = new();
+    private readonly DisableOption _disable = new();
+    private readonly ComponentOptions _components = new();
+    private readonly SimulatedOptions _simulated;
+    private readonly ConfigOption _config = new();
     private readonly TimeoutOption _timeout = new("each of the API, the nodes and the add-ons", LocalCluster.DefaultTimeout);
     private readonly Option<string?> _state = StateOption.Create();
+
+    public UpCommand() => _simulated = new SimulatedOptions(_components);
 
     public static Command Build(TimeProvider time)
     {
@@ -54,8 +61,12 @@ public sealed class UpCommand
             up._proxyMode, up._tracing, up._console, up._containers,
         };
         command.RequiresRoot().WorksEverywhere();
-        foreach (var option in up._networks.All.Concat(up._simulated.All).Append(up._timeout).Append(up._state))
-            command.Options.Add(option);
+        Option[] options =
+        [
+            .. up._size.All, .. up._networks.All, up._disable, .. up._components.All, .. up._simulated.All, up._config, up._timeout,
+            up._state,
+        ];
+        foreach (var option in options) command.Options.Add(option);
         command.SetAction((result, cancellationToken) => up.RunAsync(result, time, cancellationToken));
         return command;
     }
@@ -78,12 +89,15 @@ public sealed class UpCommand
             return;
         }
 
-        var spec = await LocalMachine.AdaptAsync(StoreGrowth.Plan(Apply(result, Defaults(result, saved)), saved),
+        var wanted = _components.Apply(result, _size.Apply(result, Apply(result, Defaults(result, saved)), isNew: saved is null));
+        var spec = await LocalMachine.AdaptAsync(StoreGrowth.Plan(wanted, saved),
             saved is null ? _networks.Given(result) : null, cancellationToken);
         var user = await SudoUser.FindAsync(cancellationToken);
         var cluster = new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = user };
+        var flags = new FlagChange(cluster, saved, progress);
+        await flags.CheckAsync(cancellationToken);
         await Mysteries.MysteryRunner.PrepareUpAsync(paths, progress, time, cancellationToken);
-        await cluster.StartAsync(progress, cancellationToken);
+        await flags.RunAsync(planned => planned.StartAsync(progress, cancellationToken), cancellationToken);
         await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
         await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
@@ -105,7 +119,8 @@ public sealed class UpCommand
     private Task StartSimulatedAsync(ParseResult result, ClusterPaths paths, Progress progress, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        var others = result.CommandResult.Command.Options.Except([_nodes, _console, _timeout, _state, .. _simulated.All]);
+        var others = result.CommandResult.Command.Options
+            .Except([_nodes, _console, _config, _timeout, _state, .. _simulated.All, .. _simulated.OfComponents]);
         if (others.FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} does not apply to a simulated cluster, which is one process without containers or "
                 + "networks; leave it out, or start a real cluster with --simulated=false");
@@ -116,7 +131,7 @@ public sealed class UpCommand
     private async Task StartMachineAsync(ParseResult result, ClusterSpec spec, ClusterPaths paths, Progress progress, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        if (result.CommandResult.Command.Options.Except([_timeout, _state, .. _simulated.All])
+        if (result.CommandResult.Command.Options.Except([_config, _timeout, _state, .. _simulated.All])
             .FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} does not apply, because this machine is in a cluster of mk init; "
                 + "add machines with `mk join`, and change settings with `mk init`");
@@ -131,7 +146,7 @@ public sealed class UpCommand
         return spec.Kind.Commands().WithDefaults(spec, saved);
     }
 
-    private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => _networks.Apply(result, spec) with
+    private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => _disable.Apply(result, _networks.Apply(result, spec)) with
     {
         Nodes = result.GetValue(_nodes) ?? spec.Nodes,
         Stores = result.GetValue(_stores) ?? spec.Stores,

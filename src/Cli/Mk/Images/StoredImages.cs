@@ -36,7 +36,8 @@ public sealed class StoredImages(string socket, TimeProvider time) : IDisposable
         var (images, records) = (new ImageService.ImageServiceClient(_channel), new Records.Images.ImagesClient(_channel));
         var (name, options) = (ArchiveContents.FullName(reference), Options(cancellationToken));
         // containerd's own records also have the images that the CRI cannot read, and a name such as "db" must not be taken for an ID.
-        var names = (await records.ListAsync(new(), options)).Images.Select(record => record.Name).ToHashSet(StringComparer.Ordinal);
+        var recorded = await RecordedNamesAsync(records, options);
+        var names = (recorded ?? (await ListAsync(cancellationToken)).Select(listed => listed.Name)).ToHashSet(StringComparer.Ordinal);
         var spec = new Runtime.V1.ImageSpec { Image = names.Contains(name) || reference.Length < 12 ? name : reference };
         var image = (await images.ImageStatusAsync(new() { Image = spec }, options)).Image;
         List<string> tags = [.. image?.RepoTags.Where(names.Contains) ?? []];
@@ -45,11 +46,25 @@ public sealed class StoredImages(string socket, TimeProvider time) : IDisposable
         if ((isWhole ? tags : [name]).Any(tag => Required.Any(prefix => tag.StartsWith(prefix, StringComparison.Ordinal))))
             throw new ClusterException("the cluster itself needs this image");
         if (isWhole) await images.RemoveImageAsync(new() { Image = new() { Image = image!.Id } }, options);
+        else if (recorded is null) await images.RemoveImageAsync(new() { Image = spec }, options); // CRI-O removes only this tag
         else await records.DeleteAsync(new() { Name = name }, options);
         return true;
     }
 
     public void Dispose() => _channel.Dispose();
+
+    /// <summary>Null if the runtime is not containerd.</summary>
+    private static async Task<IEnumerable<string>?> RecordedNamesAsync(Records.Images.ImagesClient records, CallOptions options)
+    {
+        try
+        {
+            return (await records.ListAsync(new(), options)).Images.Select(record => record.Name);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            return null;
+        }
+    }
 
     private CallOptions Options(CancellationToken cancellationToken) =>
         new([ContainerdNamespace.Header], (time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken);

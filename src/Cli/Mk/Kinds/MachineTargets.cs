@@ -47,6 +47,6 @@ internal sealed class MachineTargets : LocalTargets
         new([], spec.RequireMachine().HasSystemd ? ["crictl"] : NodeShell.AllTools, !spec.IsWorker);
 
     public override string? DefaultRuntimeEndpoint(ClusterPaths paths) =>
-        Environment.IsPrivilegedProcess ? "unix://" + paths.ContainerdSocket(1)
+        Environment.IsPrivilegedProcess ? "unix://" + ClusterSpec.Load(paths)!.RuntimeSocket(1, paths)
         : throw new CommandException("root privileges are required to reach containerd; run this command with sudo");
 }

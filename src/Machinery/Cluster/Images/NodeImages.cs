@@ -32,6 +32,7 @@ public static class NodeImages
     /// <exception cref="ClusterException">The node's containerd is not running, or is paused.</exception>
     public static void RequireRuntime(LocalCluster cluster, int node)
     {
+        if (cluster.Spec.ExternalRuntime is not null) return;
         var runtime = cluster.Processes.First(p => p.Spec.Kind == ProcessKind.Containerd && p.Spec.Node == node);
         runtime.Container?.RequirePid();
         if (runtime.Find() is not { } stat) throw new ClusterException($"{runtime.Name} is not running; start it with `mk up`");

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
@@ -33,5 +34,7 @@ internal abstract class HostNodes(LocalCluster cluster) : INodeProvider
     public abstract Task<string?> FilterSourcesAsync(IReadOnlyCollection<Node> nodes, CancellationToken cancellationToken);
 
     /// <summary>containerd has a folder for each container that runs.</summary>
-    public bool HasEnded(int node, string containerId) => !Directory.Exists(Path.Combine(Cluster.Paths.Containers(node), containerId));
+    public bool HasEnded(int node, string containerId) => Cluster.Spec.ExternalRuntime is null
+        ? !Directory.Exists(Path.Combine(Cluster.Paths.Containers(node), containerId))
+        : !ExternalRuntime.Runs(containerId);
 }

@@ -12,11 +12,11 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
     public IEnumerable<ProcessSpec> Processes =>
     [
         .. machine.IsControlPlane ? [Store(), ApiServer()] : Array.Empty<ProcessSpec>(),
-        Rename(ContainerdProcess.Of(1, paths), "containerd"),
+        .. machine.RuntimeEndpoint is null ? [Rename(ContainerdProcess.Of(1, paths), "containerd")] : Array.Empty<ProcessSpec>(),
         Balancer(),
         .. machine.IsControlPlane ? Controllers() : [],
         Agent(),
-        Kubelet(),
+        WithRuntime(Kubelet()),
         Proxy(),
         .. spec.ConsolePort == 0 ? Array.Empty<ProcessSpec>() : [ConsoleProcess.Of(spec, paths) with { Unit = Unit("console") }],
     ];
@@ -73,6 +73,12 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--cni-conf-file", machine.HasPodNetwork ? ContainerdProcess.CniConfigFile(1, paths) : null),
         ("--cni-bin-dir", NodeFolders.HasCniFolders(machine) ? new NodeFolders(1, paths).CniPrograms : null),
         ("--resolv-conf", machine.ResolvConf ?? "/etc/resolv.conf"));
+
+    /// <summary>A runtime that the user runs pulls images itself, and reads the usual folder of CNI.</summary>
+    private ProcessSpec WithRuntime(ProcessSpec kubelet) => machine.RuntimeEndpoint is null ? kubelet : WithFlags(kubelet,
+        ("--container-runtime-endpoint", machine.RuntimeEndpoint),
+        ("--registry-config-dir", null),
+        ("--cni-conf-file", machine.HasPodNetwork ? ExternalCni.ConfigFile : null));
 
     private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, spec, paths), "proxy"),
         ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 ? string.Join(',', machine.LoadBalancerPool) : null),

@@ -52,6 +52,9 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
 
     private async Task<int> RemovePodsAsync(CancellationToken cancellationToken)
     {
+        // While this cluster is stopped, another one may use the same runtime.
+        if (cluster.Spec.ExternalRuntime is { } external && ClusterOwner.FindOther(cluster.Paths) is null)
+            return await removePods(external.Socket, cancellationToken).ConfigureAwait(false);
         var runtimes = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning);
         var removed =
             await Task.WhenAll(runtimes.Select(p => removePods(cluster.Paths.ContainerdSocket(p.Spec.Node), cancellationToken)))

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
-/// <summary>Gives a machine's containerd the images that no registry has: pause, busybox, the example and the add-ons. Archives and
+/// <summary>Gives a machine's runtime the images that no registry has: pause, busybox, the example and the add-ons. Archives and
 /// images that are missing or damaged are made again. One program at a time does this.</summary>
 public sealed class MachineImages(ClusterPaths paths, TimeProvider time)
 {
@@ -36,9 +36,12 @@ public sealed class MachineImages(ClusterPaths paths, TimeProvider time)
     {
         var local = LocalImages.EnsureAsync(paths.Images, cancellationToken);
         var addons = await ProgramImage.OfAddonsAsync(paths.Binaries, cancellationToken).ConfigureAwait(false);
-        var socket = paths.ContainerdSocket(1);
+        var external = ClusterSpec.Load(paths)?.ExternalRuntime;
+        var crio = external is null ? null : await external.IdentifyAsync(cancellationToken).ConfigureAwait(false);
+        var socket = external?.Socket ?? paths.ContainerdSocket(1);
         string[] archives = [addons.EnsureArchive(paths.Images), await local.ConfigureAwait(false)];
-        var isNew = await NodeImages.ImportAsync(socket, archives, time, cancellationToken).ConfigureAwait(false);
+        var isNew = await (crio?.ImportAsync(archives, cancellationToken)
+            ?? NodeImages.ImportAsync(socket, archives, time, cancellationToken)).ConfigureAwait(false);
         // The image of one form cannot run with the folder of the other, so the link and the tag change together.
         var link = new FileInfo(MachineAddons.RuntimeLink(paths));
         if (link.LinkTarget != addons.DotnetRoot)
@@ -47,7 +50,8 @@ public sealed class MachineImages(ClusterPaths paths, TimeProvider time)
             link.CreateAsSymbolicLink(addons.DotnetRoot);
         }
 
-        await NodeImages.TagAsync(socket, addons.Name, MachineAddons.Image, cancellationToken).ConfigureAwait(false);
+        await (crio?.ImportAsync(archives[0], addons.Name, MachineAddons.Image, cancellationToken)
+            ?? NodeImages.TagAsync(socket, addons.Name, MachineAddons.Image, cancellationToken)).ConfigureAwait(false);
         RegularFiles.Replace(CheckedFile, ProcessFinder.BootId ?? "");
         return isNew;
     }

@@ -55,6 +55,7 @@ internal static class Preflight
         .. Apt.IsPresent ? [] : DebianPackages.Problems(missing),
         .. await FolderChecks.FindAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false),
         .. await cluster.Nodes.CheckNetworkAsync(cancellationToken).ConfigureAwait(false),
+        .. await RuntimeChecks.FindAsync(cluster, cancellationToken).ConfigureAwait(false),
         .. NetworkChecks.Ports(cluster),
         .. NetworkChecks.NameServers(NameServers.Read()),
     ];

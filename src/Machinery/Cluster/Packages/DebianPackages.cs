@@ -39,6 +39,7 @@ internal static class DebianPackages
     /// <summary>Null if the cluster has no use for the program.</summary>
     private static NeededProgram? Needed(NeededProgram program, string condition, ClusterSpec spec) => condition switch
     {
+        _ when spec.ExternalRuntime is not null && program.Package is "containerd" or "crun" or "runc" => null,
         "always" => program,
         "resolver" => spec.HasResolver ? program : null,
         "systemd" => spec.Plan.PackageConditions.Contains(condition) ? program : null,

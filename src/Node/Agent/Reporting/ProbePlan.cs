@@ -16,7 +16,7 @@ internal sealed record ProbePlan(IPAddress Address, IPAddress Gateway, int Mtu, 
     /// <exception cref="ClusterException">The machine has no pod network yet.</exception>
     public static ProbePlan Read(LocalCluster cluster)
     {
-        var file = ContainerdProcess.CniConfigFile(1, cluster.Paths);
+        var file = cluster.Spec.ExternalRuntime is null ? ContainerdProcess.CniConfigFile(1, cluster.Paths) : ExternalCni.ConfigFile;
         return (File.Exists(file) ? Parse(File.ReadAllText(file), IPNetwork.Parse(cluster.Spec.PodCidr)) : null)
             ?? throw new ClusterException("its node has no pod network yet");
     }

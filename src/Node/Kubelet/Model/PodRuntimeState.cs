@@ -34,6 +34,9 @@ public sealed record ContainerRecord
 {
     public required string Id { get; init; }
 
+    /// <summary>The name of its runtime, which precedes the ID in a pod's status.</summary>
+    public string RuntimeName { get; init; } = "containerd";
+
     public required string Name { get; init; }
 
     public string SandboxId { get; init; } = "";

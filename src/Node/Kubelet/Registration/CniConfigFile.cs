@@ -5,7 +5,7 @@ using MiniKube.Node.Kubelet.Recovery;
 namespace MiniKube.Node.Kubelet.Registration;
 
 /// <summary>The CNI configuration that containerd generates from the pod CIDRs. It does so only once, but a node that registers again
-/// can get other CIDRs.</summary>
+/// can get other CIDRs. For a runtime that generates none, it is created from the file of the same name with <c>.template</c>.</summary>
 /// <param name="path">Null if the kubelet is not responsible for the file.</param>
 public sealed partial class CniConfigFile(string? path)
 {
@@ -20,17 +20,19 @@ public sealed partial class CniConfigFile(string? path)
     /// <exception cref="IOException">The file cannot be read or written.</exception>
     public void Update(IEnumerable<string> cidrs)
     {
-        if (!File.Exists(path) || RemoveIfDamaged(path)) return;
+        if (path is null) return;
+        var source = File.Exists(path) && !RemoveIfDamaged(path) ? path : path + ".template";
+        if (!File.Exists(source)) return;
         IPNetwork[] wanted = [.. cidrs.Select(IPNetwork.Parse)];
         var subnets = new List<IPNetwork>();
-        var before = File.ReadAllText(path);
+        var before = File.ReadAllText(source);
         var text = Subnet().Replace(before, match =>
         {
             if (!IPNetwork.TryParse(match.Value, out var old)) return match.Value;
             subnets.Add(wanted.FirstOrDefault(n => n.BaseAddress.AddressFamily == old.BaseAddress.AddressFamily, old));
             return subnets[^1].ToString();
         });
-        if (text != before)
+        if (text != before || source != path)
         {
             File.WriteAllText(path + ".new", text);
             File.Move(path + ".new", path, overwrite: true);

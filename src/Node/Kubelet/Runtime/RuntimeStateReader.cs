@@ -9,9 +9,12 @@ namespace MiniKube.Node.Kubelet.Runtime;
 /// <param name="isStale">Whether an address is no longer the node's. Its sandbox is read as having none, and is therefore replaced.</param>
 public sealed class RuntimeStateReader(IContainerRuntime runtime, Func<string, bool> isStale)
 {
+    private string? _runtimeName;
+
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task<PodRuntimeState> ReadAsync(string podUid, CancellationToken cancellationToken)
     {
+        _runtimeName ??= (await runtime.VersionAsync(cancellationToken)).RuntimeName;
         var sandboxes = new List<SandboxRecord>();
         foreach (var listed in await runtime.ListPodSandboxesAsync(podUid, cancellationToken))
         {
@@ -23,7 +26,7 @@ public sealed class RuntimeStateReader(IContainerRuntime runtime, Func<string, b
         foreach (var listed in await runtime.ListContainersAsync(podUid, cancellationToken))
         {
             if (await runtime.ContainerStatusAsync(listed.Id, cancellationToken) is { } status)
-                containers.Add(Container(status, listed.PodSandboxId));
+                containers.Add(Container(status, listed.PodSandboxId) with { RuntimeName = _runtimeName });
         }
         return new PodRuntimeState { Sandboxes = sandboxes, Containers = containers };
     }

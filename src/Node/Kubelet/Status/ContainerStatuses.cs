@@ -7,8 +7,6 @@ namespace MiniKube.Node.Kubelet.Status;
 /// <summary>Turns what the runtime reports into the containerStatuses of the API. Pure.</summary>
 public static class ContainerStatuses
 {
-    public const string RuntimeName = "containerd";
-
     /// <summary>The ephemeral containers are neither ready nor started, because nothing waits for them.</summary>
     public static IReadOnlyList<ContainerStatus> OfEphemeral(PodStatusInputs inputs) =>
     [
@@ -114,7 +112,7 @@ public static class ContainerStatuses
         return previous with { Ready = false, Started = false, State = new ContainerState { Terminated = Lost(previous) } };
     }
 
-    private static string IdOf(ContainerRecord record) => $"{RuntimeName}://{record.Id}";
+    private static string IdOf(ContainerRecord record) => $"{record.RuntimeName}://{record.Id}";
 
     private static ContainerState Waiting(string reason, string? message) =>
         new() { Waiting = new ContainerStateWaiting { Reason = reason, Message = string.IsNullOrEmpty(message) ? null : message } };

@@ -29,6 +29,19 @@ public sealed class CniRecordsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(null)]
+    [InlineData("damaged")]
+    public void A_runtime_that_generates_no_configuration_gets_it_from_the_template(string? earlier)
+    {
+        Write("net.conflist.template", """{"subnet": "0.0.0.0/0", "dst": "0.0.0.0/0"}""");
+        if (earlier is not null) Write("net.conflist", earlier);
+
+        new CniConfigFile($"{_folder}/net.conflist").Update(["10.244.3.0/24"]);
+
+        Assert.Equal("""{"subnet": "10.244.3.0/24", "dst": "0.0.0.0/0"}""", File.ReadAllText($"{_folder}/net.conflist"));
+    }
+
+    [Theory]
     [InlineData("net.conflist")]
     [InlineData("template")]
     public void Addresses_that_no_teardown_would_release_are_freed(string intact)

@@ -54,6 +54,7 @@ public sealed class SimulatedCommandTests : IDisposable
 
     [Theory]
     [InlineData("--stores=1", "--stores does not apply")]
+    [InlineData("--kubelet-arg=v=2", "--kubelet-arg does not apply")]
     [InlineData("--layout=kubeadm", "--layout does not apply")]
     [InlineData("--simulated --dual-stack", "--dual-stack does not apply")]
     [InlineData("--registry-mirror=none", "--registry-mirror does not apply")]
@@ -97,9 +98,9 @@ public sealed class SimulatedCommandTests : IDisposable
     [Fact]
     public void Settings_are_kept_until_they_are_given_again()
     {
-        var options = new SimulatedOptions();
+        var options = new SimulatedOptions(new ComponentOptions());
         var command = new RootCommand();
-        foreach (var option in options.All) command.Options.Add(option);
+        foreach (var option in options.All.Concat(options.OfComponents)) command.Options.Add(option);
         var first = options.Apply(
             command.Parse("--controllers=*,-job-controller --kube-apiserver-arg=a=1,2 --kube-apiserver-arg=--b"), new SimulationSpec());
         Assert.Equal(new SimulationSpec { Controllers = ["*", "-job-controller"], ApiServerFlags = ["--a=1,2", "--b"] }, first);

@@ -23,11 +23,8 @@ internal sealed class InitCommand(TimeProvider time)
             "auto (default): direct routes on a shared link, else VXLAN; vxlan: always that; none: another CNI plugin provides it",
         HelpName = "NAME",
     };
-    private readonly Option<string[]> _pool = new("--load-balancer-pool")
-    {
-        Description = "free addresses for Services of type LoadBalancer, such as 192.168.1.240-192.168.1.250; none removes them",
-        HelpName = "CIDR|RANGE",
-    };
+    private readonly PoolOption _pool = new();
+    private readonly DisableOption _disable = new();
     private readonly Option<string?> _apiAddress = new(MachineApiAddress.Flag)
     {
         Description = "unused address in this machine's subnet for the API, which moves to a working machine; none removes it",
@@ -45,7 +42,7 @@ internal sealed class InitCommand(TimeProvider time)
         Option[] options =
         [
             .. init._machine.All, .. init._networks.OfMachines, init._podNetwork, init._pool, init._proxyMode, .. init._backups.All,
-            init._apiAddress, .. init._restore.All,
+            init._apiAddress, init._disable, .. init._restore.All,
         ];
         foreach (var option in options) command.Options.Add(option);
         command.SetAction(init.RunAsync);
@@ -65,6 +62,8 @@ internal sealed class InitCommand(TimeProvider time)
             throw new CommandException($"{given.Name} cannot be combined with --restore: the cluster keeps what it had");
         if (isRestore && result.GetValue(_apiAddress) is "none")
             throw new CommandException("--api-address none cannot be combined with --restore; afterwards, run: mk init --api-address none");
+        if (isRestore && result.GetValue(_disable) is ["none"])
+            throw new CommandException("--disable none cannot be combined with --restore; afterwards, run: mk init --disable none");
         var spec = saved is null ? await NewAsync(result, paths, cancellationToken)
             : Change(result, saved.Cluster.Spec.On(saved.Machine with { Address = _machine.Address(result) ?? saved.Machine.Address }));
         MachineNetwork.CheckPool(spec.Machine!.LoadBalancerPool);
@@ -73,28 +72,29 @@ internal sealed class InitCommand(TimeProvider time)
             Timeout = _machine.Timeout(result),
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);
+        await new FlagChange(member.Cluster, saved?.Cluster.Spec, progress).CheckAsync(cancellationToken);
         await Console.Out.WriteLineAsync(saved is null ? await CreateAsync(result, member, progress, cancellationToken)
-            : isRestore ? await StartAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken)
+            : isRestore ? await StartAsync(result, member.With(saved.Cluster.Spec with { ComponentFlags = spec.ComponentFlags }), progress,
+                cancellationToken)
             : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken));
     }
 
     private async Task<ClusterSpec> NewAsync(ParseResult result, ClusterPaths paths, CancellationToken cancellationToken)
     {
         MachineFolder.RequireUnused(paths);
-        var spec = Apply(result, _machine.New(result, isControlPlane: true, DefaultRoute.SourceAddress(AddressFamily.InterNetwork)));
+        var spec = _machine.New(result, isControlPlane: true, DefaultRoute.SourceAddress(AddressFamily.InterNetwork));
+        // A restored cluster keeps what it had.
+        spec = Apply(result, spec.On(spec.Machine! with { LoadBalancersOnNodes = !_restore.IsGiven(result, null) }));
         return await LocalMachine.AdaptAsync(spec, _networks.Given(result), cancellationToken);
     }
 
     private ClusterSpec Apply(ParseResult result, ClusterSpec spec)
     {
         spec = _networks.Apply(result, _machine.Apply(result, spec)) with { ProxyMode = result.GetValue(_proxyMode) ?? spec.ProxyMode };
-        var machine = spec.Machine!;
-        return spec.On(machine with
+        var machine = _pool.Apply(result, spec.Machine!);
+        return _disable.Apply(result, spec).On(machine with
         {
             PodNetwork = result.GetValue(_podNetwork) ?? machine.PodNetwork,
-            LoadBalancerPool = result.GetValue(_pool) is [_, ..] pools
-                ? [.. pools.SelectMany(list => list.Split(',')).Except(["none"]).SelectMany(AddressPools.Networks).Distinct()]
-                : machine.LoadBalancerPool,
             ApiAddress = result.GetValue(_apiAddress) switch { null => machine.ApiAddress, "none" => null, var address => address },
             Backups = _backups.Apply(result, machine.Backups),
         });
@@ -131,7 +131,8 @@ internal sealed class InitCommand(TimeProvider time)
 
     private async Task<string> StartAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
-        await member.Cluster.StartAsync(progress, cancellationToken);
+        await new FlagChange(member.Cluster, null, progress)
+            .RunAsync(cluster => cluster.StartAsync(progress, cancellationToken), cancellationToken);
         await WaitForApiAddressAsync(result, member, progress, cancellationToken);
         return await JoinHints.OfInitAsync(member, progress, time, cancellationToken);
     }
@@ -144,7 +145,9 @@ internal sealed class InitCommand(TimeProvider time)
         var address = member.Machine.Address;
         member = await new MachineMove(member, progress, time).RunAsync(_machine.Address(result), cancellationToken);
         UnfinishedChange.RequireNone(member.Paths);
-        await new MachineStarter(member.Cluster, progress, time).StartNodeAsync(cancellationToken);
+        var wanted = Change(result, member.Cluster.Spec);
+        var hasNewFlags = Component.All.Any(component => component.Differs(member.Cluster.Spec, wanted));
+        member = await new MachineFlags(member, progress, time).StartNodeAsync(wanted, cancellationToken);
         await using var admin = member.Cluster.Connect();
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
         var changed = member.With(Change(result, record.Settings.ApplyTo(member.Cluster.Spec)));
@@ -166,7 +169,9 @@ internal sealed class InitCommand(TimeProvider time)
         await WaitForApiAddressAsync(result, changed, progress, cancellationToken);
         var needsRestarts = restarted > 0
             || (record.Settings with { TlsSans = settings.TlsSans, ApiAddress = settings.ApiAddress }).ToJson() != settings.ToJson();
-        return address != member.Machine.Address || (restarted == 0 && settings.ToJson() == record.Settings.ToJson())
+        var isSame = restarted == 0 && settings.ToJson() == record.Settings.ToJson();
+        if (isSame && hasNewFlags) return $"\nThe flags are changed on {member.Machine.Name}. Other machines keep their own.";
+        return address != member.Machine.Address || isSame
             ? await JoinHints.OfInitAsync(changed, progress, time, cancellationToken)
             : JoinHints.OfChange(changed, hasNewBucket: bucket is not null, needsRestarts);
     }

@@ -55,6 +55,7 @@ internal sealed class JoinCommand(TimeProvider time)
             Timeout = timeout,
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);
+        await new FlagChange(member.Cluster, saved?.Cluster.Spec, progress).CheckAsync(cancellationToken);
         if (saved is null) await new MachineJoin(cluster, token, member, progress, time).RunAsync(cancellationToken);
         else await RepeatAsync(result, cluster, saved, member, progress, cancellationToken);
         // The machine stays a member if this fails, so that the cause can be examined.
@@ -85,7 +86,7 @@ internal sealed class JoinCommand(TimeProvider time)
         if (machine.IsControlPlane && cluster.Record.ControlPlane.All(m => m.Name != machine.Name))
             throw new CommandException("this machine has been removed from the control plane; clear it first: mk reset");
         ControlPlaneList.Load(paths).With(cluster.Record.ControlPlane).Save(paths);
-        await new MachineStarter(member.With(saved.Cluster.Spec).Cluster, progress, time).StartNodeAsync(cancellationToken);
+        await new MachineFlags(member.With(saved.Cluster.Spec), progress, time).StartNodeAsync(member.Cluster.Spec, cancellationToken);
         await MachineJoin.PublishNamesAsync(member, cancellationToken);
         await new MachineUpgrade(saved, member, progress, time).RunAsync(isNewPackage: false, cancellationToken);
     }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
@@ -36,6 +37,13 @@ internal sealed class MachineOptions
         Description = "port of the console on 127.0.0.1, on the control plane; 0 for no console (default 8080)",
         HelpName = "PORT",
     };
+    private readonly Option<string?> _runtime = new(ExternalRuntime.Option)
+    {
+        Description = "socket of a CRI-O or containerd that you run yourself, such as unix:///run/crio/crio.sock (default: mk runs one)",
+        HelpName = "SOCKET",
+    };
+    private readonly ComponentOptions _components = new();
+    private readonly ConfigOption _config = new();
     private readonly TimeoutOption _timeout = new("each of the API, the node and the add-ons", LocalCluster.DefaultTimeout);
 
     public Option<string?> State { get; } = StateOption.Create();
@@ -43,7 +51,8 @@ internal sealed class MachineOptions
     /// <summary>A simulated cluster of the user is not in the way of a new machine.</summary>
     public ClusterPaths Paths(ParseResult result) => ClusterPaths.Named(result.GetValue(State)) ?? DefaultFolders.Current().Real;
 
-    public IEnumerable<Option> All => [_name, _address, _names, _resolvConf, _console, _timeout, State];
+    public IEnumerable<Option> All =>
+        [_name, _address, _names, _resolvConf, _console, _runtime, .. _components.All, _config, _timeout, State];
 
     public string? Address(ParseResult result) => result.GetValue(_address);
 
@@ -61,6 +70,7 @@ internal sealed class MachineOptions
         Supervisor = SystemdUnits.IsAvailable ? "systemd" : "shell",
         Version = Member.Version,
         ResolvConf = MemberChecks.FindResolvConf(),
+        RuntimeEndpoint = RuntimeEndpoint(result),
     });
 
     /// <exception cref="CommandException">An option does not apply to this machine, or would change what cannot be changed.</exception>
@@ -71,14 +81,19 @@ internal sealed class MachineOptions
         if (Address(result) is { } address && address != machine.Address)
             throw new CommandException($"--address cannot be changed from {machine.Address} to {address} while this machine is in the "
                 + "cluster; run `mk reset`, which keeps the volumes, and join again");
+        if (RuntimeEndpoint(result) is { } endpoint && endpoint != machine.RuntimeEndpoint)
+            throw new CommandException($"{_runtime.Name} cannot be changed while this machine is in the cluster; "
+                + "run `mk leave`, which keeps the volumes, and join again");
         if (!machine.IsControlPlane && Array.Find<Option>([_names, _console], o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} is for the machines of the control plane");
         var resolvConf = result.GetValue(_resolvConf) is { } file ? RequireNameServers(file) : machine.ResolvConf;
         if (result.GetValue(_console) is { } port and not 0 && port != spec.ConsolePort) RequireFree(port);
         var names = (result.GetValue(_names) ?? []).SelectMany(list => list.Split(',')).Select(name => name.ToLowerInvariant());
-        return (spec with { ConsolePort = result.GetValue(_console) ?? spec.ConsolePort })
+        return _components.Apply(result, spec with { ConsolePort = result.GetValue(_console) ?? spec.ConsolePort })
             .On(machine with { ResolvConf = resolvConf, TlsSans = [.. machine.TlsSans.Union(names)] });
     }
+
+    private string? RuntimeEndpoint(ParseResult result) => result.GetValue(_runtime) is { } text ? ExternalRuntime.EndpointOf(text) : null;
 
     /// <returns>Its full path.</returns>
     internal static string RequireNameServers(string file) =>

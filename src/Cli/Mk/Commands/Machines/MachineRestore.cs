@@ -78,10 +78,13 @@ internal sealed class MachineRestore
     {
         var (settings, own) = (ClusterSettings.Parse(json), member.Machine);
         JoinChecks.RequireSameFolder(settings, member.Paths);
+        var hasOwnPool = own.LoadBalancerPool.Count > 0 || own.LoadBalancersOnNodes;
         return member.With((settings with
         {
             TlsSans = [.. settings.TlsSans.Union(own.TlsSans)],
-            LoadBalancerPool = own.LoadBalancerPool.Count > 0 ? own.LoadBalancerPool : settings.LoadBalancerPool,
+            LoadBalancerPool = hasOwnPool ? own.LoadBalancerPool : settings.LoadBalancerPool,
+            LoadBalancersOnNodes = hasOwnPool ? own.LoadBalancersOnNodes : settings.LoadBalancersOnNodes,
+            Disabled = member.Cluster.Spec.Disabled ?? settings.Disabled,
             ApiAddress = own.ApiAddress ?? (settings.ApiAddress == own.Address ? null : settings.ApiAddress),
             RegistryMirrors = member.Cluster.Spec.RegistryMirrors ?? settings.RegistryMirrors,
             Backups = new BackupSpec

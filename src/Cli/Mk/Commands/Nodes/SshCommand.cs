@@ -60,8 +60,8 @@ public static class SshCommand
                 ["MK_STATE"] = paths.Root,
                 ["MK_MACHINE"] = $"{Environment.ProcessId}",
                 ["KUBECONFIG"] = paths.AdminKubeconfig,
-                ["CONTAINER_RUNTIME_ENDPOINT"] = "unix://" + paths.ContainerdSocket(node),
-                ["CONTAINERD_ADDRESS"] = paths.ContainerdSocket(node),
+                ["CONTAINER_RUNTIME_ENDPOINT"] = "unix://" + cluster.Spec.RuntimeSocket(node, paths),
+                ["CONTAINERD_ADDRESS"] = cluster.Spec.RuntimeSocket(node, paths),
                 ["PATH"] = $"{folder}/bin:{Environment.GetEnvironmentVariable("PATH")}",
             },
         };

@@ -26,6 +26,8 @@ internal class LocalTopology(ClusterSpec spec) : IClusterTopology
 
     public virtual bool IsWorker => false;
 
+    public virtual string? RuntimeEndpoint => null;
+
     protected ClusterSpec Spec { get; } = spec;
 
     /// <summary>Includes the hosts of the control plane that can be added later.</summary>

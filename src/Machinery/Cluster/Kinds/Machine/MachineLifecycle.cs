@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
@@ -21,6 +22,7 @@ internal sealed class MachineLifecycle : IClusterLifecycle
         var stopper = new ClusterStopper(cluster, removePods, progress);
         await stopper.StopProcessesAsync(cancellationToken).ConfigureAwait(false);
         if (cluster.Spec.Machine!.HasSystemd) await new SystemdUnits(cluster.Paths).DisableAsync(cancellationToken).ConfigureAwait(false);
+        if (cluster.Spec.ExternalRuntime is not null && ClusterOwner.FindOther(cluster.Paths) is null) ExternalCni.Remove();
         await stopper.CleanUpAsync(
             () => progress.StepAsync("network", () => MachineKernel.ReleaseAsync(cluster, cancellationToken), "rules and routes removed"),
             cancellationToken).ConfigureAwait(false);

@@ -18,13 +18,19 @@ internal sealed class MachineNodes(LocalCluster cluster) : HostNodes(cluster)
 
     public override RuntimeMachine PrepareRuntime()
     {
-        var runtime = base.PrepareRuntime() with { HasSystemd = _machine.HasSystemd, HasOwnCni = !_machine.HasPodNetwork };
+        var runtime = _machine.RuntimeEndpoint is not null ? RuntimeMachine.Read() with { Shims = [], HasOwnCni = true }
+            : base.PrepareRuntime() with { HasSystemd = _machine.HasSystemd, HasOwnCni = !_machine.HasPodNetwork };
         if (runtime.HasOwnCni) OwnCni.Prepare(runtime.CniFolder);
         return runtime;
     }
 
-    public override Task ConfigureAsync(int node, Func<int?, Task> write, Progress progress) =>
-        write(PodMtu(_machine, Path.Combine(Cluster.Paths.Node(node), "cni.template")));
+    public override Task ConfigureAsync(int node, Func<int?, Task> write, Progress progress)
+    {
+        if (_machine.RuntimeEndpoint is null) return write(PodMtu(_machine, Path.Combine(Cluster.Paths.Node(node), "cni.template")));
+        Directory.CreateDirectory(Cluster.Paths.Node(node));
+        if (_machine.HasPodNetwork) ExternalCni.Write(Cluster.Paths, PodMtu(_machine, ExternalCni.TemplateFile));
+        return Task.CompletedTask;
+    }
 
     public override Task<string?> FilterSourcesAsync(IReadOnlyCollection<Node> nodes, CancellationToken cancellationToken) =>
         Task.FromResult<string?>(null);

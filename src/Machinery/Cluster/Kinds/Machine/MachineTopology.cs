@@ -24,6 +24,8 @@ internal sealed class MachineTopology(ClusterSpec spec, MachineSpec machine) : L
 
     public override bool IsWorker => !machine.IsControlPlane;
 
+    public override string? RuntimeEndpoint => machine.RuntimeEndpoint;
+
     public override string NodeName(int node) => machine.Name;
 
     public override string NodeIp(int node) => machine.Address;

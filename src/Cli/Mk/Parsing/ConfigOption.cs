@@ -1,0 +1,74 @@
+using System.CommandLine;
+using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Schema.Yaml;
+
+namespace MiniKube.Cli.Mk.Parsing;
+
+/// <summary><c>--config</c>: a YAML file with the other options of its command. Its entries become words of the command line before
+/// the command runs, so they mean the same and get the same checks.</summary>
+internal sealed class ConfigOption : Option<string?>
+{
+    public ConfigOption() : base("--config")
+    {
+        Description = "YAML file whose keys are the names of these options; the command line takes precedence";
+        HelpName = "FILE";
+    }
+
+    /// <summary>The entries for the options that the command line does not have, as <c>--NAME=VALUE</c>.</summary>
+    /// <exception cref="CommandException">The file cannot be read, or has a mistake.</exception>
+    public IReadOnlyList<string> ReadWords(ParseResult parsed)
+    {
+        if (parsed.GetValue(this) is not { } file) return [];
+        var command = parsed.CommandResult.Command;
+        List<string> words = [];
+        foreach (var (key, value) in Read(file))
+        {
+            var option = command.Options.FirstOrDefault(o => o != this && o.Aliases.Append(o.Name).Contains("--" + key))
+                ?? throw Mistake(file, $"unknown key \"{key}\"; the keys are the options in `mk {command.Name} --help`, without --");
+            var texts = Texts(option, value) ?? throw Mistake(file, $"\"{key}\" must be {Expected(option)}");
+            if (parsed.GetResult(option) is not { Implicit: false }) words.AddRange(texts.Select(text => $"{option.Name}={text}"));
+        }
+
+        return words;
+    }
+
+    /// <summary>Null if the value does not fit the option.</summary>
+    private static IEnumerable<string>? Texts(Option option, JsonNode? value) => (option, value) switch
+    {
+        (Option<bool> or Option<bool?>, _) => value?.ToString() is ("true" or "false") and var text ? [text] : null,
+        (_, JsonValue) => [value.ToString()],
+        // Names of the API can only be added. Every other list replaces the saved one.
+        (Option<string[]>, JsonArray { Count: 0 }) when option.Name != "--tls-san" => ["none"],
+        (Option<string[]>, JsonArray list) when list.All(item => item is JsonValue) => list.Select(item => item!.ToString()),
+        _ => null,
+    };
+
+    private static string Expected(Option option) => option switch
+    {
+        Option<bool> or Option<bool?> => "true or false",
+        Option<string[]> => $"{option.HelpName}, or a list of such values",
+        _ => "a single value",
+    };
+
+    private static JsonObject Read(string file)
+    {
+        try
+        {
+            var text = File.Exists(file) ? File.ReadAllText(file) : throw Mistake(file, "there is no such file");
+            var documents = YamlDocuments.Parse(text);
+            if (documents is []) return [];
+            if (documents is not [JsonObject entries]) throw Mistake(file, "it must be one YAML document that maps options to values");
+            List<string> repeated = [];
+            _ = YamlDocuments.ToJson(Encoding.UTF8.GetBytes(text), repeated);
+            return repeated is [var first, ..] ? throw Mistake(file, first) : entries;
+        }
+        catch (Exception e) when (e is DecodeException or IOException or UnauthorizedAccessException)
+        {
+            throw Mistake(file, e.Message);
+        }
+    }
+
+    private static CommandException Mistake(string file, string text) => new($"--config {file}: {text}");
+}

@@ -1,0 +1,60 @@
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cluster.Tests;
+
+public sealed class ComponentFlagTests : IDisposable
+{
+    private static readonly Component Kubelet = Component.All.Single(c => c.Kind == ProcessKind.Kubelet);
+    private static readonly ClusterSpec Saved = Kubelet.WithFlags(new(), ["--max-pods=50"]);
+
+    private readonly ClusterPaths _paths = new(Directory.CreateTempSubdirectory("mk-flags").FullName);
+
+    public void Dispose() => Directory.Delete(_paths.Root, recursive: true);
+
+    [Fact]
+    public void The_users_flags_replace_ours_in_their_component_only()
+    {
+        string[] flags = ["--cluster-dns=10.0.0.1", "--cluster-dns=10.0.0.2"];
+        Kubelet.WithFlags(new(), flags).Save(_paths);
+
+        Assert.All(ClusterLayout.Plan(ClusterSpec.Load(_paths)!, _paths), p => Assert.Equal(
+            p.Kind == ProcessKind.Kubelet ? flags : [], p.Arguments.Where(a => a.StartsWith("--cluster-dns", StringComparison.Ordinal))));
+    }
+
+    [Fact]
+    public void Removed_flags_leave_no_trace() => Assert.Equal(new ClusterSpec(), Kubelet.WithFlags(Saved, []));
+
+    [Theory]
+    [InlineData("--root-dir=/elsewhere", "--root-dir cannot be set")]
+    [InlineData("--help", "\"help\" is not")]
+    [InlineData("--root-dir /elsewhere", "needs FLAG=VALUE")]
+    public void Reserved_and_malformed_flags_are_refused(string flag, string reason) =>
+        Assert.Contains(reason, Assert.Throws<ClusterException>(() => Kubelet.WithFlags(Saved, [flag])).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(false, true, 2)]
+    [InlineData(false, false, 1)]
+    [InlineData(true, true, 1)]
+    public async Task Flags_with_which_the_start_fails_are_not_kept(bool isNew, bool failsAfterSaving, int expectedStarts)
+    {
+        _paths.CreateFolders();
+        if (!isNew) Saved.Save(_paths);
+        var wanted = new LocalCluster(Kubelet.WithFlags(Saved, ["--max-pods=-1"]), _paths, TimeProvider.System);
+        var change = new FlagChange(wanted, isNew ? null : Saved, new Progress(TextWriter.Null, TimeProvider.System));
+        var starts = 0;
+
+        var error = await Assert.ThrowsAsync<ClusterException>(() => change.RunAsync(cluster =>
+        {
+            starts++;
+            if (failsAfterSaving) cluster.Spec.Save(_paths);
+            return cluster == wanted ? throw new ClusterException("it has ended") : Task.CompletedTask;
+        }, CancellationToken.None));
+
+        Assert.StartsWith("it has ended", error.Message, StringComparison.Ordinal);
+        Assert.Equal(expectedStarts, starts);
+        Assert.Equal(isNew ? [] : Kubelet.FlagsIn(Saved), Kubelet.FlagsIn(ClusterSpec.Load(_paths)!));
+    }
+}
