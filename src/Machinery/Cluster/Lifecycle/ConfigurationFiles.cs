@@ -18,7 +18,7 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), _spec.Plan.BalancerConfig(_paths),
             p => p.Spec.Kind == ProcessKind.LoadBalancer, cancellationToken).ConfigureAwait(false);
         Update(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths));
-        Update(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec));
+        await WriteCloudAsync(cancellationToken).ConfigureAwait(false);
         if (_spec.HasResolver)
             RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(_spec.Network.ControlPlane));
         var machine = cluster.Nodes.PrepareRuntime();
@@ -27,6 +27,21 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         foreach (var n in _spec.NodeNumbers)
             await cluster.Nodes.ConfigureAsync(n, mtu => WriteNodeAsync(n, machine, mtu, cancellationToken), progress)
                 .ConfigureAwait(false);
+    }
+
+    /// <summary>A cloud controller manager follows the instances in its file, but reads the load balancers' settings only once.</summary>
+    private async Task WriteCloudAsync(CancellationToken cancellationToken)
+    {
+        var text = CloudControllerManagerProcess.Config(_spec);
+        if (SettingsOf(RegularFiles.ReadEnd(_paths.CloudConfig)) != SettingsOf(text))
+        {
+            foreach (var manager in cluster.Processes.Where(p => p is { Spec.Kind: ProcessKind.CloudControllerManager, IsRunning: true }))
+                await manager.StopAsync(stopGrace, cancellationToken).ConfigureAwait(false);
+        }
+
+        Update(_paths.CloudConfig, text);
+
+        static string? SettingsOf(string? config) => config?.Split("instances:")[0];
     }
 
     private async Task WriteNodeAsync(int n, RuntimeMachine machine, int? mtu, CancellationToken cancellationToken)
