@@ -19,7 +19,8 @@ public static class ControllerTable
 
     public static IReadOnlyList<ControllerEntry> For(CloudControllerManagerOptions options, ICloudProvider cloud) =>
     [
-        new(LoadBalancers, c => cloud.LoadBalancers(c) is { } balancers ? new ServiceController(c, balancers, options) : null),
+        new(LoadBalancers, c => cloud.LoadBalancers(c) is { } balancers ? new ServiceController(c, balancers, options)
+            : cloud.HasLoadBalancersOnNodes ? new NodeAddressController(c) : null),
         new(Nodes, c => cloud.Instances is { } instances ? new CloudNodeController(c, instances, options) : null),
         new(NodeLifecycle, c => cloud.Instances is { } instances ? new CloudNodeLifecycleController(c, instances, options) : null),
         new(Routes, c => cloud.Routes is { } routes ? RouteController.Create(c, routes, options) : null),

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Agent.LoadBalancers;
 using MiniKube.Node.Agent.Membership;
 using MiniKube.Node.Agent.Reporting;
 
@@ -27,9 +28,11 @@ internal static class AgentProcess
             .Add("informers", informers.RunAsync)
             .Add("control plane", new ClusterFollower(paths, informers, time, log).RunAsync)
             .Add("reports", stop => Reports.RunAsync(cluster, logs, time, stop))
+            .Add("listeners", new ListenerReport(spec.Machine.Name, client, informers, time, log).RunAsync)
             .Add("upkeep", new MachineUpkeep(paths, client, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("membership", new MembershipController(client, informers, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("removal", new RemovalWatch(cluster, time, log).RunAsync);
+        if (spec.Machine.IsControlPlane) loops.Add("load balancers", new UnservedServices(client, informers, time, log).RunAsync);
         await loops.RunAsync(cancellationToken);
     }
 }

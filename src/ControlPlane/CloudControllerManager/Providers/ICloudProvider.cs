@@ -11,6 +11,9 @@ public interface ICloudProvider
 
     IRoutes? Routes { get; }
 
+    /// <summary>Whether Services get the addresses of the nodes, if the cloud has no load balancers.</summary>
+    bool HasLoadBalancersOnNodes => false;
+
     /// <summary>Called each time this process becomes the leader.</summary>
     /// <param name="context">For a provider that keeps its state in the cluster: the caches are complete before the first request.</param>
     ILoadBalancers? LoadBalancers(ControllerContext context);

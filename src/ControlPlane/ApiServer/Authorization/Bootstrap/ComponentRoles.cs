@@ -55,6 +55,8 @@ internal static class ComponentRoles
             $"delete {Rules.Read} patch | core | nodes",
             "patch | core | nodes/status",
             $"{Rules.Read} patch | core | services",
+            "list watch | core | pods/network",
+            "list watch | discovery.k8s.io | endpointslices",
             "patch | core | services/status")),
         new("system:node-proxier", Rules.Of(
             "list watch | core | endpoints services",

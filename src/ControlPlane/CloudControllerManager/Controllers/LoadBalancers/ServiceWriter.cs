@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 
@@ -15,7 +16,7 @@ internal sealed class ServiceWriter(KubeClient client)
     public const string Finalizer = "service.kubernetes.io/load-balancer-cleanup";
 
     /// <summary>Is False, with the reason, while a Service waits for its load balancer.</summary>
-    private const string Condition = "LoadBalancerReady";
+    private const string Condition = NodeLoadBalancers.ConditionType;
 
     private readonly ResourceClient<Service> _services = client.Resource<Service>();
 
@@ -60,7 +61,32 @@ internal sealed class ServiceWriter(KubeClient client)
         return WriteStatusAsync(service, status, sameVersion: false, cancellationToken);
     }
 
-    private static Condition? Known(Service service) => service.Status?.Conditions?.FirstOrDefault(c => c.Type == Condition);
+    /// <summary>Writes the addresses and the condition together.</summary>
+    /// <returns>False if the Service has them already.</returns>
+    public async Task<bool> WriteNodeAddressesAsync(NodeAddresses wanted, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var (service, known, addresses) = (wanted.Service, Known(wanted.Service), List(wanted.Ingress));
+        var (value, reason) = addresses is null ? ("False", "SyncLoadBalancerFailed") : ("True", NodeLoadBalancers.Reason);
+        var condition = new Condition
+        {
+            Type = Condition,
+            Status = value,
+            Reason = reason,
+            Message = wanted.Problem ?? "The Service has the addresses of the nodes",
+            LastTransitionTime = known?.Status == value ? known.LastTransitionTime : new Time(now),
+        };
+        if ((known?.Reason, known?.Message) == (reason, condition.Message)
+            && JsonNode.DeepEquals(addresses, List(service.Status?.LoadBalancer?.Ingress ?? []))) return false;
+        var status = new JsonObject
+        {
+            ["loadBalancer"] = new JsonObject { ["ingress"] = addresses },
+            ["conditions"] = new JsonArray(ApiJson.ToDocument(condition)),
+        };
+        await WriteStatusAsync(service, status, sameVersion: true, cancellationToken);
+        return true;
+    }
+
+    public static Condition? Known(Service service) => service.Status?.Conditions?.FirstOrDefault(c => c.Type == Condition);
 
     /// <summary>A strategic merge patch leaves the conditions of other writers alone.</summary>
     private Task WriteStatusAsync(Service service, JsonObject status, bool sameVersion, CancellationToken cancellationToken)

@@ -13,6 +13,8 @@ public sealed class LocalCloud(string configFile) : ICloudProvider, IInstances
 
     public IRoutes? Routes => null;
 
+    public bool HasLoadBalancersOnNodes => LocalCloudConfig.Read(configFile).LoadBalancersOnNodes;
+
     public ILoadBalancers? LoadBalancers(ControllerContext context) =>
         LocalCloudConfig.Read(configFile).Networks is { Count: > 0 } networks
             ? new LocalLoadBalancers(new AddressPool(networks), context.Watch<Service>().Lister)

@@ -16,6 +16,9 @@ public sealed record LocalCloudConfig
     /// clients.</summary>
     public IReadOnlyList<string> LoadBalancerAddresses { get => field ?? []; init; }
 
+    /// <summary>Whether load balancers get the addresses of the nodes, if there are no <see cref="LoadBalancerAddresses"/>.</summary>
+    public bool LoadBalancersOnNodes { get; init; }
+
     /// <summary>The machines of this cloud. Null if it does not manage nodes.</summary>
     public IReadOnlyList<LocalInstance>? Instances { get; init; }
 

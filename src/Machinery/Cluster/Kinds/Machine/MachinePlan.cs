@@ -11,7 +11,9 @@ internal sealed class MachinePlan(ClusterSpec spec, MachineSpec machine) : Local
 {
     public override IReadOnlyList<string> PackageConditions => machine.HasSystemd ? ["systemd"] : [];
 
-    public override string CloudConfig => $"loadBalancerAddresses: [{string.Join(", ", machine.LoadBalancerPool)}]\n";
+    public override string CloudConfig => machine.LoadBalancersOnNodes
+        ? "loadBalancersOnNodes: true\n"
+        : $"loadBalancerAddresses: [{string.Join(", ", machine.LoadBalancerPool)}]\n";
 
     public override void Validate()
     {
