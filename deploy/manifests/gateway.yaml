@@ -1,4 +1,4 @@
-# Ingress and Gateway API, src/Addons/Gateway. Nothing here runs a pod: the controller manager creates a DaemonSet and a Service from the
+# Ingress and Gateway API, src/Addons/Gateway. Nothing here runs a pod: the controller manager creates a DaemonSet and Services from the
 # PodTemplate while an object asks for the add-on.
 apiVersion: v1
 kind: ServiceAccount
@@ -41,6 +41,7 @@ kind: Role
 metadata: {name: "system:mk-gateway", namespace: kube-system}
 rules:
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [mk-gateway], verbs: [get, update, watch]}
+- {apiGroups: [""], resources: [configmaps], resourceNames: [mk-gateway], verbs: [list, watch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -52,6 +53,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: "system:controller:gateway-addon-controller"}
 rules:
+- {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
+- {apiGroups: [gateway.networking.k8s.io], resources: [gatewayclasses/status, gateways/status, httproutes/status], verbs: [update]}
 - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [create]}
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [roles, rolebindings]
@@ -68,8 +71,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: "system:controller:gateway-addon-controller", namespace: kube-system}
 rules:
-- {apiGroups: [""], resources: [services], verbs: [create]}
-- {apiGroups: [""], resources: [services], resourceNames: [mk-gateway], verbs: [delete, update]}
+- {apiGroups: [""], resources: [services], verbs: [create, delete, update]}
 - {apiGroups: [apps], resources: [daemonsets], verbs: [create]}
 - {apiGroups: [apps], resources: [daemonsets], resourceNames: [mk-gateway], verbs: [delete, update]}
 ---
@@ -94,6 +96,7 @@ metadata:
 template:
   metadata:
     labels: {app: mk-gateway}
+    annotations: {prometheus.io/scrape: "true", prometheus.io/port: "10254"}
   spec:
     serviceAccountName: mk-gateway
     priorityClassName: system-cluster-critical

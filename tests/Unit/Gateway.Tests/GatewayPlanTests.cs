@@ -14,7 +14,7 @@ using GatewayClass = MiniKube.Machinery.Controllers.Gateways.GatewayClass;
 
 namespace MiniKube.Gateway.Tests;
 
-public sealed class GatewayPlanTests
+public sealed partial class GatewayPlanTests
 {
     private const string ToA = "- backendRefs: [{name: a, port: 80}]";
 

@@ -109,6 +109,17 @@ public sealed partial class DoctorTests
     }
 
     [Fact]
+    public void The_address_that_an_idle_gateway_keeps_is_not_tried()
+    {
+        var service = Parse<Service>("""
+            metadata: {name: mk-gateway, namespace: kube-system}
+            spec: {type: LoadBalancer, ports: [{port: 80}]}
+            status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}
+            """);
+        Assert.Empty(PublishedAddresses.Of(Tried(WithDns with { Services = [service] }, Web, Trial.NoResponse)));
+    }
+
+    [Fact]
     public void The_listeners_of_a_Gateway_are_tried()
     {
         var addresses = PublishedAddresses.OfGateways("""

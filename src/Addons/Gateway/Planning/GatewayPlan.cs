@@ -15,6 +15,7 @@ internal sealed class GatewayPlan
         [GatewayDemand.HttpsPort] = new PortRoutes(isTls: true, ingresses),
     };
 
+    /// <summary>By the port on which the pod listens.</summary>
     public Dictionary<int, PortRoutes> Ports { get; }
 
     /// <summary>The objects whose status has to be written, with their new status, by uid.</summary>
@@ -30,7 +31,10 @@ internal sealed class GatewayPlan
 
         // 1. Decide which listeners are valid. Older Gateways get their ports and host names first.
         List<GatewayListeners> gateways = [];
-        foreach (var gateway in state.Demand.Gateways) gateways.Add(new GatewayListeners(gateway, gateways, state));
+        var sharedBy = GatewayServices.SharedBy(state.Services.Get(GatewayDemand.AddonNamespace, GatewayDemand.AddonName));
+        var services = new GatewayServices(state.Demand, state.Services, sharedBy);
+        foreach (var gateway in state.Demand.Gateways)
+            gateways.Add(new GatewayListeners(gateway, GatewayExposure.Of(gateway, services, state), gateways, state));
 
         // 2. Attach the routes to them.
         foreach (var route in GatewayDemand.ByPrecedence(state.Routes))
@@ -48,16 +52,12 @@ internal sealed class GatewayPlan
         }
 
         foreach (var gateway in gateways) gateway.AddRefusalsTo(plan.Ports);
-        foreach (var gatewayClass in state.Demand.Classes)
-        {
-            var conditions = new ConditionList(gatewayClass, gatewayClass.Status?.Conditions, state.Now)
-                .Unless("Accepted", GatewayListeners.ProblemOf(gatewayClass)).ToList();
-            var status = (gatewayClass.Status ?? new()) with { Conditions = conditions };
-            plan.Update(gatewayClass with { Status = status }, gatewayClass.Status ?? new(), status);
-        }
+        foreach (var gatewayClass in state.Demand.Classes) plan.ReportOn(gatewayClass, state.Now);
 
-        // 4. Ingresses share the ports 80 and 443 with the listeners.
-        new IngressPlanner(state, plan, ingresses).AddAll();
+        // 4. Ingresses share the ports 80 and 443 with the listeners of the shared Service.
+        var shared = GatewayExposure.Shared([GatewayDemand.HttpPort, GatewayDemand.HttpsPort], state);
+        if (shared.Conflict is { } conflict) plan.Warnings.AddRange(state.Demand.Ingresses.Select(i => ((IKubeObject)i, conflict)));
+        new IngressPlanner(state with { Addresses = shared.Addresses }, plan, ingresses).AddAll();
         return plan;
     }
 
@@ -66,5 +66,13 @@ internal sealed class GatewayPlan
         where TStatus : ApiRecord
     {
         if (!JsonNode.DeepEquals(ApiJson.ToDocument(before), ApiJson.ToDocument(after))) Updates[updated.Uid] = updated;
+    }
+
+    private void ReportOn(GatewayClass gatewayClass, DateTimeOffset now)
+    {
+        var conditions = new ConditionList(gatewayClass, gatewayClass.Status?.Conditions, now)
+            .Unless("Accepted", GatewayListeners.ProblemOf(gatewayClass)).ToList();
+        var status = (gatewayClass.Status ?? new()) with { Conditions = conditions, SupportedFeatures = SupportedFeatures.All };
+        Update(gatewayClass with { Status = status }, gatewayClass.Status ?? new(), status);
     }
 }

@@ -76,11 +76,12 @@ internal sealed class ClusterWatcher : IAsyncDisposable
 
     private static Service Kept(Service service) => new()
     {
-        Metadata = IngressAccessControl.Unenforced(service) is { Count: > 0 } keys
+        Metadata = service.Key == OwnService ? service.Identity with { Annotations = service.Annotations }
+            : IngressAccessControl.Unenforced(service) is { Count: > 0 } keys
             ? service.Identity with { Annotations = keys.ToDictionary(key => key, key => service.Annotations[key]) }
             : service.Identity,
-        Spec = new ServiceSpec { Type = service.Spec?.Type, Ports = service.Spec?.Ports },
-        Status = service.Key == OwnService ? service.Status : null,
+        Spec = new ServiceSpec { Type = service.Spec?.Type, Ports = service.Spec?.Ports, ExternalName = service.Spec?.ExternalName },
+        Status = service.Spec?.Type == "LoadBalancer" ? service.Status : null,
     };
 
     private static EndpointSlice Kept(EndpointSlice slice) => new()
@@ -111,7 +112,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     private List<string> Addresses()
     {
         var addresses = _services.Get(OwnService) is { Spec.Type: "LoadBalancer" } service
-            ? (service.Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip ?? i.Hostname).OfType<string>()
+            ? GatewayExposure.AddressesOf(service)
             : OwnEndpoints.SelectMany(e => AddressesOf(_nodes.Get(e.NodeName ?? "")));
         return [.. addresses.Distinct().Order(StringComparer.Ordinal)];
     }

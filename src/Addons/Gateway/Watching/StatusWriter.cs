@@ -59,7 +59,7 @@ internal sealed class StatusWriter(KubeClient client, IEventRecorder events, Tim
             await (updated switch
             {
                 Ingress ingress => client.Resource<Ingress>().UpdateStatusAsync(ingress, cancellationToken),
-                GatewayClass of => client.Custom<GatewayClass>(GatewayApi.Classes).UpdateStatusAsync(of, cancellationToken),
+                GatewayClass of => WriteAsync(of, cancellationToken),
                 GatewayObject gateway => client.Custom<GatewayObject>(GatewayApi.Gateways).UpdateStatusAsync(gateway, cancellationToken),
                 HttpRoute route => client.Custom<HttpRoute>(GatewayApi.HttpRoutes).UpdateStatusAsync(route, cancellationToken),
                 _ => Task.CompletedTask,
@@ -68,6 +68,21 @@ internal sealed class StatusWriter(KubeClient client, IEventRecorder events, Tim
         catch (StatusException e) when (e.IsConflict || e.IsNotFound)
         {
             // The object has changed, so another plan follows.
+        }
+    }
+
+    private async Task WriteAsync(GatewayClass updated, CancellationToken cancellationToken)
+    {
+        var classes = client.Custom<GatewayClass>(GatewayApi.Classes);
+        try
+        {
+            await classes.UpdateStatusAsync(updated, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsInvalid)
+        {
+            // The experimental definitions before Gateway API 1.2 have another format for the features.
+            var status = updated.Status! with { SupportedFeatures = null };
+            await classes.UpdateStatusAsync(updated with { Status = status }, cancellationToken);
         }
     }
 }

@@ -62,9 +62,14 @@ internal static class PublishedAddresses
                listener.Port, listener.Protocol != "UDP"),
     ];
 
+    /// <summary>The gateway keeps its load balancer while it has nothing to serve, and therefore no pods.</summary>
+    private static bool IsOfIdleGateway(Service service, ApiFacts api) =>
+        service.Namespace == AddonPods.Namespace && service.Name == AddonPods.Gateway.Name
+        && !api.Pods.Any(pod => pod.IsActive && AddonPods.Gateway.Includes(pod));
+
     private static IEnumerable<PublishedAddress> OfLoadBalancers(ApiFacts api) =>
         from service in api.Services
-        where service.Spec?.Type == "LoadBalancer" && !service.IsBeingDeleted
+        where service.Spec?.Type == "LoadBalancer" && !service.IsBeingDeleted && !IsOfIdleGateway(service, api)
         from address in service.Status?.LoadBalancer?.Ingress ?? []
         from port in service.Spec!.Ports ?? []
         let isTcp = port.Protocol is null or "TCP"

@@ -35,4 +35,13 @@ public sealed partial record GatewayClassStatus : ApiRecord
 {
     [JsonPropertyName("conditions")]
     public IReadOnlyList<Condition> Conditions { get => field ?? []; init; }
+
+    [JsonPropertyName("supportedFeatures")]
+    public IReadOnlyList<SupportedFeature>? SupportedFeatures { get; init; }
+}
+
+public sealed partial record SupportedFeature : ApiRecord
+{
+    [JsonPropertyName("name")]
+    public string Name { get => field ?? ""; init; }
 }

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
@@ -11,12 +12,12 @@ using static MiniKube.Machinery.Controllers.Gateways.GatewayDemand;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Gateways;
 
-/// <summary>Runs the add-on <c>mk-gateway</c> while an Ingress or a GatewayClass asks for it: it creates a DaemonSet and a Service from
-/// the PodTemplate of that name, and lets the add-on read the Secrets that it needs. In a cluster without the template, it writes nothing.
+/// <summary>Runs the add-on <c>mk-gateway</c> while an Ingress or a GatewayClass asks for it: it creates a DaemonSet and Services from
+/// the PodTemplate of that name, and lets the add-on read the Secrets that it needs. Without the template, it removes all that.
 /// Unlike the other controllers, it has no counterpart in Kubernetes, and its permissions are in the add-on's manifest.</summary>
-public sealed class GatewayAddonController : KeyedController
+public sealed partial class GatewayAddonController : KeyedController
 {
-    /// <summary>The key of the DaemonSet and the Service. All other keys are those of Roles.</summary>
+    /// <summary>The key of the DaemonSet and the Services. Keys with a namespace are those of Roles.</summary>
     private const string AddonKey = "add-on";
 
     private readonly DemandWatcher _demand;
@@ -40,29 +41,59 @@ public sealed class GatewayAddonController : KeyedController
         EnqueueOnChange(roles);
         EnqueueOnChange(bindings);
         (_roles, _bindings) = (roles.Lister, bindings.Lister);
+        (_ingresses, _ingressClasses) = (Watch<Ingress>().Lister, Watch<IngressClass>().Lister);
+        _stale = new StaleStatuses(Client, context.Time);
+        context.Watch<Pod>().AddHandler(deleted: PodDeleted);
     }
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => _demand.RunAsync(cancellationToken);
 
-    protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
-        key == AddonKey ? ReconcileAddonAsync(cancellationToken) : ReconcileRoleAsync(NamespaceOf(key), cancellationToken);
+    protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) => key switch
+    {
+        AddonKey => ReconcileAddonAsync(cancellationToken),
+        StatusesKey => ClearStatusesAsync(cancellationToken),
+        _ => ReconcileRoleAsync(NamespaceOf(key), cancellationToken),
+    };
 
     private async Task ReconcileAddonAsync(CancellationToken cancellationToken)
     {
         if (_demand.Read() is not { } demand) return;
-        var template = demand.IsEmpty ? null : _templates.Get(AddonNamespace, AddonName);
-        if (template is { IsBeingDeleted: true }) template = null;
+        var installed = _templates.Get(AddonNamespace, AddonName) is { IsBeingDeleted: false } found ? found : null;
+        var template = demand.IsEmpty ? null : installed;
         GrantSecrets(template is null ? [] : demand.Secrets);
+        HintAtMissingClasses();
+        NoteServed(demand, isWanted: template is not null);
 
-        var service = template is null ? null : GatewayAddonPlan.Service(template, demand.Ports);
-        if (_services.Get(AddonNamespace, AddonName) is var knownService && (knownService is null || GatewayAddonPlan.IsOurs(knownService)))
+        // The Services come first, but one that is refused must not hold up the pods.
+        Func<Task>[] steps =
+            [() => WriteServicesAsync(installed, demand, cancellationToken), () => WriteSetAsync(template, demand, cancellationToken)];
+        await ForEachAsync(steps, step => step());
+    }
+
+    private Task WriteServicesAsync(PodTemplate? template, GatewayDemand demand, CancellationToken cancellationToken)
+    {
+        foreach (var gateway in GatewayServicePlan.WithoutAddress(demand, _services))
         {
-            // A Service of the other type is deleted, and then created again. Otherwise it keeps what users have added to it.
-            if (knownService is not null && knownService.Spec?.Type != service?.Spec!.Type) service = null;
-            await WriteAsync(knownService, service, (known, wanted) => GatewayAddonPlan.UpdatedMetadata(known, wanted) is { } metadata
-                ? known with { Metadata = metadata, Spec = known.Spec! with { Ports = wanted.Spec!.Ports } } : null, cancellationToken);
+            Events.Event(gateway, "Warning", "AddressShared",
+                $"No load balancer address is free, so the Gateway shares that of Service {AddonNamespace}/{AddonName}");
         }
 
+        var existing = _services.InNamespace(AddonNamespace).ToDictionary(s => s.Name);
+        var planned = (template is null ? [] : GatewayServicePlan.For(template, demand, _services)).ToDictionary(s => s.Name);
+        return ForEachAsync(planned.Keys.Union(existing.Keys), name =>
+        {
+            var (current, service) = (existing.GetValueOrDefault(name), planned.GetValueOrDefault(name));
+            if (current is not null && !GatewayAddonPlan.IsOurs(current)) return Task.CompletedTask;
+
+            // A Service of the other type is deleted, and then created again. Otherwise it keeps what users have added to it.
+            if (current is not null && current.Spec?.Type != service?.Spec!.Type) service = null;
+            return WriteAsync(current, service, (known, wanted) => GatewayAddonPlan.UpdatedMetadata(known, wanted) is { } metadata
+                ? known with { Metadata = metadata, Spec = known.Spec! with { Ports = wanted.Spec!.Ports } } : null, cancellationToken);
+        });
+    }
+
+    private async Task WriteSetAsync(PodTemplate? template, GatewayDemand demand, CancellationToken cancellationToken)
+    {
         var set = template is null ? null : GatewayAddonPlan.DaemonSet(template, demand.Ports);
         if (_sets.Get(AddonNamespace, AddonName) is var knownSet && (knownSet is null || GatewayAddonPlan.IsOurs(knownSet)))
         {
@@ -125,7 +156,7 @@ public sealed class GatewayAddonController : KeyedController
 
         void Enqueue(T o)
         {
-            if (o.Name == AddonName && o.Namespace == AddonNamespace) Queue.Add(AddonKey);
+            if (o.Name.StartsWith(AddonName, StringComparison.Ordinal) && o.Namespace == AddonNamespace) Queue.Add(AddonKey);
         }
     }
 }

@@ -39,26 +39,29 @@ internal static class GatewayAddonPlan
 
     /// <summary>Its type tells the add-on which addresses to publish. A load balancer keeps traffic on the node that receives it, so that
     /// the client's address is preserved, and the loss of a node does not affect the others.</summary>
-    public static Service Service(PodTemplate template, IReadOnlyList<int> ports)
+    public static Service Service(PodTemplate template, string name, IEnumerable<(int Port, int Target)> ports)
     {
         var spec = new ServiceSpec
         {
             Type = "ClusterIP",
             Selector = template.Template!.Metadata?.Labels,
-            Ports = [.. ports.Select(port => new ServicePort { Name = $"port-{port}", Protocol = "TCP", Port = port, TargetPort = port })],
+            Ports =
+            [
+                .. ports.Select(p => new ServicePort { Name = $"port-{p.Port}", Protocol = "TCP", Port = p.Port, TargetPort = p.Target }),
+            ],
         };
         if (!UsesHostPorts(template))
             spec = spec with { Type = "LoadBalancer", ExternalTrafficPolicy = "Local", AllocateLoadBalancerNodePorts = false };
-        return new Service { Metadata = Metadata(template, spec), Spec = spec };
+        return new Service { Metadata = Metadata(template, spec) with { Name = name }, Spec = spec };
     }
 
     public static bool IsOurs(IKubeObject o) => o.ControllerRef is { Kind: "PodTemplate", Name: GatewayDemand.AddonName };
 
     /// <summary>The metadata that an object gets with its update; null if it needs none.</summary>
     public static ObjectMeta? UpdatedMetadata(IKubeObject known, IKubeObject wanted) =>
-        known.Annotations.GetValueOrDefault(HashKey) == wanted.Annotations[HashKey] ? null : known.Metadata! with
+        wanted.Annotations.All(a => known.Annotations.GetValueOrDefault(a.Key) == a.Value) ? null : known.Metadata! with
         {
-            Annotations = new Dictionary<string, string>(known.Annotations) { [HashKey] = wanted.Annotations[HashKey] },
+            Annotations = wanted.Annotations.UnionBy(known.Annotations, a => a.Key).ToDictionary(),
         };
 
     /// <summary>Every node has a token of the add-on's account, so it may read no other Secrets than these.</summary>
@@ -85,7 +88,7 @@ internal static class GatewayAddonPlan
         Subjects = [new Subject { Kind = "ServiceAccount", Namespace = GatewayDemand.AddonNamespace, Name = GatewayDemand.AddonName }],
     };
 
-    private static bool UsesHostPorts(PodTemplate template) => template.Annotations.GetValueOrDefault(ExposureKey) == "HostPort";
+    public static bool UsesHostPorts(PodTemplate template) => template.Annotations.GetValueOrDefault(ExposureKey) == "HostPort";
 
     private static string HashOf(ApiRecord spec) => Convert.ToHexStringLower(SHA256.HashData(ApiJson.Serialize(spec)))[..16];
 

@@ -9,12 +9,12 @@ using MiniKube.Machinery.Controllers.Gateways;
 
 namespace MiniKube.ControllerManager.Tests.Controllers.Gateways;
 
-public sealed class GatewayAddonFlowTests
+public sealed partial class GatewayAddonFlowTests
 {
     private const string Web = "{kind: Ingress, metadata: {name: web}, spec: {ingressClassName: mk, tls: [{secretName: web}]}}";
 
     [Fact]
-    public async Task The_add_on_runs_only_while_an_Ingress_of_its_class_exists()
+    public async Task The_add_on_runs_only_while_an_Ingress_of_its_class_exists_and_keeps_its_load_balancer()
     {
         await using var world = await StartAsync("LoadBalancer");
         await world.Api.ApplyAsync("{kind: Ingress, metadata: {name: other}, spec: {ingressClassName: other, tls: [{secretName: other}]}}");
@@ -25,7 +25,14 @@ public sealed class GatewayAddonFlowTests
         Assert.Equal([80, 443], service.Ports!.Select(p => p.Port));
         Assert.Equal(("", "default/web"), (HostPorts(world), Secrets(world)));
 
+        var uid = world.All<Service>().Single().Uid;
         await world.Api.DeleteAsync("Ingress", "default", "web");
+        await world.Api.UntilAsync(() => CountOwned(world) == 1, "the removal of all but the Service");
+        await world.Api.ApplyAsync(Web);
+        await world.Api.UntilAsync(() => CountOwned(world) == 4, "their return");
+        Assert.Equal(uid, world.All<Service>().Single().Uid);
+
+        await world.Api.DeleteAsync("PodTemplate", "kube-system", "mk-gateway");
         await world.Api.UntilAsync(() => CountOwned(world) == 0, "their removal");
     }
 
