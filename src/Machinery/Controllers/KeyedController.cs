@@ -33,7 +33,10 @@ public abstract class KeyedController(ControllerContext context, string name, in
     protected ILogger Log { get; } = context.Logs.CreateLogger(name);
 
     protected WorkQueue<string> Queue => _queue ?? LazyInitializer.EnsureInitialized(
-        ref _queue, () => new WorkQueue<string>(context.Policy.NewQueueOrder(NamespaceOf, context.Time), context.Time, retries));
+        ref _queue, () => new WorkQueue<string>(context.Policy.NewQueueOrder(NamespaceOf, context.Time), context.Time, retries)
+        {
+            Name = QueueNames.Of(_name),
+        });
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 

@@ -20,11 +20,13 @@ internal sealed class KubeTransport : IDisposable
     private readonly CredentialSource? _credentials;
     private readonly KeyedRate<bool>? _rate;
     private readonly ILogger _log;
+    private readonly KeyValuePair<string, object?> _host;
 
     public KubeTransport(ClientConfig config, KubeClientOptions options)
     {
         _options = options;
         Server = config.Server;
+        _host = new("host", Server.IsAbsoluteUri ? Server.Authority : "");
         _identity = new RequestIdentity(config, options.TimeProvider);
         _credentials = config.Credentials;
         if (options.Qps > 0) _rate = new(null, options.Burst, TimeSpan.FromSeconds(1 / options.Qps), options.TimeProvider);
@@ -49,6 +51,24 @@ internal sealed class KubeTransport : IDisposable
     public async Task<HttpResponseMessage> SendAsync(TransportRequest request, CancellationTokenSource timeout,
         CancellationToken cancellationToken)
     {
+        var began = _options.TimeProvider.GetTimestamp();
+        try
+        {
+            return await SendWithRetriesAsync(request, timeout, cancellationToken);
+        }
+        finally
+        {
+            if (!request.IsWatch)
+            {
+                ClientMetrics.RequestDuration.Record(_options.TimeProvider.GetElapsedTime(began).TotalSeconds,
+                    new("verb", request.Method.Method), _host);
+            }
+        }
+    }
+
+    private async Task<HttpResponseMessage> SendWithRetriesAsync(TransportRequest request, CancellationTokenSource timeout,
+        CancellationToken cancellationToken)
+    {
         if (request.PathAndQuery.Length > LongestUrl) return new HttpResponseMessage(HttpStatusCode.RequestUriTooLong);
         var right = IsRead(request.Method) ? null : _options.WriteRight?.Invoke();
         for (var attempt = 1; ; attempt++)
@@ -58,7 +78,7 @@ internal sealed class KubeTransport : IDisposable
             if (attempt == 1) timeout.CancelAfter(Timeout.InfiniteTimeSpan);
             // A plugin may wait for the user to log in, so this comes before the timeout starts.
             if (_credentials is not null) await _credentials.GetAsync(refused: null, cancellationToken);
-            if (_rate is not null && !request.PathAndQuery.Contains("watch=true", StringComparison.Ordinal))
+            if (_rate is not null && !request.IsWatch)
                 await _rate.WaitAsync(true, cancellationToken);
             if (attempt == 1) timeout.CancelAfter(_options.Timeout);
             right?.Demand();
@@ -88,9 +108,12 @@ internal sealed class KubeTransport : IDisposable
     private async Task<HttpResponseMessage> ConnectedAsync(TransportRequest request, IWriteRight? right,
         CancellationToken cancellationToken)
     {
+        object code = "<error>";
         try
         {
-            return await Invoker.SendAsync(Message(request, right), cancellationToken);
+            var response = await Invoker.SendAsync(Message(request, right), cancellationToken);
+            code = (int)response.StatusCode;
+            return response;
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
@@ -102,6 +125,10 @@ internal sealed class KubeTransport : IDisposable
         {
             // The platform does not wrap this error if the server resets a new connection before anything is sent.
             throw new HttpRequestException(HttpRequestError.ConnectionError, $"{e.Message} ({Server.Authority})", e);
+        }
+        finally
+        {
+            ClientMetrics.Requests.Add(1, new("code", code), new("method", request.Method.Method), _host);
         }
     }
 
@@ -201,6 +228,8 @@ internal sealed class KubeTransport : IDisposable
 /// <summary>A request that can be sent several times.</summary>
 internal sealed record TransportRequest(HttpMethod Method, string PathAndQuery)
 {
+    public bool IsWatch => PathAndQuery.Contains("watch=true", StringComparison.Ordinal);
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     public string? ContentType { get; init; }

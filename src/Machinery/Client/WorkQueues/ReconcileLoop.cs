@@ -22,6 +22,7 @@ public static class ReconcileLoop
         where TKey : notnull
     {
         queue.Workers = workers;
+        using var gauges = queue.Metrics?.Publish();
         var running = new List<Task>();
         try
         {

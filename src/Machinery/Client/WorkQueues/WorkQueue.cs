@@ -19,6 +19,7 @@ public sealed partial class WorkQueue<TKey>
     private readonly KeyCauses<TKey> _causes = new();
     private readonly DelayedKeys<TKey> _delayed;
     private readonly RetryBackoff _backoff;
+    private readonly TimeProvider _time;
 
     // The keys whose delay was cancelled while a worker had them.
     private readonly HashSet<TKey> _cancelled = [];
@@ -41,13 +42,22 @@ public sealed partial class WorkQueue<TKey>
 
     public WorkQueue(IQueueOrder<TKey> order, TimeProvider time, RetryBackoff? backoff = null)
     {
-        (_order, _backoff) = (order, backoff ?? RetryBackoff.Default);
+        (_order, _time, _backoff) = (order, time, backoff ?? RetryBackoff.Default);
         _delayed = new DelayedKeys<TKey>(time, Add);
         order.OnReady(Wake);
     }
 
     /// <summary>The number of keys that are ready, without delayed ones.</summary>
     public int Count => _order.Count;
+
+    /// <summary>The label <c>name</c> of the <c>workqueue_</c> metrics, unique in the process. Without it, there are none.</summary>
+    public string? Name
+    {
+        get => Metrics?.Name;
+        init => Metrics = value is null ? null : new QueueMetrics<TKey>(value, _gate, _time);
+    }
+
+    internal QueueMetrics<TKey>? Metrics { get; private init; }
 
     /// <summary>See <see cref="ReconcileLoop.RunAsync"/>.</summary>
     internal int Workers { get; set; } = 256;
@@ -57,7 +67,9 @@ public sealed partial class WorkQueue<TKey>
         lock (_gate)
         {
             _causes.Add(key, TraceStep.Current);
-            if (!_waiting.Add(key) || _working.Contains(key)) return;
+            if (!_waiting.Add(key)) return;
+            Metrics?.Added(key);
+            if (_working.Contains(key)) return;
             _order.Push(key);
             Wake();
         }
@@ -66,6 +78,7 @@ public sealed partial class WorkQueue<TKey>
     /// <summary>Adds the key after a delay. If it is added several times, the earliest time counts.</summary>
     public void AddAfter(TKey key, TimeSpan delay)
     {
+        Metrics?.Delayed();
         if (delay <= TimeSpan.Zero) Add(key);
         else _delayed.Add(key, delay);
     }
@@ -91,6 +104,7 @@ public sealed partial class WorkQueue<TKey>
                 _waiting.Remove(key);
                 _failures.Remove(key);
                 _causes.Take(key);
+                Metrics?.Removed(key);
             }
         }
     }
@@ -132,6 +146,7 @@ public sealed partial class WorkQueue<TKey>
                 {
                     _waiting.Remove(key);
                     _working.Add(key);
+                    Metrics?.Started(key);
                     Wake();
                     return key;
                 }
@@ -147,6 +162,7 @@ public sealed partial class WorkQueue<TKey>
         {
             _working.Remove(key);
             _order.Done(key);
+            Metrics?.Done(key);
             if (_cancelled.Remove(key)) DropDelay(key);
             if (_waiting.Contains(key)) _order.Push(key);
             Wake();

@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.Machinery.Hosting.Health;
 
@@ -25,6 +26,7 @@ public sealed record HealthReport(bool Healthy, string Text);
 public sealed class HealthChecks
 {
     private readonly Lock _gate = new();
+    private readonly MetricRegistry _results = new(includeProcess: false);
     private readonly List<Check> _checks = [new("ping", HealthEndpoints.All, _ => ValueTask.FromResult<string?>(null))];
 
     /// <param name="check">Null when well, otherwise the reason. It must answer fast and without polling anyone.</param>
@@ -53,7 +55,7 @@ public sealed class HealthChecks
                 continue;
             }
 
-            var reason = await RunAsync(check, cancellationToken);
+            var reason = await RecordAsync(check, endpoint, cancellationToken);
             failed |= reason is not null;
             lines.Append(reason is null ? $"[+]{check.Name} ok\n" : $"[-]{check.Name} failed: {reason}\n");
         }
@@ -70,24 +72,30 @@ public sealed class HealthChecks
     public async Task<HealthReport?> ReportOneAsync(HealthEndpoints endpoint, string name, CancellationToken cancellationToken)
     {
         if (Of(endpoint).FirstOrDefault(c => c.Name == name) is not { } check) return null;
-        var reason = await RunAsync(check, cancellationToken);
+        var reason = await RecordAsync(check, endpoint, cancellationToken);
         return reason is null ? new HealthReport(true, "ok") : new HealthReport(false, $"internal server error: {reason}\n");
     }
 
     /// <summary>The result of each check in the text format of Prometheus, for <c>/metrics/slis</c>.</summary>
     public async Task<string> MetricsAsync(CancellationToken cancellationToken)
     {
-        var text = new StringBuilder("# HELP kubernetes_healthcheck The result of a health check.\n# TYPE kubernetes_healthcheck gauge\n");
         foreach (var endpoint in (HealthEndpoints[])[HealthEndpoints.Healthz, HealthEndpoints.Livez, HealthEndpoints.Readyz])
         {
-            foreach (var check in Of(endpoint))
-            {
-                var value = await RunAsync(check, cancellationToken) is null ? "1" : "0";
-                text.Append($"kubernetes_healthcheck{{name=\"{check.Name}\",type=\"{endpoint.ToString().ToLowerInvariant()}\"}} {value}\n");
-            }
+            foreach (var check in Of(endpoint)) await RecordAsync(check, endpoint, cancellationToken);
         }
 
-        return text.ToString();
+        return _results.Render();
+    }
+
+    private async Task<string?> RecordAsync(Check check, HealthEndpoints endpoint, CancellationToken cancellationToken)
+    {
+        var reason = await RunAsync(check, cancellationToken);
+        var type = endpoint.ToString().ToLowerInvariant();
+        _results.Gauge("kubernetes_healthcheck", "The result of a health check.", "name", "type")
+            .With(check.Name, type).Set(reason is null ? 1 : 0);
+        _results.Counter("kubernetes_healthchecks_total", "Runs of a health check, by result.", "name", "status", "type")
+            .With(check.Name, reason is null ? "success" : "error", type).Increment();
+        return reason;
     }
 
     private static async Task<string?> RunAsync(Check check, CancellationToken cancellationToken)

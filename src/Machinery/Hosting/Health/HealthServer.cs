@@ -38,6 +38,9 @@ public sealed record HealthServerOptions
     /// <summary>Updates metrics that are too costly to keep up to date while nobody reads them.</summary>
     public Func<CancellationToken, Task>? BeforeMetrics { get; init; }
 
+    /// <summary>What is served at <c>/metrics/resources</c>, if anything.</summary>
+    public MetricRegistry? ResourceMetrics { get; init; }
+
     /// <summary>The options that a component's flags ask for. Certificates are reloaded when their files change.</summary>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
     /// <exception cref="FlagException">A certificate was given without its key, or a key without its certificate.</exception>
@@ -70,19 +73,23 @@ public sealed class HealthServer : IAsyncDisposable
     };
 
     private readonly WebApplication _app;
+    private ComponentMetrics? _common;
 
     private HealthServer(WebApplication app) => _app = app;
 
     /// <summary>The address it listens on, with the real port.</summary>
     public Uri Address => new(_app.Urls.First());
 
-    /// <param name="metrics">Null serves health only, for a port that is open to pods.</param>
+    /// <param name="metrics">Null serves health only, for a port that is open to pods. A registry gets the
+    /// <see cref="ComponentMetrics"/>.</param>
     /// <exception cref="IOException">The port is taken.</exception>
-    public static Task<HealthServer> StartAsync(HealthServerOptions options, HealthChecks checks, MetricRegistry? metrics,
+    public static async Task<HealthServer> StartAsync(HealthServerOptions options, HealthChecks checks, MetricRegistry? metrics,
         ILoggerFactory logs, CancellationToken cancellationToken)
     {
         var turns = new KeyedLocks();
-        return StartAsync(options, http => HandleAsync(http, options, checks, metrics, turns), logs, cancellationToken);
+        var server = await StartAsync(options, http => HandleAsync(http, options, checks, metrics, turns), logs, cancellationToken);
+        if (metrics is not null) server._common = new ComponentMetrics(metrics);
+        return server;
     }
 
     /// <param name="handler">Answers all requests.</param>
@@ -120,6 +127,7 @@ public sealed class HealthServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _common?.Dispose();
         using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1));
         await _app.StopAsync(soon.Token);
         await _app.DisposeAsync();
@@ -143,7 +151,7 @@ public sealed class HealthServer : IAsyncDisposable
         KeyedLocks turns)
     {
         if (await HealthHandler.TryHandleAsync(http, checks)) return;
-        if (metrics is null || http.Request.Path != "/metrics")
+        if (metrics is null || PageAt(http, options, checks, metrics) is not { } render)
         {
             http.Response.StatusCode = StatusCodes.Status404NotFound;
             await http.Response.WriteAsync("404 page not found\n", http.RequestAborted);
@@ -162,14 +170,23 @@ public sealed class HealthServer : IAsyncDisposable
         {
             string text;
             // One client at a time, because this takes milliseconds, and pods may ask on all connections at once.
-            using (await turns.EnterAsync("metrics", http.RequestAborted))
-            {
-                if (options.BeforeMetrics is { } update) await update(http.RequestAborted);
-                text = metrics.Render();
-            }
+            using (await turns.EnterAsync("metrics", http.RequestAborted)) text = await render();
             http.Response.ContentType = MetricRegistry.ContentType;
             await http.Response.WriteAsync(text, http.RequestAborted);
         }
+    }
+
+    private static Func<Task<string>>? PageAt(HttpContext http, HealthServerOptions options, HealthChecks checks, MetricRegistry metrics)
+    {
+        var path = http.Request.Path;
+        if (path == "/metrics/slis") return () => checks.MetricsAsync(http.RequestAborted);
+        if (path == "/metrics/resources" && options.ResourceMetrics is { } resources) return () => Task.FromResult(resources.Render());
+        if (path != "/metrics") return null;
+        return async () =>
+        {
+            if (options.BeforeMetrics is { } update) await update(http.RequestAborted);
+            return metrics.Render();
+        };
     }
 
     private static bool Known(X509Certificate2? certificate, X509Certificate2Collection trust) =>

@@ -41,6 +41,12 @@ public abstract class Metric(string name, string help, string type)
             : double.IsNegativeInfinity(value)
             ? "-Inf"
             : value.ToString("R", CultureInfo.InvariantCulture);
+
+    private protected static string Escape(string value) => value.AsSpan().ContainsAny('\\', '"', '\n')
+        ? value.Replace("\\", "\\\\", StringComparison.Ordinal)
+            .Replace("\"", "\\\"", StringComparison.Ordinal)
+            .Replace("\n", "\\n", StringComparison.Ordinal)
+        : value;
 }
 
 /// <summary>A family with labels; <typeparamref name="TSeries"/> holds one combination of label values.</summary>
@@ -110,12 +116,6 @@ public abstract class LabelledMetric<TSeries>(string name, string help, string t
             values[label] = Regex.Unescape(key[start..end]);
         }
     }
-
-    private static string Escape(string value) => value.AsSpan().ContainsAny('\\', '"', '\n')
-        ? value.Replace("\\", "\\\\", StringComparison.Ordinal)
-            .Replace("\"", "\\\"", StringComparison.Ordinal)
-            .Replace("\n", "\\n", StringComparison.Ordinal)
-        : value;
 }
 
 /// <summary>A number that several threads change.</summary>
@@ -163,6 +163,16 @@ public sealed class Gauge(string name, string help, string[] labels) : LabelledM
 
     protected override void WriteOne(StringBuilder text, string labelText, MetricValue series) =>
         WriteSample(text, Name, labelText, series.Value);
+}
+
+internal sealed class CollectedMetric(string name, string help, string type, string[] labels,
+    Func<IEnumerable<(string[] Labels, double Value)>> read) : Metric(name, help, type)
+{
+    protected override void WriteSeries(StringBuilder text)
+    {
+        foreach (var (values, value) in read())
+            WriteSample(text, Name, string.Join(',', labels.Zip(values, (label, v) => $"{label}=\"{Escape(v)}\"")), value);
+    }
 }
 
 internal sealed class ObservedMetric(string name, string help, string type)

@@ -23,6 +23,13 @@ public sealed class MetricRegistry
         Add(LimitMetric.MetricName, () => new LimitMetric());
     }
 
+    /// <summary>Raised before the metrics are written.</summary>
+    internal event Action? Rendering;
+
+    /// <summary>Bounds that begin with <paramref name="first"/>, each <paramref name="factor"/> times the one before.</summary>
+    public static double[] ExponentialBuckets(double first, double factor, int count) =>
+        [.. Enumerable.Range(0, count).Select(i => first * Math.Pow(factor, i))];
+
     /// <param name="name">Ends in <c>_total</c>.</param>
     public Counter Counter(string name, string help, params string[] labels) => Add(name, () => new Counter(name, help, labels));
 
@@ -44,6 +51,11 @@ public sealed class MetricRegistry
     public void Observe(string name, string help, string label, string value, Func<double> read) =>
         Add(name, () => new ObservedMetric(name, help, TypeOf(name))).Add($"{label}=\"{value}\"", read);
 
+    /// <summary>As above, for series that come and go with their subjects.</summary>
+    /// <param name="read">Returns all series, each with its label values in the order of the labels.</param>
+    public void Collect(string name, string help, string[] labels, Func<IEnumerable<(string[] Labels, double Value)>> read) =>
+        Add(name, () => new CollectedMetric(name, help, TypeOf(name), labels, read));
+
     /// <summary>Removes the series whose labels match from every counter, gauge and histogram. Each call reads all series.</summary>
     public void RemoveSeries(Predicate<IReadOnlyDictionary<string, string>> matches)
     {
@@ -55,6 +67,7 @@ public sealed class MetricRegistry
 
     public string Render()
     {
+        Rendering?.Invoke();
         Metric[] metrics;
         lock (_gate) metrics = [.. _metrics.Values];
         var text = new StringBuilder();
