@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Etcdserverpb;
 using MiniKube.Integration.Tests.Parts;
 
@@ -223,6 +224,34 @@ public sealed class ApiServerOnEtcdTests : IAsyncLifetime
         Answer first = await _server.GetAsync($"{Services}?resourceVersion=0");
         Assert.Equal("kubernetes", Assert.Single(first.Names));
         Assert.Equal(200, (await _server.GetAsync($"{Services}?watch=1&timeoutSeconds=1&resourceVersion={first.Version}")).Code);
+    }
+
+    [Fact]
+    public async Task RequestsAndObjectsAreMetrics()
+    {
+        const string Secrets = "/api/v1/namespaces/default/secrets";
+        var secret = JsonNode.Parse("""{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a"}}""");
+        await _server.GetAsync("/api/v1/endpoints");
+        await _server.SendAsync(HttpMethod.Post, Secrets + "?dryRun=All", secret);
+        await _server.SendAsync(HttpMethod.Patch, Secrets + "/a?fieldManager=test", secret, "application/apply-patch+yaml");
+        int bytes = (await _server.ReadTextAsync(Secrets)).Length;
+        string[] expected =
+        [
+            "requested_deprecated_apis.*\"endpoints\".* 1\n", "request_total.*POST.*secrets.*dry_run=\"All\",code=\"201\"} 1\n",
+            "sli_duration_seconds_count.*APPLY.*secrets.* 1\n", $"response_sizes_sum.*LIST.*secrets.* {bytes}\n",
+            "storage_objects{resource=\"secrets\"} 1\n", "storage_size_bytes{.*} [1-9]", "kubernetes_build_info{major=\"1\"",
+        ];
+
+        // A request is counted after its response has been sent.
+        for (int i = 0; i < 600 && (await MissingAsync()).Length > 0; i++)
+            await Task.Delay(100);
+        Assert.Empty(await MissingAsync());
+
+        async Task<string[]> MissingAsync()
+        {
+            string metrics = await _server.ReadTextAsync("/metrics");
+            return [.. expected.Where(pattern => !Regex.IsMatch(metrics, pattern))];
+        }
     }
 
     [Fact]

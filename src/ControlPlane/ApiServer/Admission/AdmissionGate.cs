@@ -8,32 +8,55 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 public sealed class AdmissionGate(IReadOnlyList<IMutatingAdmission> mutating, IReadOnlyList<IValidatingAdmission> validating)
     : IAdmissionGate
 {
+    internal AdmissionMetrics? MutationMetrics { get; init; }
+
+    internal AdmissionMetrics? ValidationMetrics { get; init; }
+
     public async ValueTask MutateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
         CancellationToken cancellationToken)
     {
-        AdmissionAttributes attributes = Attributes(c, operation, obj, old);
-        await RunAsync(mutating);
+        AdmissionAttributes attributes = Attributes(c, operation, obj, old, MutationMetrics);
+        await AdmitAsync(mutating);
         if (attributes.Reinvocation?.TryBegin() == true)
-            await RunAsync(mutating.Concat(mutating.Where(p => c.IsStrict && p.EnforcesRule)));
+            await AdmitAsync(mutating.Concat(mutating.Where(p => c.IsStrict && p.EnforcesRule)));
         ObjectChange.Restore(attributes);
 
-        async ValueTask RunAsync(IEnumerable<IMutatingAdmission> plugins)
-        {
-            foreach (IMutatingAdmission plugin in plugins)
-                if (plugin.Handles(operation))
-                    await plugin.AdmitAsync(attributes, cancellationToken);
-        }
+        ValueTask AdmitAsync(IEnumerable<IMutatingAdmission> plugins) =>
+            RunAsync(plugins, attributes, plugin => plugin.AdmitAsync(attributes, cancellationToken));
     }
 
-    public async ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
+    public ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
         CancellationToken cancellationToken)
     {
-        AdmissionAttributes attributes = Attributes(c, operation, obj, old);
-        foreach (IValidatingAdmission plugin in validating)
-            if (plugin.Handles(operation))
-                await plugin.ValidateAsync(attributes, cancellationToken);
+        AdmissionAttributes attributes = Attributes(c, operation, obj, old, ValidationMetrics);
+        return RunAsync(validating, attributes, plugin => plugin.ValidateAsync(attributes, cancellationToken));
     }
 
-    private static AdmissionAttributes Attributes(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old) =>
-        new() { Context = c, Operation = operation, Object = obj, OldObject = old };
+    private static async ValueTask RunAsync<T>(IEnumerable<T> plugins, AdmissionAttributes attributes, Func<T, ValueTask> run)
+        where T : IAdmissionPlugin
+    {
+        var (operation, metrics) = (attributes.Operation, attributes.Metrics);
+        long start = metrics?.Now ?? 0;
+        long pluginStart = start;
+        foreach (T plugin in plugins)
+        {
+            if (!plugin.Handles(operation))
+                continue;
+            try
+            {
+                await run(plugin);
+            }
+            catch
+            {
+                metrics?.Plugin(plugin, operation, rejected: true, pluginStart);
+                metrics?.Step(operation, rejected: true, start);
+                throw;
+            }
+            pluginStart = metrics?.Plugin(plugin, operation, rejected: false, pluginStart) ?? 0;
+        }
+        metrics?.Step(operation, rejected: false, start);
+    }
+
+    private static AdmissionAttributes Attributes(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
+        AdmissionMetrics? metrics) => new() { Context = c, Operation = operation, Object = obj, OldObject = old, Metrics = metrics };
 }

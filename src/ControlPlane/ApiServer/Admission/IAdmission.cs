@@ -45,6 +45,9 @@ public sealed class AdmissionAttributes
     /// <summary>Whether the mutating plugins have to run again. Null if no webhook or policy may change the object.</summary>
     internal Reinvocation? Reinvocation { get; set; }
 
+    /// <summary>Those of the current step; null if it is not measured.</summary>
+    internal AdmissionMetrics? Metrics { get; init; }
+
     /// <summary>What <see cref="ObjectChange.Present"/> has taken out of the object until the mutating plugins are done.</summary>
     internal ObjectMetadata? Withheld { get; set; }
 

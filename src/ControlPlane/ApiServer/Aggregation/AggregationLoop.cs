@@ -13,6 +13,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
@@ -32,6 +33,7 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         [APIServiceResource.Descriptor, CustomResourceDefinitionResource.Descriptor, ServiceResource.Descriptor,
             EndpointSliceResource.Descriptor], time);
     private volatile bool _isStarted;
+    private Counter? _outages;
 
     public bool IsStarted => _isStarted;
 
@@ -44,6 +46,14 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
     /// <summary>A server that does not know the APIServices yet would say that their resources do not exist.</summary>
     public void AddChecks(HealthChecks health) => health.Add("apiservice-discovery-controller", HealthEndpoints.Readyz,
         () => _isStarted ? null : "the APIServices have not been read yet");
+
+    public void AddMetrics(MetricRegistry metrics)
+    {
+        metrics.Collect("aggregator_unavailable_apiservice", "1 while an aggregated API is not available.", ["name"],
+            () => apis.Current.Select(api => (new[] { api.Name }, api.Availability.IsAvailable ? 0.0 : 1)));
+        _outages = metrics.Counter("aggregator_unavailable_apiservice_total", "Times that an aggregated API became unavailable.",
+            "name", "reason");
+    }
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -119,6 +129,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             location.Problem is { } problem ? api with { Availability = problem } : await CheckAsync(api, all, cancellationToken);
         if (now.Availability.Reason != api.Availability.Reason)
             ApiLog.AvailabilityChanged(log, api.Name, now.Availability.Reason, now.Availability.Message);
+        if (api.Availability.IsAvailable && !now.Availability.IsAvailable)
+            _outages?.With(api.Name, now.Availability.Reason).Increment();
         if (now.OpenApi.Problem is { } refusal && refusal != api.OpenApi.Problem)
             ApiLog.OpenApiLeftOut(log, api.Name, refusal);
         return now == before ? before : now;

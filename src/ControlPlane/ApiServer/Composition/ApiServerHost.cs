@@ -49,6 +49,7 @@ public static class ApiServerHost
         custom.AddChecks(health);
         AggregationLoop aggregation = services.GetRequiredService<AggregationLoop>();
         aggregation.AddChecks(health);
+        aggregation.AddMetrics(metrics);
         storage.Served.IsComplete = () => custom.IsStarted && aggregation.IsStarted;
         var hooks = new PostStartHooks([.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services, log)], health,
             time, log);

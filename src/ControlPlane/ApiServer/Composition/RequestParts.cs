@@ -15,6 +15,7 @@ using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.ControlPlane.ApiServer.Tracing;
 using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Api;
@@ -45,12 +46,13 @@ public static class RequestParts
         IAuthorizer authorizer = services.GetRequiredService<IAuthorizer>();
         FlowGate flows = Flows(options, storage, services, metrics, log);
         var reach = new ServerReach(time, storage.Reader, services.GetRequiredService<IObjectWriter>(), services);
-        ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services), authorizer, services.GetRequiredService<ServerLifetime>(),
-            readers, time);
+        ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services, metrics, time), authorizer,
+            services.GetRequiredService<ServerLifetime>(), readers, time);
         var resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
             flows, new RequestCosts(storage.Caches), reach with { IsStrict = options.Protections });
+        var size = new StoreSizeMetric(storage.Client.SizeAsync, metrics, time);
         var paths = new PathRequests(health, new VersionHandler(),
-            Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health)),
+            Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health, size)),
             authorizer, flows);
         IReadOnlyList<Stage> stages = RequestStages.All(Caller(options, services, time, log), paths, resources, time, options.Protections);
         if (Tracer.Current is { } tracer)
@@ -90,7 +92,8 @@ public static class RequestParts
             ShareRefusal = options.Protections ? UserLimits.Seats.Explain(ApiErrors.TooManyRequestsMessage) : null,
             Replacement = options.EnablePriorityAndFairness
                 ? null
-                : new InFlightLimits(options.MaxRequestsInFlight, options.MaxMutatingRequestsInFlight, metrics),
+                : new InFlightLimits(options.MaxRequestsInFlight, options.MaxMutatingRequestsInFlight),
+            InFlight = new InFlightMetrics(metrics, time),
         };
 
         Func<ObjectSnapshot?> Stored(string resource)
@@ -112,8 +115,12 @@ public static class RequestParts
         ];
     }
 
-    private static AdmissionGate Admission(IServiceProvider services) => new(
-        services.GetService<IReadOnlyList<IMutatingAdmission>>() ?? [], services.GetService<IReadOnlyList<IValidatingAdmission>>() ?? []);
+    private static AdmissionGate Admission(IServiceProvider services, MetricRegistry metrics, TimeProvider time) => new(
+        services.GetService<IReadOnlyList<IMutatingAdmission>>() ?? [], services.GetService<IReadOnlyList<IValidatingAdmission>>() ?? [])
+    {
+        MutationMetrics = new AdmissionMetrics(metrics, "admit", time),
+        ValidationMetrics = new AdmissionMetrics(metrics, "validate", time),
+    };
 
     private static ResourceDispatcher Dispatcher(StorageParts s, IAdmissionGate admission, IAuthorizer authorizer, ServerLifetime lifetime,
         SlowReaders? readers, TimeProvider time)

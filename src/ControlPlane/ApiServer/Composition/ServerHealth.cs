@@ -34,7 +34,20 @@ public static class ServerHealth
         metrics.Observe("apiserver_registered_watchers", "Watches that are open.", () => caches.All.Sum(c => c.WatcherCount));
         metrics.Observe("apiserver_storage_reachable", "1 while the store answers with a quorum.",
             () => caches.Health.Down is null ? 1 : 0);
+        BuildInfo.AddTo(metrics);
+        AddObjectCounts(metrics, caches);
         AddEncryptionMetrics(metrics, caches);
+    }
+
+    private static void AddObjectCounts(MetricRegistry metrics, CacheSet caches)
+    {
+        const string Help = "Stored objects of a resource.";
+        metrics.Collect("apiserver_storage_objects", Help, ["resource"], () => Counts(r => [r.QualifiedResource]));
+        metrics.Collect("apiserver_resource_objects", Help, ["group", "resource"], () => Counts(r => [r.Group, r.Resource]));
+
+        IEnumerable<(string[], double)> Counts(Func<ResourceDescriptor, string[]> labels) => caches.All
+            .Where(c => c.IsLoaded).OrderBy(c => c.Resource.Group, StringComparer.Ordinal).DistinctBy(c => c.Folder, StringComparer.Ordinal)
+            .Select(c => (labels(c.Resource), (double)c.Count + c.UnreadableCount));
     }
 
     private static void AddEncryptionMetrics(MetricRegistry metrics, CacheSet caches)

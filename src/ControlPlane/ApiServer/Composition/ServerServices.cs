@@ -35,7 +35,11 @@ public static class ServerServices
         services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
         services.AddSingleton(_ => new KubeletClient(options, time, allows));
         services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns())); // as in Kubernetes
-        services.AddSingleton(new WebhookClients(storage.Reader, time, allows) { UsesClusterIps = !options.Aggregation.RoutesToEndpoints });
+        services.AddSingleton(new WebhookClients(storage.Reader, time, allows)
+        {
+            UsesClusterIps = !options.Aggregation.RoutesToEndpoints,
+            Calls = storage.Metrics.Counter("rest_client_requests_total", "HTTP requests to webhooks.", "code", "method", "host"),
+        });
         services.AddHttpForwarder();
         services.AddAggregation(options.Aggregation, storage, allows);
         services.AddSingleton(logs);

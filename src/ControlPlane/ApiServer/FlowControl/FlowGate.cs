@@ -16,13 +16,15 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
     /// <summary>If set, priority and fairness is disabled, and these limits apply instead.</summary>
     public InFlightLimits? Replacement { get; init; }
 
+    internal InFlightMetrics? InFlight { get; init; }
+
     /// <summary>Returns when the request may be served. Its seats are in use until the result is disposed.</summary>
     /// <param name="extraWork">Work that the request causes after its response, such as events for watches.</param>
     /// <exception cref="StatusException">429.</exception>
     public async ValueTask<AdmittedRequest> EnterAsync(HttpContext http, FlowRequest request, int seats, TimeSpan extraWork = default)
     {
         if (Replacement is { } limits)
-            return new AdmittedRequest(limits.Enter(request)) { IsSmall = seats <= 1 };
+            return new AdmittedRequest(limits.Enter(request) + InFlight?.Enter(request.Verb)) { IsSmall = seats <= 1 };
         CompiledSchema schema = Classify(http, request);
         FlowSeries series = schema.Series;
         Seat? seat = null;
@@ -35,7 +37,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         }
         series.Dispatched.Increment();
         series.Executing.Increment();
-        var admitted = new AdmittedRequest(seat, series, seat is null ? 0 : seats) { IsSmall = seats <= 1 };
+        var admitted = new AdmittedRequest(seat, series, seat is null ? 0 : seats, InFlight?.Enter(request.Verb)) { IsSmall = seats <= 1 };
         if (seat is not null)
             http.Features.Set(admitted);
         return admitted;
@@ -96,7 +98,8 @@ public sealed class AdmittedRequest : IDisposable
     private Action? _leave;
     private TimeSpan _waitLeft = SeatsWhileWaiting;
 
-    internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0) => (_seat, _series, Seats) = (seat, series, seats);
+    internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0, Action? leave = null) =>
+        (_seat, _series, Seats, _leave) = (seat, series, seats, leave);
 
     /// <summary>A request that has no seats, because priority and fairness is disabled.</summary>
     internal AdmittedRequest(Action? leave) => _leave = leave;

@@ -1,23 +1,15 @@
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>What limits requests while priority and fairness is disabled: one count for reads and one for writes, without queues.
 /// Watches are not counted, and <c>system:masters</c> is never refused.</summary>
-public sealed class InFlightLimits
+/// <param name="maxReads">0 for no limit. The same applies to <paramref name="maxWrites"/>.</param>
+public sealed class InFlightLimits(int maxReads, int maxWrites)
 {
-    private readonly Count _reads;
-    private readonly Count _writes;
-
-    /// <param name="maxReads">0 for no limit. The same applies to <paramref name="maxWrites"/>.</param>
-    public InFlightLimits(int maxReads, int maxWrites, MetricRegistry metrics)
-    {
-        Gauge inFlight = metrics.Gauge("apiserver_current_inflight_requests", "Requests that count towards the in-flight limits.",
-            "request_kind");
-        (_reads, _writes) = (new Count(maxReads, inFlight.With("readOnly")), new Count(maxWrites, inFlight.With("mutating")));
-    }
+    private readonly Count _reads = new(maxReads);
+    private readonly Count _writes = new(maxWrites);
 
     /// <returns>What to call once when the request ends. Null if it is not counted.</returns>
     /// <exception cref="StatusException">429.</exception>
@@ -31,7 +23,7 @@ public sealed class InFlightLimits
         return request.User.InGroup(UserInfo.Masters) ? null : throw ApiErrors.TooManyRequests();
     }
 
-    private sealed class Count(int limit, MetricValue shown)
+    private sealed class Count(int limit)
     {
         private readonly Lock _gate = new();
         private int _running;
@@ -42,7 +34,7 @@ public sealed class InFlightLimits
             {
                 if (limit > 0 && _running == limit)
                     return false;
-                shown.Set(++_running);
+                _running++;
                 return true;
             }
         }
@@ -50,7 +42,7 @@ public sealed class InFlightLimits
         public void Leave()
         {
             lock (_gate)
-                shown.Set(--_running);
+                _running--;
         }
     }
 }

@@ -22,7 +22,7 @@ public sealed class RequestContext
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
         (Services, Cancellation, IsApply, IsStrict) = (from.Services, from.Cancellation, from.IsApply, from.IsStrict);
-        (Features, _warnings) = (new(from.Features), from._warnings);
+        (Features, Trace, _warnings) = (new(from.Features), from.Trace, from._warnings);
     }
 
     public required UserInfo User { get; init; }
@@ -69,6 +69,9 @@ public sealed class RequestContext
 
     /// <summary>What the stages of the request have attached to it, such as its audit event. Derived contexts inherit it.</summary>
     public FeatureCollection Features { get; }
+
+    /// <summary>Null if the request does not come from a client.</summary>
+    internal RequestTrace? Trace { get; set; }
 
     /// <summary>Whether the few rules apply that MiniKube adds within checks of Kubernetes. See <c>--protections</c>.</summary>
     public bool IsStrict { get; init; } = true;

@@ -13,6 +13,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -25,12 +26,16 @@ public sealed class WebhookClients(
     /// <summary>Whether webhooks are reached at the cluster IP of their Service instead of its endpoints.</summary>
     public bool UsesClusterIps { get; init; }
 
-    public WebhookClients With(WebhookCredentials users) => new(objects, time, allows, users) { UsesClusterIps = UsesClusterIps };
+    /// <summary>Counts the calls by code, method and host.</summary>
+    internal Counter? Calls { get; init; }
+
+    public WebhookClients With(WebhookCredentials users) =>
+        new(objects, time, allows, users) { UsesClusterIps = UsesClusterIps, Calls = Calls };
 
     public WebhookClient For(IWebhookClientConfig config)
     {
         var address = new WebhookAddress(config, objects, allows) { UsesClusterIp = UsesClusterIps };
-        return new(config, address, (credentials ?? WebhookCredentials.None).For(address.Url), time);
+        return new(config, address, (credentials ?? WebhookCredentials.None).For(address.Url), time) { Calls = Calls };
     }
 }
 
@@ -52,6 +57,8 @@ public sealed class WebhookClient
         _invoker = new(() => Connect(config.CaBundle, address, user));
     }
 
+    internal Counter? Calls { get; init; }
+
     /// <param name="review">JSON.</param>
     /// <param name="timeout">For the whole call.</param>
     /// <returns>The body of a successful response.</returns>
@@ -66,9 +73,11 @@ public sealed class WebhookClient
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
         if (_user.Token is { } token)
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token());
+        string code = "<error>";
         try
         {
             using HttpResponseMessage response = await _invoker.Value.SendAsync(request, stop.Token);
+            code = response.StatusCode.ToString("D");
             byte[] body = await ReadAsync(response, MostBytesFor(review.Span), stop.Token);
             return response.IsSuccessStatusCode
                 ? body
@@ -81,6 +90,10 @@ public sealed class WebhookClient
             cancellationToken.ThrowIfCancellationRequested();
             string reason = deadline.IsCancellationRequested ? "context deadline exceeded" : Reason(e);
             throw new WebhookException($"Post \"{url}\": {reason}{_user.Hint}", e);
+        }
+        finally
+        {
+            Calls?.With(code, "POST", _address.Url.Authority).Increment();
         }
     }
 

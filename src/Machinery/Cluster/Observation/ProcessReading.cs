@@ -47,7 +47,7 @@ internal sealed record ProcessReading(string? Problem, string Role, IReadOnlyDic
 
     private static bool IsRefusedWrite(string labels) => labels.Contains("code=\"5", StringComparison.Ordinal)
         && !labels.Contains("\"GET\"", StringComparison.Ordinal) && !labels.Contains("\"LIST\"", StringComparison.Ordinal)
-        && !labels.Contains("\"WATCH\"", StringComparison.Ordinal);
+        && !labels.Contains("\"WATCH\"", StringComparison.Ordinal) && !labels.Contains("\"CONNECT\"", StringComparison.Ordinal);
 
     private static Dictionary<string, double> Known(params IEnumerable<(string Name, double? Value)> numbers) =>
         numbers.Where(n => n.Value is not null).ToDictionary(n => n.Name, n => n.Value!.Value);

@@ -77,7 +77,8 @@ public sealed class AggregatedUpgradeTests : IDisposable
         await using LoopbackServer proxy = await LoopbackServer.StartAsync(async http =>
         {
             Assert.True(requests.IsAggregatedUpgrade(http.Request));
-            if (await Record.ExceptionAsync(() => stages.HandleAsync(http, info, Requests.User("a", "system:masters"), null!)) is { } e)
+            var trace = new RequestTrace(_time);
+            if (await Record.ExceptionAsync(() => stages.HandleAsync(http, info, Requests.User("a", "system:masters"), trace)) is { } e)
                 http.Response.StatusCode = (e as StatusException)?.Code ?? 500;
         });
         using var client = new HttpMessageInvoker(new SocketsHttpHandler());

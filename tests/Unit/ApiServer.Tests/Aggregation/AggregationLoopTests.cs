@@ -9,6 +9,7 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ApiServer.Tests.Aggregation;
@@ -37,6 +38,24 @@ public sealed class AggregationLoopTests
 
         await loop.SyncAsync(all: true, default);
         Assert.Equal("ServiceNotFound", await ReasonAsync());
+    }
+
+    [Fact]
+    public async Task An_outage_is_counted_once()
+    {
+        Register("example.com", "api", 443);
+        var (apis, metrics) = (new AggregatedApis(), new MetricRegistry(includeProcess: false));
+        var loop = new AggregationLoop(apis, null!, _objects, _objects, null, _ => true, _time, NullLogger.Instance);
+        loop.AddMetrics(metrics);
+        await loop.SyncAsync(all: true, default);
+        apis.Current = [apis.Current[0] with { Availability = Availability.Passed }];
+        Assert.Matches("apiservice{name=\"v1.example.com\"} 0\n", metrics.Render());
+
+        await loop.SyncAsync(all: true, default);
+        await loop.SyncAsync(all: true, default);
+
+        Assert.Matches("apiservice{name=\"v1.example.com\"} 1\n", metrics.Render());
+        Assert.Matches("apiservice_total{name=\"v1.example.com\",reason=\"ServiceNotFound\"} 1\n", metrics.Render());
     }
 
     [Fact]

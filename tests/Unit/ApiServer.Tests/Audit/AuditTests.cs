@@ -235,7 +235,7 @@ public sealed class AuditTests : IDisposable
     private async Task<(HttpContext Http, RequestTrace Trace)> BeginAsync(Auditor auditor, string path, UserInfo? user = null)
     {
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = path } };
-        var trace = new RequestTrace(_files.Time.GetTimestamp(), _files.Instruments.Metrics.Gauge("streams", ""));
+        var trace = new RequestTrace(_files.Time);
         await auditor.BeginAsync(http, trace, user ?? Ann);
         return (http, trace);
     }

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ApiServer.Tests.FlowControl;
 
@@ -29,7 +28,7 @@ public sealed class InFlightLimitsTests
     public async Task Zero_is_no_limit() => Assert.Null(await Record.ExceptionAsync(() => EnterAsync(Gate(0, 1), "get")));
 
     private static FlowGate Gate(int maxReads, int maxWrites) =>
-        new(null!, null!, TimeProvider.System) { Replacement = new InFlightLimits(maxReads, maxWrites, new MetricRegistry()) };
+        new(null!, null!, TimeProvider.System) { Replacement = new InFlightLimits(maxReads, maxWrites) };
 
     private static async Task<AdmittedRequest> EnterAsync(FlowGate gate, string verb, params string[] groups) =>
         await gate.EnterAsync(new DefaultHttpContext(), new FlowRequest(Requests.User("alice", groups), verb, "", "pods", "", ""), 1);

@@ -12,7 +12,6 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ApiServer.Tests.Http;
@@ -23,7 +22,7 @@ public sealed class ForwardedRequestTests
     private const string Things = "/apis/example.com/v1/things";
 
     private readonly FakeTimeProvider _time = new();
-    private readonly RequestTrace _trace = new(0, new MetricRegistry(includeProcess: false).Gauge("streams", "", "verb", "resource"));
+    private readonly RequestTrace _trace = new(TimeProvider.System);
     private readonly AggregatedApi _api = new("", "v1.example.com", new() { Group = "example.com", Version = "v1" }, null!)
     {
         Resources = [BuiltInResources.Of<ConfigMap>() with { Plural = "things" }],

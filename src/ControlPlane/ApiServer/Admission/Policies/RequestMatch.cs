@@ -42,6 +42,7 @@ internal static class RequestMatch
         {
             Context = a.Context,
             Operation = a.Operation,
+            Metrics = a.Metrics,
             Object = await ConvertAsync(a.Object),
             OldObject = await ConvertAsync(a.OldObject),
         };

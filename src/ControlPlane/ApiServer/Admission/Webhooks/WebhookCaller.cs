@@ -33,7 +33,9 @@ internal sealed class WebhookCaller(ILogger log)
         var uid = Guid.NewGuid().ToString("D");
         var version = webhook.ReviewVersion ?? AdmissionReviews.Versions[0];
         var review = AdmissionReviews.Write(call.Request, call.Resource, version, uid);
-        return async cancellationToken =>
+        return cancellationToken => MeasureAsync(call, () => PostAsync(cancellationToken));
+
+        async Task<AdmissionResponse> PostAsync(CancellationToken cancellationToken)
         {
             byte[] answer;
             try
@@ -49,8 +51,33 @@ internal sealed class WebhookCaller(ILogger log)
 
             return await webhook.Client.ParseAsync(answer, () => AdmissionReviews.Read(answer, version, uid, mutates),
                 call.Request.Namespace);
-        };
+        }
     }
+
+    private static async Task<AdmissionResponse> MeasureAsync(WebhookCall call, Func<Task<AdmissionResponse>> post)
+    {
+        var request = call.Request;
+        var (start, rejected) = (request.Metrics?.Now ?? 0, false);
+        request.Context.Trace?.BeginWait();
+        try
+        {
+            var response = await post();
+            rejected = !response.Allowed;
+            return response;
+        }
+        catch (WebhookException e) when (!IsIgnored(call, e))
+        {
+            rejected = true;
+            throw;
+        }
+        finally
+        {
+            request.Context.Trace?.EndWait();
+            request.Metrics?.Webhook(call.Webhook.Name, request.Operation, rejected, start);
+        }
+    }
+
+    private static bool IsIgnored(WebhookCall call, WebhookException failure) => call.Webhook.IgnoresFailures && !failure.MayBeRefusal;
 
     /// <returns>Null if the webhook failed and that is to be ignored.</returns>
     /// <exception cref="StatusException">500: the webhook failed; and what the webhook refuses with.</exception>
@@ -61,7 +88,7 @@ internal sealed class WebhookCaller(ILogger log)
         {
             response = await answer;
         }
-        catch (WebhookException e) when (call.Webhook.IgnoresFailures && !e.MayBeRefusal)
+        catch (WebhookException e) when (IsIgnored(call, e))
         {
             AdmissionLog.WebhookIgnored(log, call.Webhook.Name, OneLine(e.Message));
             return null;

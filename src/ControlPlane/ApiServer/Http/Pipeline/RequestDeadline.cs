@@ -33,7 +33,7 @@ internal static class RequestDeadline
     /// <summary>Cancels the request at its deadline, as if the client had disconnected. A write that has been sent to the store is
     /// completed first.</summary>
     /// <exception cref="StatusException">504. A write may have been applied nevertheless.</exception>
-    public static async Task RunAsync(HttpContext http, TimeSpan timeout, TimeProvider time, Func<Task> handle)
+    public static async Task RunAsync(HttpContext http, TimeSpan timeout, TimeProvider time, Func<Task> handle, RequestTrace? trace = null)
     {
         CancellationToken disconnected = http.RequestAborted;
         using var deadline = new CancellationTokenSource(timeout, time);
@@ -47,6 +47,7 @@ internal static class RequestDeadline
         catch (Exception e) when (e is OperationCanceledException or RpcException
             && deadline.IsCancellationRequested && !disconnected.IsCancellationRequested)
         {
+            trace?.HasTimedOut = true;
             throw ApiErrors.Timeout("request did not complete within the allotted timeout");
         }
         finally

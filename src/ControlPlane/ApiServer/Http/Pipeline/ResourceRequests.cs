@@ -27,7 +27,7 @@ public sealed class ResourceRequests(
 
     public Task LimitTimeAsync(Exchange e, Handler next) =>
         !IsAggregatedUpgrade(e.Http.Request) && RequestDeadline.Of(e.Http.Request) is { } timeout
-            ? RequestDeadline.RunAsync(e.Http, timeout, reach.Time, () => next(e))
+            ? RequestDeadline.RunAsync(e.Http, timeout, reach.Time, () => next(e), e.Trace)
             : next(e);
 
     /// <summary>Finds the verb, and who serves the resource. An unknown resource is reported only after authorization.</summary>
@@ -45,7 +45,7 @@ public sealed class ResourceRequests(
 
         // Each name that is counted is a series of metrics, so names that a client has made up are not.
         if (info.Subresource.Length == 0 || known.Subresource(info.Subresource) is not null)
-            e.Trace.Describe(e.Verb, info);
+            e.Trace.Describe(e.Verb, info, e.Verb == "patch" && IsApply(e.Http.Request));
         e.Projection = known.Projections.Count > 0 ? FindProjection(e.Http.Request, info, e.Verb, known) : null;
     }
 
@@ -59,7 +59,7 @@ public sealed class ResourceRequests(
         if (e.Aggregated is null)
             e.Resource ??= await resources.FindAddedAsync(info.Group, info.Version, info.ResourceName, e.Http.RequestAborted);
         else if (e.Aggregated.Counts(info.ResourceName, info.Subresource))
-            e.Trace.Describe(e.Verb, info);
+            e.Trace.Describe(e.Verb, info, IsApply(e.Http.Request), "aggregator");
     }
 
     /// <summary>Reads the options of a write, and creates the context that verbs, strategies and admission work with.</summary>
@@ -71,6 +71,8 @@ public sealed class ResourceRequests(
         if (RequestVerbs.IsWrite(e.Verb) && resource.Subresource(e.Info.Subresource)?.Type.Connects != true)
             e.Query = WriteQuery.Read(e.Http.Request.Query, OptionsKind(e.Verb), IsApply(e.Http.Request));
         e.Context = Context(e.Http, e.Info, e.User, e.Verb, resource, e.Query);
+        e.Context.Trace = e.Trace;
+        (e.Trace.IsDryRun, e.Trace.IsDeprecated) = (e.Context.DryRun, resource.Warning is not null);
         if (AuditedRequest.Of(e.Http) is { } audited)
             e.Context.Features.Set(audited);
         if (resource.Warning is { } warning)
@@ -88,23 +90,40 @@ public sealed class ResourceRequests(
     public async Task TakeSeatsAsync(Exchange e, Handler next)
     {
         RequestContext? c = e.Context;
-        using AdmittedRequest? admitted = e.IsLongRunning && c?.Verb != "watch" ? null
-            : c is null ? await flows.EnterAsync(e.Http, Flow(e), seats: 1)
-            : await flows.EnterAsync(e.Http, Flow(e), costs.SeatsOf(e.Http.Request, c, e.Body), costs.ExtraWorkOf(c));
+        using AdmittedRequest? admitted = e.IsLongRunning && c?.Verb != "watch" ? null : await WaitForSeatsAsync(e);
         e.Admitted = admitted;
         c?.Audit?.Handle(c, e.Verb == "patch" ? e.Body : [], c.IsApply);
         await next(e);
     }
 
     /// <summary>The last stage: the verb, or the aggregated server.</summary>
-    public Task DispatchAsync(Exchange e) => e.Context is not { } c
-        ? aggregated.HandleAsync(e.Http, e.Aggregated!, e.User, e.IsLongRunning)
-        : dispatcher.DispatchAsync(new ApiRequest(e.Http, e.Info, c, e.Body)
+    public Task DispatchAsync(Exchange e)
+    {
+        e.Trace.IsDispatched = true;
+        if (e.Context is not { } c)
+            return aggregated.HandleAsync(e.Http, e.Aggregated!, e.User, e.IsLongRunning);
+        return dispatcher.DispatchAsync(new ApiRequest(e.Http, e.Info, c, e.Body)
         {
             Admitted = e.Admitted,
             Projection = e.Projection,
             Authorization = c.IsStrict ? (authorizer, e.Allowed!) : null,
         }, e.Query);
+    }
+
+    private async ValueTask<AdmittedRequest> WaitForSeatsAsync(Exchange e)
+    {
+        e.Trace.BeginWait();
+        try
+        {
+            return e.Context is { } c
+                ? await flows.EnterAsync(e.Http, Flow(e), costs.SeatsOf(e.Http.Request, c, e.Body), costs.ExtraWorkOf(c))
+                : await flows.EnterAsync(e.Http, Flow(e), seats: 1);
+        }
+        finally
+        {
+            e.Trace.EndWait();
+        }
+    }
 
     /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>
     private static Projection? FindProjection(HttpRequest request, RequestInfo info, string verb, ResourceDescriptor resource)

@@ -1,32 +1,32 @@
-using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
 /// <summary>GET /version.</summary>
 public sealed class VersionHandler : IPathHandler
 {
-    public const string GitVersion = "v1.36.0";
+    public const string GitVersion = BuildInfo.GitVersion;
 
     private readonly byte[] _body = ObjectJson.ToBytes(new JsonObject
     {
-        ["major"] = "1",
-        ["minor"] = "36",
-        ["emulationMajor"] = "1",
-        ["emulationMinor"] = "36",
+        ["major"] = BuildInfo.Major,
+        ["minor"] = BuildInfo.Minor,
+        ["emulationMajor"] = BuildInfo.Major,
+        ["emulationMinor"] = BuildInfo.Minor,
         ["minCompatibilityMajor"] = "1",
         ["minCompatibilityMinor"] = "35",
         ["gitVersion"] = GitVersion,
-        ["gitCommit"] = AppContext.GetData("MiniKube.GitCommit") as string ?? "", // see ApiServer.csproj
+        ["gitCommit"] = BuildInfo.GitCommit,
         ["gitTreeState"] = "", // the build does not check for uncommitted changes
-        ["buildDate"] = "2026-04-22T00:00:00Z",
-        ["goVersion"] = $"dotnet{Environment.Version}",
-        ["compiler"] = "roslyn",
-        ["platform"] = $"linux/{(RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "amd64")}",
+        ["buildDate"] = BuildInfo.BuildDate,
+        ["goVersion"] = BuildInfo.Runtime,
+        ["compiler"] = BuildInfo.Compiler,
+        ["platform"] = BuildInfo.Platform,
     });
 
     public static bool Handles(HttpRequest request) => request.Path == "/version" || request.Path == "/version/";

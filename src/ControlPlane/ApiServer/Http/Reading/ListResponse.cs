@@ -35,7 +35,7 @@ public static class ListResponse
             var form = ProtobufForm.Of(request.Resource.Schema, format.Form);
             cache = format.Form == ObjectForm.Full ? cache : null;
             long? itemBytes = cache is null ? null : await cache.PrepareAsync(form, page.Items, request.Aborted);
-            await SendAsync(request.Http, format, page, InProtobuf(form, page, cache, itemBytes), piecesPerSend);
+            await SendAsync(request, format, page, InProtobuf(form, page, cache, itemBytes), piecesPerSend);
             return;
         }
         if (size > (format.Yaml || format.Pretty ? WholeBytes : BodySender.PieceBytes))
@@ -43,7 +43,7 @@ public static class ListResponse
             byte[] head = writer.ListHead(page.Revision, page.Continue, page.Remaining);
             var parts = new Parts(head, (output, obj, isFirst) => writer.WriteItem(output, obj.Json, isFirst),
                 ObjectWriter.ListEnd.ToArray(), size - 1, format.Form == ObjectForm.Full);
-            await SendAsync(request.Http, format, page, parts, piecesPerSend);
+            await SendAsync(request, format, page, parts, piecesPerSend);
             return;
         }
         await BodyWriter.WriteAsync(request.Http, StatusCodes.Status200OK, format, Whole(writer, page, size));
@@ -79,8 +79,9 @@ public static class ListResponse
         }
     }
 
-    private static async Task SendAsync(HttpContext http, ResponseFormat format, ListPage page, Parts parts, int piecesPerSend)
+    private static async Task SendAsync(ApiRequest request, ResponseFormat format, ListPage page, Parts parts, int piecesPerSend)
     {
+        HttpContext http = request.Http;
         http.Response.StatusCode = StatusCodes.Status200OK;
         http.Response.ContentType = format.ContentType;
         var packed = new MemoryStream();
@@ -113,6 +114,7 @@ public static class ListResponse
                     gzip.Dispose();
                 body = packed.GetBuffer().AsMemory(0, (int)packed.Length);
             }
+            request.Context.Trace?.StreamedBytes += body.Length;
             await SendPieceAsync(http, body, waits: isLast || pieces++ % piecesPerSend == 0);
             packed.SetLength(0);
             piece.ResetWrittenCount();

@@ -62,7 +62,7 @@ internal sealed class RetiredSeries
             yield break;
         }
         yield return new(name, group, version);
-        // Streams are counted by name alone, and encryptions by name and group.
+        // Some series have no group or version. Encryptions are counted by the qualified name.
         if (!current.All.Any(r => r.Resource == name) && !_aggregated.Current.Any(api => api.Offers(name, "")))
             yield return new(name);
         if (qualified is not null && !current.All.Any(r => r.QualifiedResource == qualified))
