@@ -23,7 +23,10 @@ internal static class HealthPort
         if (elector is not null)
             metrics.Observe("leader_election_master_status", "1 while this process leads.", "name", options.LeaseName,
                 () => elector.IsLeader ? 1 : 0);
-        return await HealthServer.StartAsync(HealthServerOptions.From(options.Serving, options.SecurePort, logs.CreateLogger("Scheduler")),
-            checks, metrics, logs, cancellationToken);
+        var port = HealthServerOptions.From(options.Serving, options.SecurePort, logs.CreateLogger("Scheduler")) with
+        {
+            ResourceMetrics = PodResourceMetrics.Of(informers.For<Pod, PodInfo>(PodInfo.Of).Lister.List),
+        };
+        return await HealthServer.StartAsync(port, checks, metrics, logs, cancellationToken);
     }
 }

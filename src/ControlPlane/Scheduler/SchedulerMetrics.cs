@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -6,9 +7,13 @@ namespace MiniKube.ControlPlane.Scheduler;
 /// <summary>The metrics of the scheduler. They have kube-scheduler's names.</summary>
 public sealed class SchedulerMetrics
 {
-    private static readonly double[] Seconds = [0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1, 2, 4, 8, 16];
-    private static readonly double[] LongSeconds = [0.01, 0.02, 0.04, 0.08, 0.16, 0.32, 0.64, 1.28, 2.56, 5.12, 10.24, 20.48, 40.96, 81.92,
-        163.84, 327.68];
+    private static readonly double[] Seconds = MetricRegistry.ExponentialBuckets(0.001, 2, 15);
+    private static readonly double[] LongSeconds = MetricRegistry.ExponentialBuckets(0.01, 2, 20);
+
+    // Unlike Kubernetes, with bounds at whole seconds too, because those series have been released.
+    private static readonly double[] AttemptSeconds = [.. Seconds.Concat([1, 2, 4, 8, 16]).Order()];
+    private readonly Histogram _algorithm;
+    private readonly Histogram _extensionPoints;
     private readonly Counter _attempts;
     private readonly Histogram _duration;
     private readonly Histogram _untilScheduled;
@@ -19,10 +24,14 @@ public sealed class SchedulerMetrics
     public SchedulerMetrics(MetricRegistry registry)
     {
         Registry = registry;
+        _algorithm = registry.Histogram("scheduler_scheduling_algorithm_duration_seconds", "Time to choose a node for a pod.", Seconds);
+        _extensionPoints = registry.Histogram("scheduler_framework_extension_point_duration_seconds",
+            "Time that all plugins of an extension point took.", MetricRegistry.ExponentialBuckets(0.0001, 2, 12),
+            "extension_point", "status", "profile");
         _attempts = registry.Counter("scheduler_schedule_attempts_total", "Number of attempts to schedule pods, by the result.", "result",
             "profile");
         _duration = registry.Histogram("scheduler_scheduling_attempt_duration_seconds",
-            "Scheduling attempt latency in seconds (scheduling algorithm + binding).", Seconds, "result", "profile");
+            "Scheduling attempt latency in seconds (scheduling algorithm + binding).", AttemptSeconds, "result", "profile");
         _untilScheduled = registry.Histogram("scheduler_pod_scheduling_sli_duration_seconds",
             "Latency from when a pod enters the scheduling queue until it is bound, in seconds.", LongSeconds, "attempts");
         _attemptsPerPod = registry.Histogram("scheduler_pod_scheduling_attempts", "Number of attempts to successfully schedule a pod.",
@@ -46,6 +55,10 @@ public sealed class SchedulerMetrics
             since.TotalSeconds);
     }
 
+    public void Searched(TimeSpan took) => _algorithm.Observe(took.TotalSeconds);
+
+    public ExtensionPointTimer TimerFor(string profile, TimeProvider time) => new(_extensionPoints, profile, time);
+
     public void PreemptionAttempted() => _preemptions.Increment();
 
     public void Preempted(int victims) => _victims.Observe(victims);
@@ -53,6 +66,14 @@ public sealed class SchedulerMetrics
     /// <summary>Adds metrics for the number of pods in each part of the queue.</summary>
     public void Watch(SchedulingQueue queue)
     {
+        var incoming = Registry.Counter("scheduler_queue_incoming_pods_total", "Pods that entered a part of the queue, by the cause.",
+            "queue", "event");
+        queue.Entered = (place, cause) => incoming.With(place switch
+        {
+            QueuePlace.Active => "active",
+            QueuePlace.Backoff => "backoff",
+            _ => "unschedulable",
+        }, cause).Increment();
         Pending("active", QueuePlace.Active);
         Pending("backoff", QueuePlace.Backoff);
         Pending("unschedulable", QueuePlace.Unschedulable);

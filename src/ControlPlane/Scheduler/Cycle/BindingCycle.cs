@@ -13,15 +13,19 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
     public (PluginStatus Status, TimeSpan Timeout) Begin(Profile profile, CycleState state, PodInfo pod, string node)
     {
         cache.Assume(pod, node);
+        state.Timer?.Start();
         foreach (var plugin in profile.Reserve)
         {
             var status = plugin.Reserve(state, pod, node);
             if (status.IsSuccess) continue;
+            state.Timer?.Ran("Reserve", status);
             Undo(profile, state, pod, node);
             return (status with { Plugin = plugin.Name }, default);
         }
 
+        state.Timer?.Ran("Reserve");
         var (permitted, timeout) = Permit(profile, state, pod, node);
+        state.Timer?.Ran("Permit", permitted);
         if (permitted.Code is not (PluginCode.Success or PluginCode.Wait)) Undo(profile, state, pod, node);
         return (permitted, timeout);
     }
@@ -57,13 +61,17 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
     {
         var permitted = await waiting.WaitAsync(pod, timeout, cancellationToken);
         if (!permitted.IsSuccess) return permitted;
+        state.Timer?.Start();
         foreach (var plugin in profile.PreBind)
         {
             if (plugin.PreBindPreFlight(state, pod, node).IsSkip) continue;
             var prepared = await plugin.PreBindAsync(state, pod, node, cancellationToken);
-            if (!prepared.IsSuccess) return prepared with { Plugin = plugin.Name };
+            if (prepared.IsSuccess) continue;
+            state.Timer?.Ran("PreBind", prepared);
+            return prepared with { Plugin = plugin.Name };
         }
 
+        state.Timer?.Ran("PreBind");
         return PluginStatus.Success;
     }
 
@@ -74,8 +82,10 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
         {
             var status = await plugin.BindAsync(state, pod, node, cancellationToken);
             if (status.IsSkip) continue;
+            state.Timer?.Ran("Bind", status);
             if (!status.IsSuccess) return status with { Plugin = plugin.Name };
             foreach (var after in profile.PostBind) after.PostBind(state, pod, node);
+            state.Timer?.Ran("PostBind");
             return status;
         }
 

@@ -19,9 +19,12 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
     {
         if (snapshot.Nodes.Count == 0) return new NodeChoice(null, new FilterDiagnosis(snapshot), null);
         using var step = TraceStep.Current?.Begin("filter", "Filters the nodes.");
+        state.Timer?.Start();
         var (diagnosis, nodes, fault) = PreFilter(profile, state, pod, snapshot);
+        state.Timer?.Ran("PreFilter", fault ?? (nodes.Count == 0 ? diagnosis.Absent : null));
         if (fault is not null) return new NodeChoice(null, null, fault);
         var (feasible, evaluated, broken) = Filter(profile, state, pod, nodes, diagnosis);
+        if (nodes.Count > 0) state.Timer?.Ran("Filter", broken);
         if (broken is not null) return new NodeChoice(null, null, broken);
         step?.Filtered(pod, feasible, diagnosis);
         step?.Dispose();
@@ -136,9 +139,12 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         {
             var status = plugin.PreScore(state, pod, nodes, snapshot);
             if (status.IsSkip) state.SkippedScores.Add(plugin.Name);
-            else if (!status.IsSuccess) return new NodeChoice(null, null, status with { Plugin = plugin.Name });
+            if (status.IsSkip || status.IsSuccess) continue;
+            state.Timer?.Ran("PreScore", status);
+            return new NodeChoice(null, null, status with { Plugin = plugin.Name });
         }
 
+        state.Timer?.Ran("PreScore");
         var totals = new long[nodes.Count];
         var scores = new long[nodes.Count];
         foreach (var (plugin, weight) in profile.Score.Where(s => !state.SkippedScores.Contains(s.Plugin.Name)))
@@ -149,6 +155,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
             points?.Add((plugin.Name, [.. scores]));
         }
 
+        state.Timer?.Ran("Score");
         var best = IndexOfBest(totals);
         step?.Scored(nodes, best, totals, points!);
         return new NodeChoice(nodes[best].Name, null, null);

@@ -25,7 +25,7 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
 {
     private const string Condition = "PodScheduled";
     private readonly WorkQueue<(string Namespace, string Uid)> _queue =
-        new(new KeysInTurns<(string Namespace, string Uid)>(key => key.Namespace, time), time);
+        new(new KeysInTurns<(string Namespace, string Uid)>(key => key.Namespace, time), time) { Name = "pod_status" };
     private readonly ConcurrentDictionary<string, Wanted> _wanted = new(StringComparer.Ordinal);
 
     public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)

@@ -40,14 +40,19 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
     private PostFilterResult? MakeRoom(Profile profile, CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
         CancellationToken cancellationToken)
     {
-        if (profile.PostFilter.Count > 0) parts.Metrics.PreemptionAttempted();
+        if (profile.PostFilter.Count == 0) return null;
+        parts.Metrics.PreemptionAttempted();
+        state.Timer?.Start();
         foreach (var plugin in profile.PostFilter)
         {
             var result = plugin.PostFilter(state, pod, diagnosis, cancellationToken);
             if (result.Status.Reasons.Count > 0) diagnosis.PostFilterMessage = result.Status.Message;
-            if (result.Status.IsSuccess || result.NominatedNode is not null) return result;
+            if (!result.Status.IsSuccess && result.NominatedNode is null) continue;
+            state.Timer?.Ran("PostFilter", result.Status);
+            return result;
         }
 
+        state.Timer?.Ran("PostFilter", PluginStatus.Unschedulable());
         return null;
     }
 

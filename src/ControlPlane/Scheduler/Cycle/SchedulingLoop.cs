@@ -56,8 +56,9 @@ public sealed class SchedulingLoop
 
         using var step = queued.Cause?.Begin("scheduling", $"Takes Pod {queued.Pod.Name} from the queue.", StepKind.Frame);
         var began = _parts.Time.GetTimestamp();
-        var state = new CycleState();
+        var state = new CycleState { Timer = _parts.Metrics.TimerFor(profile.SchedulerName, _parts.Time) };
         var choice = _search.Select(profile, state, queued.Pod, _parts.Cache.Snapshot());
+        _parts.Metrics.Searched(_parts.Time.GetElapsedTime(began));
         if (choice.Node is not { } node)
         {
             var preemption = _failure.NoNodeAsync(profile, state, queued, choice, cancellationToken);

@@ -8,6 +8,9 @@ public sealed class CycleState
     private readonly ConcurrentDictionary<string, object> _notes = new(StringComparer.Ordinal);
     private IFilterPlugin[]? _filters;
 
+    /// <summary>Null if the attempt is not measured.</summary>
+    public ExtensionPointTimer? Timer { get; init; }
+
     /// <summary>Filter plugins whose PreFilter returned Skip.</summary>
     public HashSet<string> SkippedFilters { get; } = new(StringComparer.Ordinal);
 

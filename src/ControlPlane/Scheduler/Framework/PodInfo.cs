@@ -38,6 +38,7 @@ public sealed class PodInfo : IKubeObject
         StartTime = Status.StartTime?.Value ?? DateTimeOffset.MaxValue;
         Requests = ResourceAmounts.Of(PodResources.Requests(pod));
         NonZeroRequests = ResourceAmounts.Of(PodResources.Requests(pod, DefaultRequests));
+        Limits = ResourceAmounts.Of(PodResources.SumOfLimits(pod));
         Ports = HostPort.Of(pod);
         Claims = PodClaim.Of(pod);
         HasAffinity = Spec.Affinity is { } affinity && (affinity.PodAffinity is not null || affinity.PodAntiAffinity is not null)
@@ -83,6 +84,9 @@ public sealed class PodInfo : IKubeObject
     public ResourceAmounts Requests { get; }
 
     public ResourceAmounts NonZeroRequests { get; }
+
+    /// <summary>Only for metrics.</summary>
+    public ResourceAmounts Limits { get; }
 
     public IReadOnlyList<HostPort> Ports { get; }
 

@@ -24,14 +24,14 @@ public sealed partial class SchedulingQueue
                 .SelectMany(g => g)
                 .Where(p => Helps(p, change))
                 .ToList())
-                ToBackoff(pod);
+                ToBackoff(pod, QueueCauses.Of(change.Event));
         }
     }
 
     private void Note(ClusterChange change, QueuedPod only)
     {
         Remember(change);
-        if (only.Place == QueuePlace.Unschedulable && Helps(only, change)) ToBackoff(only);
+        if (only.Place == QueuePlace.Unschedulable && Helps(only, change)) ToBackoff(only, QueueCauses.Updated);
     }
 
     private void Remember(ClusterChange change)
@@ -73,7 +73,7 @@ public sealed partial class SchedulingQueue
             while (_backoff.TryPeek(out var pod, out var until) && until <= now)
             {
                 _backoff.Dequeue();
-                if (IsCurrent(pod, until)) ToActive(pod);
+                if (IsCurrent(pod, until)) ToActive(pod, QueueCauses.BackoffComplete);
             }
 
             if (_nextSweep <= now) Sweep(now);
@@ -84,7 +84,8 @@ public sealed partial class SchedulingQueue
     private void Sweep(DateTimeOffset now)
     {
         _nextSweep = DateTimeOffset.MaxValue;
-        foreach (var pod in _unschedulable.Where(p => p.Since + _options.MaxUnschedulable <= now).ToList()) ToBackoff(pod);
+        foreach (var pod in _unschedulable.Where(p => p.Since + _options.MaxUnschedulable <= now).ToList())
+            ToBackoff(pod, QueueCauses.Timeout);
     }
 
     // A pod that was removed or moved leaves a stale entry behind.

@@ -36,6 +36,9 @@ public sealed partial class SchedulingQueue : IDisposable
 
     public NominatedPods Nominated { get; }
 
+    /// <summary>Called with the lock held when a pod enters a part of the queue, with one of the <see cref="QueueCauses"/>.</summary>
+    internal Action<QueuePlace, string>? Entered { get; set; }
+
     /// <summary>The number of pods in one part of the queue.</summary>
     public int Count(QueuePlace place)
     {
@@ -81,7 +84,7 @@ public sealed partial class SchedulingQueue : IDisposable
                 {
                     first.Attempts++;
                     first.PoppedAt = _lastEvent;
-                    Place(first, QueuePlace.InFlight);
+                    Place(first, QueuePlace.InFlight, cause: null);
                     return first;
                 }
             }
@@ -146,8 +149,8 @@ public sealed partial class SchedulingQueue : IDisposable
             pod.Since = _time.GetSteadyNow();
             var missed = _events.Where(e => e.Number > pod.PoppedAt).Select(e => e.Change).ToList();
             var hasWaited = !_inFlight.Contains(pod); // see Waits
-            if (rejectedBy.Count == 0 || hasWaited || missed.Exists(change => Helps(pod, change))) ToBackoff(pod);
-            else Place(pod, QueuePlace.Unschedulable);
+            if (rejectedBy.Count == 0 || hasWaited || missed.Exists(change => Helps(pod, change))) ToBackoff(pod, QueueCauses.Failed);
+            else Place(pod, QueuePlace.Unschedulable, QueueCauses.Failed);
             DropOldEvents();
             SetTimer();
         }
@@ -165,7 +168,7 @@ public sealed partial class SchedulingQueue : IDisposable
     {
         var queued = new QueuedPod(pod, _time.GetSteadyNow());
         _pods.Add(pod.Uid, queued);
-        ToActive(queued);
+        ToActive(queued, QueueCauses.Added);
     }
 
     private void Update(QueuedPod known, PodInfo pod)
@@ -175,39 +178,39 @@ public sealed partial class SchedulingQueue : IDisposable
         var before = known.Pod;
         known.Pod = pod;
         if (pod.Metadata.Generation != before.Metadata.Generation) known.Cause = TraceStep.Current;
-        if (wasActive || known.Place == QueuePlace.Gated) ToActive(known);
+        if (wasActive || known.Place == QueuePlace.Gated) ToActive(known, QueueCauses.Updated);
         else if (SpecChanged(before, pod)) Note(new ClusterChange(ClusterEvent.PodUpdated, Pod: pod), known);
     }
 
     private static bool SpecChanged(PodInfo before, PodInfo after) =>
         before.Metadata.Generation != after.Metadata.Generation || !before.Labels.SequenceEqual(after.Labels);
 
-    private void ToActive(QueuedPod pod)
+    private void ToActive(QueuedPod pod, string cause)
     {
         var gates = _profileOf(pod.Pod)?.PreEnqueue ?? [];
         var blocking = gates.FirstOrDefault(g => !g.PreEnqueue(pod.Pod).IsSuccess);
         if (blocking is not null)
         {
             pod.RejectedBy = new HashSet<string> { blocking.Name };
-            Place(pod, QueuePlace.Gated);
+            Place(pod, QueuePlace.Gated, cause);
             return;
         }
 
-        Place(pod, QueuePlace.Active);
+        Place(pod, QueuePlace.Active, cause);
         _active.Add(pod);
         if (_ready.CurrentCount == 0) _ready.Release();
     }
 
-    private void ToBackoff(QueuedPod pod)
+    private void ToBackoff(QueuedPod pod, string cause)
     {
         pod.BackoffUntil = pod.Since + Backoff(pod.Attempts);
         if (pod.BackoffUntil <= _time.GetSteadyNow())
         {
-            ToActive(pod);
+            ToActive(pod, cause);
             return;
         }
 
-        Place(pod, QueuePlace.Backoff);
+        Place(pod, QueuePlace.Backoff, cause);
         _backoff.Enqueue(pod, pod.BackoffUntil);
         SetTimer();
     }
@@ -218,8 +221,9 @@ public sealed partial class SchedulingQueue : IDisposable
         return delay < _options.MaxBackoff ? delay : _options.MaxBackoff;
     }
 
-    private void Place(QueuedPod pod, QueuePlace place)
+    private void Place(QueuedPod pod, QueuePlace place, string? cause)
     {
+        if (cause is not null && (pod.Place != place || cause == QueueCauses.Added)) Entered?.Invoke(place, cause);
         Unplace(pod);
         pod.Place = place;
         if (place == QueuePlace.InFlight) _inFlight.Add(pod);
