@@ -15,7 +15,6 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
     public const string ManagedBy = "endpointslice-controller.k8s.io";
     public const string ManagedByLabel = "endpointslice.kubernetes.io/managed-by";
     public const string ServiceNameLabel = "kubernetes.io/service-name";
-    private const string TriggerTime = "endpoints.kubernetes.io/last-change-trigger-time";
 
     /// <param name="pods">The pods that the Service selects.</param>
     /// <param name="zoneOf">Returns the zone of a node, or null if it is unknown.</param>
@@ -30,8 +29,9 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         var plans = families.Select(family => ForPrimaryFamily(service with { Spec = service.Spec! with { IpFamilies = [family] } },
             selected, zoneOf, [.. usable[true].Where(s => s.AddressType == family)], maxPerSlice)).ToList();
 
-        return new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update)],
+        var plan = new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update)],
             [.. plans.SelectMany(p => p.Delete), .. usable[false]]);
+        return TriggerTimes.AddTo(plan, service, selected, [.. usable[true]]);
     }
 
     private static EndpointSlicePlan ForPrimaryFamily(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
@@ -177,7 +177,6 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
             GenerateName = service.Name + "-",
             Namespace = service.Namespace,
             Labels = LabelsFor(service),
-            Annotations = AnnotationsFor(service, null),
             OwnerReferences = [ControllerReference.To(service)],
         },
         AddressType = ServicePods.Family(service).Name,
@@ -187,7 +186,7 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
 
     private static EndpointSlice With(EndpointSlice slice, Service service, IReadOnlyList<Endpoint> endpoints) => slice with
     {
-        Metadata = slice.Metadata! with { Labels = LabelsFor(service), Annotations = AnnotationsFor(service, slice) },
+        Metadata = slice.Metadata! with { Labels = LabelsFor(service) },
         Endpoints = endpoints,
     };
 
@@ -201,14 +200,6 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         labels.Remove(ServicePods.HeadlessLabel);
         if (ServicePods.IsHeadless(service)) labels[ServicePods.HeadlessLabel] = "";
         return labels;
-    }
-
-    private static Dictionary<string, string>? AnnotationsFor(Service service, EndpointSlice? slice)
-    {
-        var annotations = new Dictionary<string, string>(slice?.Annotations ?? new Dictionary<string, string>(), StringComparer.Ordinal);
-        annotations.Remove(TriggerTime);
-        if (slice is null && service.Metadata?.CreationTimestamp is { } created) annotations[TriggerTime] = created.ToString();
-        return annotations.Count == 0 ? null : annotations;
     }
 
     private static bool SameMetadata(EndpointSlice slice, Service service)

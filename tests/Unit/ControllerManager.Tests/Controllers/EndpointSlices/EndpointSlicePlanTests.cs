@@ -124,11 +124,13 @@ public sealed class EndpointSlicePlanTests
     }
 
     [Fact]
-    public void AnUpdateDoesNotKeepTheTriggerTimeOfTheCreation()
+    public void AnUpdateHasATriggerTimeOnlyIfReadinessHasChanged()
     {
         var slices = Stored(Plan(Service(), []));
         Assert.Contains("endpoints.kubernetes.io/last-change-trigger-time", slices[0].Annotations);
-        Assert.Empty(Assert.Single(Plan(Service(), [Pod("a", ip: "10.0.0.1")], slices).Update).Annotations);
+        var ready = Assert.Single(Plan(Service(), [Pod("a", ip: "10.0.0.1")], slices).Update);
+        Assert.Equal(new Time(Now.AddMinutes(-5)).ToString(), Assert.Single(ready.Annotations).Value);
+        Assert.Empty(Assert.Single(Plan(Service(), [], [ready]).Update).Annotations);
     }
 
     [Fact]
