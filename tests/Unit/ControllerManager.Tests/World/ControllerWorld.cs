@@ -53,6 +53,15 @@ internal sealed class ControllerWorld : IAsyncDisposable
 
     public void Resume() => _resumed.SetResult();
 
+    /// <summary>Waits for a line in the metrics, which are recorded only after the writes that they count.</summary>
+    public async Task UntilMetricAsync(string line)
+    {
+        for (var i = 0; i < 6000 && !Lines().Contains(line); i++) await Task.Delay(10);
+        Assert.Contains(line, Lines());
+
+        string[] Lines() => _context.Metrics.Render().Split('\n');
+    }
+
     /// <summary>Holds back the events of a resource. The first lists are awaited, because they would bypass the lag.</summary>
     public async Task LagAsync(string plural)
     {

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.CronJobs;
 
@@ -12,10 +13,13 @@ public sealed class CronJobController : KeyedController
 {
     private readonly ILister<CronJob> _crons;
     private readonly ILister<Job> _jobs;
+    private readonly Histogram _skew;
 
     public CronJobController(ControllerContext context)
         : base(context, "cronjob-controller")
     {
+        _skew = context.Metrics.Histogram("cronjob_controller_job_creation_skew_duration_seconds",
+            "Time from a scheduled start until its Job was created.", MetricRegistry.ExponentialBuckets(1, 2, 10));
         var crons = Watch<CronJob>();
         var jobs = Watch<Job>();
         (_crons, _jobs) = (crons.Lister, jobs.Lister);
@@ -40,7 +44,7 @@ public sealed class CronJobController : KeyedController
         try
         {
             foreach (var job in plan.Replace) await DeleteAsync(cron, job, cancellationToken);
-            if (plan.Create is { } created) await CreateAsync(cron, created, cancellationToken);
+            if (plan.Create is { } created) await CreateAsync(cron, created, plan.Status.LastScheduleTime?.Value, cancellationToken);
         }
         catch (StatusException)
         {
@@ -74,11 +78,12 @@ public sealed class CronJobController : KeyedController
         return previous?.IsControlledBy(cron) == true ? CronJobPlan.For(cron, [.. jobs, previous], Now) : plan;
     }
 
-    private async Task CreateAsync(CronJob cron, Job job, CancellationToken cancellationToken)
+    private async Task CreateAsync(CronJob cron, Job job, DateTimeOffset? due, CancellationToken cancellationToken)
     {
         try
         {
             await Client.Resource<Job>().CreateAsync(job, cancellationToken);
+            if (Now - due is { } skew) _skew.Observe(skew.TotalSeconds);
             Events.Event(cron, "Normal", "SuccessfulCreate", $"Created job {job.Name}");
         }
         catch (StatusException e) when (e.IsAlreadyExists || e.IsNamespaceTerminating)

@@ -20,6 +20,7 @@ public sealed class JobController : KeyedController
     private readonly ILister<Job> _jobs;
     private readonly OwnedObjects<Job, Pod> _pods;
     private readonly PodEndTimes _ends;
+    private readonly JobMetrics _metrics;
 
     /// <summary>By key, the version of a Job that the last write of its status replaced.</summary>
     private readonly ConcurrentDictionary<string, string> _replaced = new(StringComparer.Ordinal);
@@ -28,7 +29,7 @@ public sealed class JobController : KeyedController
         : base(context, "job-controller", retries: new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1)))
     {
         var jobs = Watch<Job>();
-        (_jobs, _ends) = (jobs.Lister, ends);
+        (_jobs, _ends, _metrics) = (jobs.Lister, ends, new JobMetrics(context.Metrics));
         _pods = WatchOwned<Job, Pod>(j => j.Spec?.Selector, JobPods.TrackingFinalizer);
         EnqueueOnChange(jobs);
         jobs.AddHandler(updated: (_, job) => { if (job.IsBeingDeleted) EnqueueOrphans(job); }, deleted: EnqueueOrphans);
@@ -47,12 +48,22 @@ public sealed class JobController : KeyedController
         if (_replaced.TryGetValue(key, out var version) && version == job?.ResourceVersion) return;
         _replaced.TryRemove(key, out _);
         if (job is null || !IsManagedHere(job)) return;
+        var began = SteadyNow;
         var (pods, upToDate) = await _pods.ClaimAsync(job, cancellationToken);
         var plan = JobPlan.For(job, pods, _ends, upToDate, Now);
+        var applying = ApplyAsync(key, job, plan, cancellationToken);
+        await applying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _metrics.Synced(job, plan, upToDate, applying.IsCompletedSuccessfully, SteadyNow - began);
+        await applying;
+    }
+
+    private async Task ApplyAsync(string key, Job job, JobPlan plan, CancellationToken cancellationToken)
+    {
         if (!Statuses.Same(job.Status, plan.Status))
         {
             var written = await Client.Resource<Job>().UpdateStatusAsync(job with { Status = plan.Status }, cancellationToken);
             if (written.ResourceVersion != job.ResourceVersion) _replaced[key] = job.ResourceVersion;
+            _metrics.StatusWritten(job, plan.Status);
         }
         foreach (var (type, reason, message) in plan.Events) Events.Event(job, type, reason, message);
         var kept = await Task.WhenAll(plan.Release.Select(p => ReleaseAsync(p, cancellationToken)));

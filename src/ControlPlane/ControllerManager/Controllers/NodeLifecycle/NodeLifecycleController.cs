@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Pods;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 
@@ -20,6 +21,7 @@ public sealed class NodeLifecycleController : KeyedController
     private readonly ILister<Pod> _pods;
     private readonly NodeHealth _health;
     private readonly NodeWriter _writer;
+    private readonly Counter _evictions;
     private readonly ConcurrentDictionary<string, MarkedPods> _marked = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Region, string Zone), (string Node, DateTimeOffset Until)> _turns = [];
@@ -30,6 +32,7 @@ public sealed class NodeLifecycleController : KeyedController
         _options = options;
         _health = new NodeHealth(context.Time);
         _writer = new NodeWriter(Client);
+        _evictions = context.Metrics.Counter("node_collector_evictions_total", "Nodes that were tainted to evict their pods.", "zone");
         var nodes = Watch<Node>();
         var pods = Watch<Pod>().IndexByNode();
         var leases = Watch(context.Informers.For<Lease>(ns: "kube-node-lease"));
@@ -84,6 +87,11 @@ public sealed class NodeLifecycleController : KeyedController
         var evict = MayEvict(node);
         var taints = NodeTaintPlan.For(node, evict, Now);
         if (!taints.SameAs(node.Spec?.Taints)) await _writer.WriteTaintsAsync(node, taints, cancellationToken);
+        var isEvicted = evict && !NodeTaintPlan.HasNoExecute(node)
+            && NodeTaintPlan.HasNoExecute(node with { Spec = new() { Taints = taints } });
+        // Adding 0 creates the series, so that a rate includes the first eviction. The label has the form that Kubernetes gives it.
+        var (region, zone) = EvictionPace.ZoneOf(node);
+        _evictions.With(region.Length + zone.Length == 0 ? "" : $"{region}:\0:{zone}").Add(isEvicted ? 1 : 0);
     }
 
     /// <summary>

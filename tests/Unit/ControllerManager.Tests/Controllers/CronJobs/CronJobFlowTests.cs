@@ -34,6 +34,8 @@ public sealed class CronJobFlowTests
         await world.UntilCachedAsync<CronJob>(c => c.Status?.LastScheduleTime?.Value == Now);
         await UntilJobAsync(world, cron, Now);
         await UntilEventAsync(world, "FailedDelete");
+        await world.UntilMetricAsync("cronjob_controller_job_creation_skew_duration_seconds_count 1");
+        await world.UntilMetricAsync("cronjob_controller_job_creation_skew_duration_seconds_bucket{le=\"512\"} 0");
     }
 
     [Fact]

@@ -36,6 +36,9 @@ public sealed class JobFlowTests
                 w => w.Contains("job-controller PUT", StringComparison.Ordinal) && w.Contains("\"Complete\"", StringComparison.Ordinal)
                     && w.Contains("\"succeeded\":2", StringComparison.Ordinal)), "the job complete");
         await world.Api.UntilAsync(() => world.Api.All("jobs").Count == 0 && world.Pods.Count == 0, "the job expired with its pods");
+        const string Labels = "completion_mode=\"NonIndexed\",result=\"succeeded\"";
+        await world.UntilMetricAsync($"job_controller_job_pods_finished_total{{{Labels}}} 2");
+        await world.UntilMetricAsync($"job_controller_jobs_finished_total{{{Labels},reason=\"CompletionsReached\"}} 1");
     }
 
     [Fact]

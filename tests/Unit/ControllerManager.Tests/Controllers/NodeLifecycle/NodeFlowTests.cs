@@ -32,6 +32,16 @@ public sealed class NodeFlowTests
         await world.Api.UntilAsync(() => world.Api.All("nodes")[0]["spec"]?["taints"] is JsonArray { Count: > 0 }, "a taint");
     }
 
+    [Fact]
+    public async Task An_eviction_is_counted()
+    {
+        await using var world = new ControllerWorld(time: _time);
+        await world.CreateAsync(NodeWith("True") with { Metadata = new() { Name = "well" } });
+        await world.UntilMetricAsync("node_collector_evictions_total{zone=\"\"} 0");
+        await world.CreateAsync(NodeWith("False"));
+        await world.UntilMetricAsync("node_collector_evictions_total{zone=\"\"} 1");
+    }
+
     [Theory]
     [InlineData(2)]
     [InlineData(9)]
