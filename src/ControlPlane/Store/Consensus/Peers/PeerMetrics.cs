@@ -13,6 +13,8 @@ internal sealed class PeerMetrics(MetricRegistry registry)
         "etcd_network_peer_round_trip_time_seconds", "Round-Trip-Time histogram between peers.", Buckets, "To");
     private readonly Counter _sent = registry.Counter(
         "etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.", "To");
+    private readonly Counter _received = registry.Counter(
+        "etcd_network_peer_received_bytes_total", "The total number of bytes received from peers.", "From");
     private readonly Counter _failures = registry.Counter(
         "etcd_network_peer_sent_failures_total", "The total number of send failures from peers.", "To");
     private readonly Gauge _active = registry.Gauge(
@@ -23,6 +25,8 @@ internal sealed class PeerMetrics(MetricRegistry registry)
     public void RoundTrip(ulong to, TimeSpan duration) => _roundTrips.With(Id(to)).Observe(duration.TotalSeconds);
 
     public MetricValue Sent(ulong to) => _sent.With(Id(to));
+
+    public MetricValue Received(ulong from) => _received.With(Id(from));
 
     public void Connected(ulong local, ulong remote) => _active.With(Id(local), Id(remote)).Set(1);
 

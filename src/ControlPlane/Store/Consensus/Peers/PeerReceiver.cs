@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Connections;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Raft.V1;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;
@@ -49,6 +50,7 @@ internal sealed class PeerReceiver(PeerService peers, int maxMessageBytes)
     private async Task ReceiveAsync(ConnectionContext connection, PipeReader input)
     {
         bool isConnected = false;
+        MetricValue? received = null;
         while (true)
         {
             ReadResult result = await input.ReadAsync(connection.ConnectionClosed);
@@ -61,6 +63,7 @@ internal sealed class PeerReceiver(PeerService peers, int maxMessageBytes)
                     await AnswerAsync(connection.Transport.Output, refusal);
                     if (refusal is not null) return;
                     isConnected = true;
+                    received = peers.Metrics.Received(batch.Hello.MemberId);
                     peers.Connected(batch.Hello);
                 }
 
@@ -68,6 +71,7 @@ internal sealed class PeerReceiver(PeerService peers, int maxMessageBytes)
                     await peers.TakeAsync(batch.Messages[i], more: i < batch.Messages.Count - 1, connection.ConnectionClosed);
             }
 
+            received?.Add(result.Buffer.Length - buffer.Length);
             input.AdvanceTo(buffer.Start, buffer.End);
             if (result.IsCompleted || result.IsCanceled) return;
         }

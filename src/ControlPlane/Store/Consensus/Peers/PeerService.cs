@@ -15,6 +15,8 @@ internal sealed class PeerService(
     /// <summary>Refusals that are in the log. They are logged only once, because a refused member tries again every second.</summary>
     private readonly HashSet<(ulong Member, string Reason)> _loggedRefusals = [];
 
+    public PeerMetrics Metrics { get; } = new(options.Metrics);
+
     /// <summary>The answer to a member that connects, with the reason if it is refused.</summary>
     public PeerHello OwnHello(string? refusal) => new()
     {
@@ -53,6 +55,7 @@ internal sealed class PeerService(
             throw new RpcException(new Status(StatusCode.DataLoss, damaged.Message));
         }
 
+        Metrics.Received(first.Hello.MemberId).Add(first.TotalBytes);
         return new SnapshotReceipt { ReceivedBytes = first.TotalBytes };
     }
 
