@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Certificates;
 using MiniKube.Node.Kubelet.Composition;
 using MiniKube.Node.Kubelet.Registration;
@@ -28,6 +29,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         WatchNode(cidr);
         _pods.Source.Register();
         AddHealth();
+        using var metrics = new ComponentMetrics(_parts.Metrics);
         await using var health = _parts.Settings.HealthzPort > 0 ? await HealthServer.StartAsync(
             new HealthServerOptions { Address = _parts.Settings.HealthzAddress, Port = _parts.Settings.HealthzPort, Tls = false },
             _parts.Health, metrics: null, _parts.Logs, cancellationToken) : null;

@@ -15,7 +15,7 @@ public sealed class StatusManager(KubeClient client, IQueueOrder<(string Namespa
 {
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly WorkQueue<(string Namespace, string Uid)> _queue =
-        new(order, time, new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)));
+        new(order, time, new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10))) { Name = "pod_status" };
 
     /// <param name="Known">The pod as the API server last showed it to us.</param>
     private sealed record Entry(Pod Known, PodStatus Wanted, bool Deletable, bool IsSent);
