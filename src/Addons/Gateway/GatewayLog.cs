@@ -1,4 +1,6 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Gateway.Routing;
 
 namespace MiniKube.Addons.Gateway;
 
@@ -9,4 +11,9 @@ internal static partial class GatewayLog
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Endpoint {Endpoint} of Service {Service} cannot be reached: {Problem}")]
     public static partial void Unreachable(this ILogger log, string endpoint, string service, string problem);
+
+    [LoggerMessage(Level = LogLevel.Information,
+        Message = "{Client} {Method} {Scheme}://{Host}{Path} {Status} {Milliseconds}ms {Route} {Endpoint}")]
+    public static partial void Request(this ILogger log, IPAddress client, string method, string scheme, string host, string path,
+        int status, long milliseconds, RouteSource route, string endpoint);
 }

@@ -11,7 +11,7 @@ public sealed record GatewayOptions
     [Flag("bind-address", "The address on which to listen.")]
     public string BindAddress { get; init; } = "0.0.0.0";
 
-    [Flag("health-port", "The port for health checks: /livez and /readyz.")]
+    [Flag("health-port", "The port for health checks and metrics: /livez, /readyz and /metrics.")]
     public int HealthPort { get; init; } = 10254;
 
     [FlagGroup]

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Gateways;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Addons.Gateway;
@@ -18,6 +19,8 @@ internal sealed class GatewayProcess : IAsyncDisposable
 {
     private readonly ClusterWatcher _watcher;
     private readonly BackendForwarder _forwarder;
+    private readonly SettingsWatcher _settings;
+    private readonly RequestRecorder _recorder;
     private readonly EventRecorder _events;
     private readonly StatusWriter _statuses;
     private readonly LeaderElector _elector;
@@ -29,8 +32,10 @@ internal sealed class GatewayProcess : IAsyncDisposable
         var (time, log) = (TimeProvider.System, logs.CreateLogger("gateway"));
         _watcher = new ClusterWatcher(client, time, logs);
         _forwarder = new BackendForwarder(_watcher.Endpoints, time, log);
-        Servers = new PortServers(addressOf, _forwarder, log);
         _events = new EventRecorder(client, GatewayDemand.AddonName, null, time, log);
+        _settings = new SettingsWatcher(client, _events, time, log);
+        _recorder = new RequestRecorder(Metrics, time, logs.CreateLogger("access"));
+        Servers = new PortServers(addressOf, new RequestHandler(_forwarder, _recorder, () => _settings.Current), log);
         _statuses = new StatusWriter(client, _events, time, log);
         _elector = new LeaderElector(client, new LeaderElectionOptions
         {
@@ -42,6 +47,8 @@ internal sealed class GatewayProcess : IAsyncDisposable
     }
 
     public PortServers Servers { get; }
+
+    public MetricRegistry Metrics { get; } = new();
 
     /// <summary>Whether the ports are open, with the routes and certificates that existed at the start.</summary>
     public bool IsReady => _isReady;
@@ -58,13 +65,14 @@ internal sealed class GatewayProcess : IAsyncDisposable
         var checks = new HealthChecks();
         checks.Add("sync", HealthEndpoints.Readyz, () => process.IsReady ? null : "routes are not synced yet");
         await using var health = await HealthServer.StartAsync(
-            new HealthServerOptions { Address = options.BindAddress, Port = options.HealthPort, Tls = false }, checks, null, logs,
-            cancellationToken);
+            new HealthServerOptions { Address = options.BindAddress, Port = options.HealthPort, Tls = false }, checks, process.Metrics,
+            logs, cancellationToken);
         await process.RunAsync(cancellationToken);
     }
 
     public Task RunAsync(CancellationToken cancellationToken) => new LoopGroup()
         .Add("watcher", stop => _watcher.RunAsync(ApplyAsync, stop))
+        .Add("settings", _settings.RunAsync)
         .Add("events", _events.RunAsync)
         .Add("statuses", stop => _elector.RunAsync(_statuses.RunAsync, stop))
         .RunAsync(cancellationToken);
@@ -80,7 +88,9 @@ internal sealed class GatewayProcess : IAsyncDisposable
     private async Task ApplyAsync(GatewayPlan plan, bool hasAllSecrets, CancellationToken cancellationToken)
     {
         if (!_isReady && !hasAllSecrets) return;
+        await _settings.Synced.WaitAsync(cancellationToken);
         await Servers.ApplyAsync(plan.Ports, cancellationToken);
+        _recorder.Keep(plan.Ports.Values.SelectMany(port => port.Sources));
         _isReady = true;
         if (hasAllSecrets && !_watcher.AwaitsReadyPod) _statuses.Publish(plan);
     }

@@ -5,11 +5,11 @@ using static MiniKube.Gateway.Tests.World.Manifests;
 
 namespace MiniKube.Gateway.Tests;
 
-/// <summary>What asks for access control is not served, neither by its own rules nor by broader ones.</summary>
+/// <summary>What asks for access control that the gateway lacks is not served, neither by its own rules nor by broader ones.</summary>
 public sealed class AccessControlTests(Backends backends) : GatewayWorld(backends)
 {
     private const string Nginx = "nginx.ingress.kubernetes.io/";
-    private const string Password = Nginx + "auth-type: basic";
+    private const string Password = Nginx + "auth-type: digest";
 
     [Fact]
     public async Task The_route_the_address_and_the_event_follow_the_annotation()
@@ -19,10 +19,10 @@ public sealed class AccessControlTests(Backends backends) : GatewayWorld(backend
         Assert.Equal("a /", await AskAsync("http://shop.test/"));
         await Api.UntilAsync(HasAddress, "the address");
 
-        await Api.ApplyAsync(With(Nginx + "whitelist-source-range: 192.0.2.0/24", ingress));
+        await Api.ApplyAsync(With(Nginx + "whitelist-source-range: office", ingress));
         await EventuallyAsync("403", () => AskAsync("http://shop.test/"));
         await Api.UntilAsync(() => !HasAddress() && Warning() is not null, "a warning instead of the address");
-        Assert.Matches("^not served: .*/whitelist-source-range. Use the class of", Warning());
+        Assert.Matches("^not served: .*/whitelist-source-range; .office. is not an IP .* Use the class of", Warning());
 
         await Api.ApplyAsync(With(Nginx + "whitelist-source-range: ''", ingress));
         await EventuallyAsync("a /", () => AskAsync("http://shop.test/"));
@@ -140,7 +140,4 @@ public sealed class AccessControlTests(Backends backends) : GatewayWorld(backend
             Route("web", "- backendRefs: [{name: a, port: 80}]", "shop.test"));
         await AssertAnswersAsync("https://shop.test/ => 403\nhttps://other.test/ => a /");
     }
-
-    private static string With(string annotations, string manifest) =>
-        manifest.Replace("metadata: {", $"metadata: {{annotations: {{{annotations}}}, ", StringComparison.Ordinal);
 }

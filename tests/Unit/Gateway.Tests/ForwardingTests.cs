@@ -4,6 +4,7 @@ using System.Net.WebSockets;
 using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Gateway.Tests.World;
 using static MiniKube.Gateway.Tests.World.Manifests;
 
@@ -61,6 +62,46 @@ public sealed class ForwardingTests(Backends backends) : GatewayWorld(backends)
     {
         await StartAsync(Service("h2", [], appProtocol: "kubernetes.io/h2c"), Ingress("web", Rule("", "Prefix / h2")));
         Assert.Equal("h2 /", await AskAsync("http://shop.test/"));
+    }
+
+    [Fact]
+    public async Task The_appProtocol_selects_TLS()
+    {
+        await StartAsync(Service("tls", [], appProtocol: "https"), Ingress("web", Rule("", "Prefix / tls")));
+        Assert.Equal("tls / order", await AskAsync("POST http://shop.test/", "order"));
+    }
+
+    [Fact]
+    public async Task An_ExternalName_is_reached_unless_it_leads_back_to_the_gateway()
+    {
+        await StartAsync(Alias(Backends.Ports["b"]), Ingress("web", Rule("", "Prefix / alias")));
+        Assert.Equal("b /", await AskAsync("http://shop.test/"));
+        await Api.ApplyAsync(Alias(RealPortOf(80)));
+        await EventuallyAsync("508", () => AskAsync("http://shop.test/"));
+
+        static string Alias(int port) =>
+            Object("Service", "alias", $"type: ExternalName\nexternalName: localhost\nports: [{{port: 80, targetPort: {port}}}]");
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    public async Task Large_requests_pass(int major, int minor)
+    {
+        await StartAsync(Ingress("web", Rule("", "Prefix / a")));
+        using var client = new HttpClient(NewHandler()) { DefaultRequestVersion = new Version(major, minor) };
+        client.DefaultRequestHeaders.Add("Cookie", new string('c', 40_000));
+        for (var i = 0; i < 150; i++) client.DefaultRequestHeaders.Add($"h{i}", "1");
+        var target = "/?" + new string('q', 70_000);
+        Assert.Equal("a " + target, await client.GetStringAsync("https://shop.test" + target));
+    }
+
+    [Fact]
+    public async Task The_forwarded_port_is_that_of_the_host()
+    {
+        await StartAsync(Ingress("web", Rule("", "Prefix / a")));
+        using var response = await SendAsync("http://shop.test/ Host=shop.test:8000");
+        Assert.Equal("8000", HeaderOf(response, "seen-X-Forwarded-Port"));
     }
 
     [Fact]

@@ -72,7 +72,7 @@ public sealed class HttpRouteTests(Backends backends) : GatewayWorld(backends)
             """);
         using var response = await SendAsync("http://shop.test/ One=1 Two=2 Three=3 Four=4");
         string[] headers = ["seen-one", "seen-two", "seen-three", "seen-four", "five", "seen-six"];
-        Assert.Equal(["set", "2, added", "", "", "set", "own"], headers.Select(h => HeaderOf(response, h)));
+        Assert.Equal(["set", "2,added", "", "", "set", "own"], headers.Select(h => HeaderOf(response, h)));
     }
 
     [Fact]

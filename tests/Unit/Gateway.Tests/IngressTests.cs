@@ -122,7 +122,7 @@ public sealed class IngressTests(Backends backends) : GatewayWorld(backends)
     {
         await StartAsync("{kind: Secret, metadata: {name: broken}, data: {tls.crt: eA==}}", $$"""
             kind: Ingress
-            metadata: {name: web, annotations: {nginx.ingress.kubernetes.io/rewrite-target: /} }
+            metadata: {name: web, annotations: {nginx.ingress.kubernetes.io/limit-rps: '5'} }
             spec: {tls: [{secretName: broken}], rules: [{{Rule("", "Prefix / absent")}}]}
             """);
         Assert.Equal("503", await AskAsync("http://shop.test/"));
@@ -131,7 +131,7 @@ public sealed class IngressTests(Backends backends) : GatewayWorld(backends)
         [
             "Secret default/broken must have a certificate in tls.crt and its RSA or ECDSA key in tls.key, both as PEM",
             "Service default/absent not found",
-            "unsupported annotation: nginx.ingress.kubernetes.io/rewrite-target",
+            "unsupported annotation: nginx.ingress.kubernetes.io/limit-rps",
         ], Api.All("events").Select(e => (string?)e["message"]).Order(StringComparer.Ordinal));
     }
 

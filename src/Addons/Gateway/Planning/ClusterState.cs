@@ -1,4 +1,5 @@
 using System.Net.Security;
+using MiniKube.Addons.Gateway.Passwords;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -23,7 +24,14 @@ internal sealed record Problem(string Reason, string Message)
 }
 
 /// <summary>The certificate of a Secret, or why it has none.</summary>
-internal sealed record SecretCertificate(SslStreamCertificateContext? Context, string? Error = null);
+internal sealed record SecretCertificate(SslStreamCertificateContext? Context, string? Error = null)
+{
+    /// <summary>The users in its key <c>auth</c>. Null if the Secret cannot be read, which the error then explains.</summary>
+    public UserList? UserFile { get; init; }
+
+    /// <summary>Its keys as users; null likewise.</summary>
+    public UserList? UserMap { get; init; }
+}
 
 /// <summary>What a plan is made from.</summary>
 /// <param name="Certificates">Has an entry for each of the demand's Secrets.</param>
@@ -39,11 +47,15 @@ internal sealed record ClusterState(GatewayDemand Demand, IReadOnlyCollection<Ht
         if (Services.Get(key) is not { Spec: { } service } found) return (null, new("BackendNotFound", $"Service {key} not found"));
         if (Problem.OfUnenforced(IngressAccessControl.Reason, IngressAccessControl.Unenforced(found)) is { } guarded)
             return (null, guarded with { Message = $"Service {key}: {guarded.Message}" });
-        if (service.Type == "ExternalName") return (null, new("InvalidKind", $"Service {key}: the type ExternalName is not supported"));
         var port = service.Ports?.FirstOrDefault(p => p.Protocol is null or "TCP" && (number > 0 ? p.Port == number : p.Name == portName));
+        var isExternal = service.Type == "ExternalName";
+        if (isExternal && number > 0) port ??= new ServicePort { Port = number.Value };
         if (port is null) return (null, new("BackendNotFound", $"Service {key} has no TCP port {portName}{number}"));
-        return port.AppProtocol?.ToLowerInvariant() is "https" or "tls" or "grpcs" or "kubernetes.io/wss"
-            ? (null, new("UnsupportedProtocol", $"Service {key}: the appProtocol {port.AppProtocol} is not supported"))
-            : (new Backend(key, port.Name ?? "", port.AppProtocol is "kubernetes.io/h2c" or "h2c" or "grpc"), null);
+        var protocol = port.AppProtocol?.ToLowerInvariant();
+        return (new Backend(key, port.Name ?? "", protocol is "kubernetes.io/h2c" or "h2c" or "grpc" or "grpcs")
+        {
+            IsTls = protocol is "https" or "tls" or "grpcs" or "kubernetes.io/wss",
+            ExternalAddress = isExternal ? $"{service.ExternalName}:{(port.TargetPort?.Int is > 0 and var to ? to : port.Port)}" : null,
+        }, null);
     }
 }

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Http;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -11,36 +10,29 @@ namespace MiniKube.Addons.Gateway.Planning;
 /// <summary>Adds the routes, certificates, addresses and warnings of Ingresses to a plan. Of two equal rules, the older one wins.</summary>
 internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, IngressRoutes routes)
 {
-    private static readonly Route AllForbidden = Route.Forbidden(new RequestMatch(TextMatch.PathPrefix("/")));
-
     private readonly IReadOnlyDictionary<string, string> _refusals =
         IngressAccessControl.Refusals(state.Demand.Ingresses, key => state.Services.Get(key));
 
+    private readonly List<(bool HasRules, Route Route)> _defaults = [];
+
+    /// <summary>The last rules of hosts. A restricted default is one, because the rules of broader hosts precede defaults.</summary>
+    private readonly List<(string Host, Route Route)> _lastRules = [];
+
     public void AddAll()
     {
-        List<(bool HasRules, Route Route)> defaults = [];
-
         // A refused canary must not take the requests of an Ingress that is served.
         foreach (var ingress in state.Demand.Ingresses.OrderBy(i => IsRefused(i) && IngressAccessControl.IsCanary(i)))
         {
-            var rules = ingress.Spec?.Rules ?? [];
-            foreach (var rule in rules) AddRule(ingress, rule);
-            if (ingress.Spec?.DefaultBackend is { } backend)
-            {
-                var route = IsRefused(ingress) ? AllForbidden : Route.To(TargetOf(ingress, backend));
-                foreach (var host in rules.Select(r => r.Host ?? "").Where(h => h.Length > 0).Distinct()) routes.Defaults.Add(host, route);
-                defaults.Add((rules.Count > 0, route));
-            }
-
+            if (IsRefused(ingress)) Refuse(ingress);
+            else Serve(ingress);
             AddCertificates(ingress);
-            WarnOfSettings(ingress);
             Publish(ingress);
         }
 
-        foreach (var ingress in state.Demand.Ingresses.Where(IsRefused)) RefuseRestOfHosts(ingress);
+        foreach (var (host, route) in _lastRules) routes.Rules.Add(host, route);
 
         // Other hosts go to an Ingress that has nothing but a default backend, if there is one.
-        foreach (var (_, route) in defaults.OrderBy(d => d.HasRules).Take(1)) routes.Defaults.Add("", route);
+        foreach (var (_, route) in _defaults.OrderBy(d => d.HasRules).Take(1)) routes.Defaults.Add("", route);
 
         // As in Gateway API. An exact match is never shorter than a prefix that also matches, so the longest path wins.
         routes.Rules.SortDescending(route => route.Match.Precedence);
@@ -48,33 +40,54 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
 
     private bool IsRefused(Ingress ingress) => _refusals.ContainsKey(ingress.Key);
 
-    /// <summary>Adds a last rule to the hosts that the Ingress claims whole, because the rules of broader hosts precede defaults.</summary>
-    private void RefuseRestOfHosts(Ingress ingress)
+    private void Serve(Ingress ingress)
     {
-        foreach (var rule in (ingress.Spec?.Rules ?? []).Where(r => r.Http is null || ingress.Spec!.DefaultBackend is not null))
+        var own = new NginxRoutes(ingress, state);
+        foreach (var rule in ingress.Spec?.Rules ?? [])
         {
-            if (rule.Host is { Length: > 0 } host) routes.Rules.Add(host, AllForbidden);
+            var host = rule.Host ?? "";
+            foreach (var path in rule.Http?.Paths ?? []) routes.Rules.Add(host, own.To(host, path.PathType, path.Path ?? "", path.Backend));
+            if (own.RootRedirect is { } redirect) routes.Rules.Add(host, redirect);
         }
+
+        if (ingress.Spec?.DefaultBackend is { } backend) AddDefault(ingress, host => own.To(host, backend));
+        else if (own.IsRestricted) RefuseHostsWithoutPaths(ingress);
+        foreach (var problem in own.Problems.Distinct()) plan.Warnings.Add((ingress, problem));
+        if (state.Demand.IngressClasses.FirstOrDefault(c => c.Name == GatewayDemand.ClassOf(ingress)) is { Spec.Parameters: not null } of)
+            plan.Warnings.Add((ingress, new("InvalidParameters", $"IngressClass {of.Name}: unsupported field: parameters")));
     }
 
-    private void AddRule(Ingress ingress, IngressRule rule)
+    private void Refuse(Ingress ingress)
     {
-        foreach (var path in rule.Http?.Paths ?? [])
+        foreach (var rule in ingress.Spec?.Rules ?? [])
         {
-            var match = path.PathType == "Exact" ? TextMatch.ExactPath(path.Path ?? "") : TextMatch.PathPrefix(path.Path ?? "");
-            routes.Rules.Add(rule.Host ?? "", IsRefused(ingress)
-                ? Route.Forbidden(new RequestMatch(RefusedPaths.MatchOf(path.PathType, path.Path ?? "")))
-                : new Route(new RequestMatch(match), [TargetOf(ingress, path.Backend)]));
+            foreach (var path in rule.Http?.Paths ?? [])
+                routes.Rules.Add(rule.Host ?? "", Forbidden(ingress, RefusedPaths.MatchOf(path.PathType, path.Path ?? "")));
         }
+
+        if (ingress.Spec?.DefaultBackend is not null) AddDefault(ingress, _ => Forbidden(ingress, TextMatch.PathPrefix("/")));
+        else RefuseHostsWithoutPaths(ingress);
+        var message = $"not served: {_refusals[ingress.Key]}. {IngressAccessControl.Remedy}";
+        plan.Warnings.Add((ingress, new(IngressAccessControl.Reason, message)));
     }
 
-    private Target TargetOf(Ingress ingress, IngressBackend? reference)
+    private static Route Forbidden(Ingress ingress, TextMatch path) =>
+        Route.Forbidden(new RequestMatch(path)) with { Source = new RouteSource("Ingress", ingress.Namespace, ingress.Name) };
+
+    private void RefuseHostsWithoutPaths(Ingress ingress) => _lastRules.AddRange((ingress.Spec?.Rules ?? [])
+        .Where(rule => rule is { Http: null, Host.Length: > 0 }).Select(r => (r.Host!, Forbidden(ingress, TextMatch.PathPrefix("/")))));
+
+    private void AddDefault(Ingress ingress, Func<string, Route> routeOf)
     {
-        var (backend, problem) = reference?.Service is { } service
-            ? state.FindBackend(ingress.Namespace, service.Name, service.Port?.Number, service.Port?.Name)
-            : (null, new Problem("InvalidKind", "unsupported field: backend.resource"));
-        if (problem is not null) plan.Warnings.Add((ingress, problem));
-        return new Target(backend) { ErrorStatus = StatusCodes.Status503ServiceUnavailable };
+        var rules = ingress.Spec!.Rules ?? [];
+        foreach (var host in rules.Select(r => r.Host ?? "").Where(h => h.Length > 0).Distinct())
+        {
+            var route = routeOf(host);
+            if (route.IsRestricted) _lastRules.Add((host, route));
+            else routes.Defaults.Add(host, route);
+        }
+
+        _defaults.Add((rules.Count > 0, routeOf("")));
     }
 
     private void AddCertificates(Ingress ingress)
@@ -91,22 +104,6 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
             foreach (var host in (tls.Hosts ?? []).DefaultIfEmpty(""))
                 plan.Ports[GatewayDemand.HttpsPort].Certificates.Add(host, certificate.Context);
         }
-    }
-
-    private void WarnOfSettings(Ingress ingress)
-    {
-        if (_refusals.TryGetValue(ingress.Key, out var refusal))
-        {
-            plan.Warnings.Add((ingress, new(IngressAccessControl.Reason, $"not served: {refusal}. {IngressAccessControl.Remedy}")));
-            return;
-        }
-
-        var foreign = ingress.Annotations.Keys.Where(key => key.Contains("ingress.kubernetes.io/", StringComparison.Ordinal))
-            .Order(StringComparer.Ordinal).ToList();
-        if (foreign.Count > 0)
-            plan.Warnings.Add((ingress, new("UnsupportedValue", $"unsupported annotation: {string.Join(", ", foreign)}")));
-        if (state.Demand.IngressClasses.FirstOrDefault(c => c.Name == GatewayDemand.ClassOf(ingress)) is { Spec.Parameters: not null } own)
-            plan.Warnings.Add((ingress, new("InvalidParameters", $"IngressClass {own.Name}: unsupported field: parameters")));
     }
 
     private void Publish(Ingress ingress)

@@ -66,8 +66,9 @@ internal sealed class RouteRules
         if (targets.Count == 0) targets.Add(new Target(null) { Filters = rule.Filters });
         var timeout = new[] { rule.Timeouts?.Request, rule.Timeouts?.BackendRequest }.Select(RuleSupport.DurationOf)
             .Where(duration => duration > TimeSpan.Zero).Min();
+        var source = new RouteSource("HTTPRoute", _route.Namespace, _route.Name);
         foreach (var match in rule.Matches.DefaultIfEmpty(new RouteMatch()).Where(m => RuleSupport.ProblemOf(m) is null))
-            Routes.Add(new Route(MatchOf(match), isRefused ? [] : targets) { Timeout = timeout, IsRefusal = isRefused });
+            Routes.Add(new Route(MatchOf(match), isRefused ? [] : targets) { Timeout = timeout, IsRefusal = isRefused, Source = source });
     }
 
     private Target TargetOf(RouteRule rule, BackendRef reference)

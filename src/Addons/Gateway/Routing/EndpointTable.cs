@@ -10,7 +10,8 @@ internal sealed class EndpointTable
     private readonly ConcurrentDictionary<string, Dictionary<string, string[]>> _services = new(StringComparer.Ordinal);
 
     /// <returns>Each as <c>address:port</c>.</returns>
-    public string[] Of(Backend backend) => _services.GetValueOrDefault(backend.Service)?.GetValueOrDefault(backend.PortName) ?? [];
+    public string[] Of(Backend backend) => backend.ExternalAddress is { } address ? [address]
+        : _services.GetValueOrDefault(backend.Service)?.GetValueOrDefault(backend.PortName) ?? [];
 
     /// <param name="slices">All that the Service has.</param>
     public void Set(string service, IEnumerable<EndpointSlice> slices)

@@ -19,6 +19,8 @@ internal sealed class HostTable<T>(bool wildcardIsOneLabel = false)
 {
     private readonly Dictionary<string, List<T>> _values = new(StringComparer.Ordinal);
 
+    public IEnumerable<T> Values => _values.Values.SelectMany(values => values);
+
     public void Add(string pattern, T value)
     {
         if (!_values.TryGetValue(pattern, out var values)) _values[pattern] = values = [];

@@ -28,6 +28,9 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
 
     public HostTable<SslStreamCertificateContext> Certificates { get; } = new();
 
+    public IEnumerable<RouteSource> Sources => Listeners.Values.Concat(ingresses is null ? [] : [ingresses.Rules, ingresses.Defaults])
+        .SelectMany(table => table.Values).Select(route => route.Source);
+
     /// <summary>In lower case, without a port. <see cref="HttpRequest.Host"/> would decode international names.</summary>
     public static string HostOf(HttpRequest request) =>
         new HostString(request.Headers.Host.ToString()).Host.TrimEnd('.').ToLowerInvariant();
@@ -42,13 +45,17 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
     }
 
     /// <summary>Only the most specific listener for the host is asked. If both it and an Ingress have a route, the one with the more
-    /// specific host wins, and the listener if they are equal. Default backends come last. A refusal also wins over a shorter path
-    /// of the listener, and covers other spellings of its path.</summary>
+    /// specific host wins, and the listener if they are equal. Default backends come last. A restricted route also wins over a shorter
+    /// path of the listener, and covers other spellings of its path.</summary>
     /// <param name="path">That of the request, normalized.</param>
     /// <param name="serverName">From the TLS handshake, in lower case; empty if there was none.</param>
-    public Route Find(HttpRequest request, string path, string serverName) =>
-        UrlPath.MergeSlashes(path) is var merged && merged != path
-        && FindAsSpelled(request, merged, serverName) is { IsRefusal: true } refusal ? refusal : FindAsSpelled(request, path, serverName);
+    /// <returns>The route, and the spelling of the path that it matches.</returns>
+    public (Route Route, string Path) Find(HttpRequest request, string path, string serverName)
+    {
+        var (route, merged) = (FindAsSpelled(request, path, serverName), UrlPath.MergeSlashes(path));
+        return merged != path && FindAsSpelled(request, merged, serverName) is { IsRestricted: true } other
+            && !ReferenceEquals(other, route) ? (other, merged) : (route, path);
+    }
 
     private Route FindAsSpelled(HttpRequest request, string path, string serverName)
     {
@@ -57,8 +64,8 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
         var ofListener = Find(listener, host, request, path);
         var ofIngress = Find(ingresses?.Rules, host, request, path);
         if (ofIngress.Specificity > ofListener.Specificity) return ofIngress.Route!;
-        if (ofIngress.Specificity == ofListener.Specificity && ofIngress.Route is { IsRefusal: true } refusal
-            && refusal.Match.Path.Value.Length > ofListener.Route!.Match.Path.Value.Length) return refusal;
+        if (ofIngress.Specificity == ofListener.Specificity && ofIngress.Route is { IsRestricted: true } restricted
+            && restricted.Match.Path.Value.Length > ofListener.Route!.Match.Path.Value.Length) return restricted;
         if (listener is not null && serverName.Length > 0 && ListenerFor(serverName) != listener) return Misdirected;
         return ofListener.Route ?? Find(ingresses?.Defaults, host, request, path).Route ?? NotFound;
     }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using MiniKube.Machinery.Api.Patterns;
@@ -19,6 +20,9 @@ internal sealed record TextMatch(MatchKind Kind, string Value, ValuePattern? Pat
     /// <summary>About a millisecond. A search that takes more does not match.</summary>
     private const long MaxSteps = 100_000;
 
+    /// <summary>Decides instead of a prefix, which then only gives the precedence. If it times out, the request fails.</summary>
+    public Regex? Expression { get; init; }
+
     public static TextMatch PathPrefix(string path) => new(MatchKind.Prefix, UrlPath.Normalize(path).TrimEnd('/'));
 
     public static TextMatch ExactPath(string path) => new(MatchKind.Exact, UrlPath.Normalize(path));
@@ -28,6 +32,7 @@ internal sealed record TextMatch(MatchKind Kind, string Value, ValuePattern? Pat
         var steps = MaxSteps;
         return text is not null && Kind switch
         {
+            MatchKind.Prefix when Expression is not null => Expression.IsMatch(text),
             MatchKind.Prefix => UrlPath.HasPrefix(text, Value) || Pattern?.Matches(text, ref steps) == true || steps < 0,
             MatchKind.Exact => text == Value,
             _ => Pattern!.Matches(text, ref steps),

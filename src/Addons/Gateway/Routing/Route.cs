@@ -11,6 +11,21 @@ internal sealed record Route(RequestMatch Match, IReadOnlyList<Target> Targets)
     /// <summary>Whether the route only keeps its requests from broader routes.</summary>
     public bool IsRefusal { get; init; }
 
+    public RouteSource Source { get; init; } = RouteSource.None;
+
+    /// <summary>Null if everyone has access.</summary>
+    public AccessCheck? Access { get; init; }
+
+    /// <summary>Whether its requests must not reach a broader route, however they are spelled.</summary>
+    public bool IsRestricted => IsRefusal || Access is not null;
+
+    public bool RequiresHttps { get; init; }
+
+    /// <summary>Where requests for <c>/</c> are redirected.</summary>
+    public string? AppRoot { get; init; }
+
+    public PathRewrite? Rewrite { get; init; }
+
     /// <summary>A route for requests that were meant to pass an access control.</summary>
     public static Route Forbidden(RequestMatch match) =>
         new(match, [new Target(null) { ErrorStatus = StatusCodes.Status403Forbidden }]) { IsRefusal = true };
@@ -24,6 +39,14 @@ internal sealed record Route(RequestMatch Match, IReadOnlyList<Target> Targets)
         var left = random.NextInt64(Targets.Sum(t => (long)t.Weight));
         return Targets.FirstOrDefault(t => (left -= t.Weight) < 0) ?? new Target(null);
     }
+}
+
+/// <summary>The object that a route comes from.</summary>
+internal sealed record RouteSource(string Kind, string Namespace, string Name)
+{
+    public static readonly RouteSource None = new("", "", "");
+
+    public override string ToString() => this == None ? "-" : $"{Kind}/{Namespace}/{Name}";
 }
 
 /// <param name="Backend">Null if there is none, or the reference to it is invalid.</param>
@@ -41,4 +64,10 @@ internal sealed record Target(Backend? Backend)
 /// <summary>A port of a Service.</summary>
 /// <param name="Service">Its key, <c>namespace/name</c>.</param>
 /// <param name="PortName">Empty for the only port of a Service, if that has no name.</param>
-internal sealed record Backend(string Service, string PortName, bool IsHttp2);
+internal sealed record Backend(string Service, string PortName, bool IsHttp2)
+{
+    public bool IsTls { get; init; }
+
+    /// <summary>For a Service of the type ExternalName, as <c>host:port</c>.</summary>
+    public string? ExternalAddress { get; init; }
+}

@@ -23,6 +23,9 @@ internal static partial class UrlPath
     public static string Escape(string text) => Unsafe().Replace(text, found =>
         string.Concat(Encoding.UTF8.GetBytes(found.Value).Select(b => "%" + Convert.ToHexString([b]))));
 
+    /// <summary>Escapes the bytes beyond ASCII in a text that was read as Latin-1.</summary>
+    public static string EscapeBytes(string text) => BeyondAscii().Replace(text, found => $"%{(int)found.ValueSpan[0]:X2}");
+
     /// <summary>Whether the path begins with the segments of the prefix.</summary>
     /// <param name="prefix">Without a trailing slash, so the root is empty.</param>
     public static bool HasPrefix(string path, string prefix) =>
@@ -61,6 +64,9 @@ internal static partial class UrlPath
 
     [GeneratedRegex("(?:/|%2F){2,}|%2F")]
     private static partial Regex Slashes();
+
+    [GeneratedRegex(@"[\x80-\xFF]")]
+    private static partial Regex BeyondAscii();
 
     [GeneratedRegex("%([0-9A-Fa-f]{2})?")]
     private static partial Regex Escaped();

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -13,11 +14,29 @@ namespace MiniKube.Addons.Gateway.Serving;
 internal sealed class BackendClients : IDisposable
 {
     private const int MaxSmallBody = 16 * 1024;
+    private const int MaxResponseHeaderKibibytes = 128;
     private const int TcpUserTimeout = 18; // TCP_USER_TIMEOUT of Linux
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly HttpMessageInvoker _small = Create(silentSeconds: 5);
-    private readonly HttpMessageInvoker _streams = Create(silentSeconds: 60);
+    /// <summary>The address of an ExternalName can change.</summary>
+    private static readonly TimeSpan MaxReuseTime = TimeSpan.FromMinutes(2);
+
+    private readonly AsyncLocal<Upload?> _upload = new();
+    private readonly HttpMessageInvoker _small;
+    private readonly HttpMessageInvoker _streams;
+
+    public BackendClients() => (_small, _streams) = (Create(silentSeconds: 5), Create(silentSeconds: 60));
+
+    /// <summary>Reads an HTTP/1.1 response from a stream that discards writes, and disposes the stream at the end of the body.</summary>
+    public static async Task<HttpResponseMessage> ParseAsync(Stream response, HttpMethod method, CancellationToken cancellationToken)
+    {
+        var handler = NewHandler();
+        (handler.PooledConnectionLifetime, handler.MaxResponseDrainSize) = (TimeSpan.Zero, 0);
+        handler.ConnectCallback = (_, _) => new(response);
+        using var parser = new HttpMessageInvoker(handler);
+        return await parser.SendAsync(new HttpRequestMessage(method, "http://backend.invalid/"), cancellationToken);
+    }
 
     public static bool HasBody(HttpContext http) => http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody;
 
@@ -25,13 +44,15 @@ internal sealed class BackendClients : IDisposable
         (!HasBody(http) || http.Request.ContentLength <= MaxSmallBody) && http.Request.Headers.Upgrade.Count == 0
             && !HttpMethods.IsConnect(http.Request.Method) ? _small : _streams;
 
+    public Upload UploadFor(HttpContext http) => new(For(http), _upload);
+
     public void Dispose()
     {
         _small.Dispose();
         _streams.Dispose();
     }
 
-    private static HttpMessageInvoker Create(int silentSeconds) => new(new SocketsHttpHandler
+    private static SocketsHttpHandler NewHandler() => new()
     {
         UseProxy = false,
         UseCookies = false,
@@ -41,8 +62,27 @@ internal sealed class BackendClients : IDisposable
         EnableMultipleHttp2Connections = true,
         RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
         ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-        ConnectCallback = (context, stop) => ConnectAsync(context, silentSeconds, stop),
-    });
+        MaxResponseHeadersLength = MaxResponseHeaderKibibytes,
+    };
+
+    private HttpMessageInvoker Create(int silentSeconds)
+    {
+        var handler = NewHandler();
+        (handler.PooledConnectionLifetime, handler.ConnectTimeout) = (MaxReuseTime, HandshakeTimeout);
+        handler.ConnectCallback = (context, stop) => ConnectAsync(context, silentSeconds, stop);
+        handler.PlaintextStreamFilter = (context, _) => new(context.NegotiatedHttpVersion == HttpVersion.Version20
+            ? context.PlaintextStream : new BackendConnection(context.PlaintextStream, _upload));
+
+        // As with ingress-nginx, any certificate is accepted: pods mostly sign their own.
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
+        handler.SslOptions.CertificateChainPolicy = new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        return new HttpMessageInvoker(handler);
+    }
 
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, int silentSeconds,
         CancellationToken cancellationToken)

@@ -13,6 +13,7 @@ namespace MiniKube.Addons.Gateway.Serving;
 internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider time, ILogger log) : IDisposable
 {
     private const int MaxAttempts = 5;
+    private const int MaxPasses = 10;
     private static readonly TimeSpan Avoidance = TimeSpan.FromSeconds(10);
 
     private static readonly ForwarderRequestConfig Http1 =
@@ -26,19 +27,26 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
 
     /// <param name="target">The path and query to request, escaped.</param>
     /// <param name="cancellationToken">The timeout of the route.</param>
-    public async Task ForwardAsync(IHttpForwarder yarp, HttpContext http, Backend backend, string target,
+    public async Task ForwardAsync(IHttpForwarder yarp, Exchange exchange, Backend backend, string target,
         CancellationToken cancellationToken)
     {
-        var transformer = new RawTarget(target);
-        var config = backend.IsHttp2 || IsGrpc(http.Request) ? Http2 : Http1;
+        var http = exchange.Http;
+        if (backend.ExternalAddress is not null && CountPass(http.Request.Headers) > MaxPasses)
+        {
+            http.Response.StatusCode = StatusCodes.Status508LoopDetected;
+            return;
+        }
+
         List<string> tried = [];
         var status = StatusCodes.Status503ServiceUnavailable;
         for (var attempt = 0; attempt < MaxAttempts && Choose(endpoints.Of(backend), tried) is { } endpoint; attempt++)
         {
-            var error = await yarp.SendAsync(http, "http://" + endpoint, _clients.For(http), config, transformer, cancellationToken);
+            exchange.Endpoint = endpoint;
+            var error = await SendAsync(yarp, exchange, backend, new MessageCopier(target), cancellationToken);
             if (error == ForwarderError.None || http.Response.HasStarted || http.RequestAborted.IsCancellationRequested) return;
             var cause = http.GetForwarderErrorFeature()?.Exception;
-            var isUnreachable = cause is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+            var isUnreachable = (cause as HttpRequestException)?.HttpRequestError
+                is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
             var isSilent = cause?.GetBaseException() is SocketException { SocketErrorCode: SocketError.TimedOut };
             status = isSilent || cancellationToken.IsCancellationRequested ? StatusCodes.Status504GatewayTimeout : http.Response.StatusCode;
             http.Response.Clear();
@@ -53,6 +61,13 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
     }
 
     public void Dispose() => _clients.Dispose();
+
+    /// <summary>An ExternalName can lead back to the gateway, so it marks the request as in RFC 8586.</summary>
+    private static int CountPass(IHeaderDictionary headers)
+    {
+        headers.Append("CDN-Loop", "mk-gateway");
+        return headers.GetCommaSeparatedValues("CDN-Loop").Length;
+    }
 
     /// <summary>gRPC only works over HTTP/2, so its Service needs no <c>appProtocol</c>. gRPC-Web is not included.</summary>
     private static bool IsGrpc(HttpRequest request) =>
@@ -84,15 +99,17 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
         _unreachableAt[endpoint] = time.GetTimestamp();
     }
 
-    /// <summary>Copies all headers, including Host, and sends the path and query exactly as they are given.</summary>
-    private sealed class RawTarget(string target) : HttpTransformer
+    private async Task<ForwarderError> SendAsync(IHttpForwarder yarp, Exchange exchange, Backend backend, MessageCopier copier,
+        CancellationToken cancellationToken)
     {
-        public override async ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest,
-            string destinationPrefix, CancellationToken cancellationToken)
-        {
-            await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
-            proxyRequest.RequestUri =
-                new Uri(destinationPrefix + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
-        }
+        var (http, url) = (exchange.Http, (backend.IsTls ? "https://" : "http://") + exchange.Endpoint);
+        var isHttp2 = backend.IsHttp2 || IsGrpc(http.Request);
+        await using var upload = !isHttp2 && BackendClients.HasBody(http) ? _clients.UploadFor(http) : null;
+        using var uploader = upload is null ? null : new HttpMessageInvoker(upload, disposeHandler: false);
+        var error = await yarp.SendAsync(http, url, uploader ?? _clients.For(http), isHttp2 ? Http2 : Http1, copier, cancellationToken);
+
+        // A backend that has answered need not read the rest of the body.
+        return copier.HasResponse && error is ForwarderError.RequestBodyDestination or ForwarderError.RequestBodyCanceled
+            or ForwarderError.RequestBodyClient ? ForwarderError.None : error;
     }
 }

@@ -24,6 +24,10 @@ internal sealed class PortServer : IAsyncDisposable
     /// <summary>For each connection whose backend reads more slowly than its client sends. The default is a megabyte.</summary>
     private const int MaxBufferedBytes = 128 * 1024;
 
+    private const int MaxRequestLineBytes = 128 * 1024;
+    private const int MaxHeaderBytes = 256 * 1024;
+    private const int MaxHeaders = 1000;
+
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(10);
 
     private readonly WebApplication _app;
@@ -32,7 +36,7 @@ internal sealed class PortServer : IAsyncDisposable
 
     /// <param name="port">As objects name it, and clients see it.</param>
     /// <param name="fallback">For names that have no certificate.</param>
-    public PortServer(int port, IPEndPoint address, PortRoutes routes, BackendForwarder forwarder,
+    public PortServer(int port, IPEndPoint address, PortRoutes routes, RequestHandler handler,
         Lazy<SslStreamCertificateContext> fallback)
     {
         (_routes, _fallback) = (routes, fallback);
@@ -43,7 +47,8 @@ internal sealed class PortServer : IAsyncDisposable
         builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.MaxReadBufferSize = MaxBufferedBytes)
             .ConfigureKestrel(kestrel => Configure(kestrel, address));
         _app = builder.Build();
-        _app.Run(new RequestHandler(port, () => _routes, forwarder, _app.Services.GetRequiredService<IHttpForwarder>()).HandleAsync);
+        var yarp = _app.Services.GetRequiredService<IHttpForwarder>();
+        _app.Use(RequestLines.FollowAsync).Run(http => handler.HandleAsync(http, _routes.PublicPort ?? port, _routes, yarp));
     }
 
     /// <summary>They must not change whether the port has TLS.</summary>
@@ -71,6 +76,10 @@ internal sealed class PortServer : IAsyncDisposable
     {
         kestrel.AddServerHeader = false;
         kestrel.AllowAlternateSchemes = true; // see PlainHttp2
+        kestrel.AllowHostHeaderOverride = true; // an absolute target wins
+        kestrel.Limits.MaxRequestLineSize = MaxRequestLineBytes;
+        kestrel.Limits.MaxRequestHeadersTotalSize = kestrel.Limits.Http2.MaxRequestHeaderFieldSize = MaxHeaderBytes;
+        kestrel.Limits.MaxRequestHeaderCount = MaxHeaders;
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.MinRequestBodyDataRate = null; // a stream can be idle
         kestrel.RequestHeaderEncodingSelector = kestrel.ResponseHeaderEncodingSelector = _ => Encoding.Latin1; // bytes pass unchanged
@@ -79,6 +88,7 @@ internal sealed class PortServer : IAsyncDisposable
             listen.Protocols = HttpProtocols.Http1AndHttp2;
             if (_routes.IsTls) listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = hello => new(Handshake(hello)) });
             else listen.Use(PlainHttp2.Detect);
+            listen.Use(RequestLines.Escape);
         });
     }
 

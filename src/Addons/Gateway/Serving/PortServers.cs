@@ -9,7 +9,7 @@ namespace MiniKube.Addons.Gateway.Serving;
 
 /// <summary>Opens and closes ports as listeners come and go. The other ports keep their connections.</summary>
 /// <param name="addressOf">Where to listen for a port.</param>
-internal sealed class PortServers(Func<int, IPEndPoint> addressOf, BackendForwarder forwarder, ILogger log) : IAsyncDisposable
+internal sealed class PortServers(Func<int, IPEndPoint> addressOf, RequestHandler handler, ILogger log) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, PortServer> _servers = new();
     private readonly List<Task> _closing = [];
@@ -34,7 +34,7 @@ internal sealed class PortServers(Func<int, IPEndPoint> addressOf, BackendForwar
 
         foreach (var (port, routes) in ports.Where(p => !_servers.ContainsKey(p.Key)))
         {
-            var server = new PortServer(port, addressOf(port), routes, forwarder, _fallback);
+            var server = new PortServer(port, addressOf(port), routes, handler, _fallback);
             try
             {
                 await server.StartAsync(cancellationToken);

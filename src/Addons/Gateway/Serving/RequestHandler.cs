@@ -1,32 +1,38 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using MiniKube.Addons.Gateway.Routing;
-using MiniKube.Machinery.Controllers.Gateways;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.Addons.Gateway.Serving;
 
-/// <summary>Answers the requests on one port: it finds the route, applies its filters, and redirects or forwards.</summary>
-internal sealed class RequestHandler(int port, Func<PortRoutes> routes, BackendForwarder forwarder, IHttpForwarder yarp)
+/// <summary>Answers requests: it finds the route, checks the access, applies the filters, and redirects or forwards.</summary>
+internal sealed class RequestHandler(BackendForwarder forwarder, RequestRecorder recorder, Func<GatewaySettings> settings)
 {
-    public async Task HandleAsync(HttpContext http)
+    private const string AcmeChallenges = "/.well-known/acme-challenge";
+
+    /// <param name="port">As objects name it, and clients see it.</param>
+    public Task HandleAsync(HttpContext http, int port, PortRoutes table, IHttpForwarder yarp)
     {
-        var (request, table) = (http.Request, routes());
-        request.Scheme = table.IsTls ? "https" : "http";
-        var (path, query) = (PathOf(http), UrlPath.Escape(request.QueryString.Value ?? ""));
-        SetForwardedHeaders(http);
-        var route = table.Find(request, path, http.Features.Get<ServerName>()?.Value ?? "");
+        var current = settings();
+        var exchange = new Exchange(http, RequestOrigin.Establish(http, table.IsTls, port, current), PortRoutes.HostOf(http.Request),
+            PathOf(http), UrlPath.Escape(UrlPath.EscapeBytes(http.Request.QueryString.Value ?? "")));
+        return recorder.RecordAsync(exchange, current.HasAccessLog, () => AnswerAsync(exchange, table, yarp));
+    }
+
+    private async Task AnswerAsync(Exchange exchange, PortRoutes table, IHttpForwarder yarp)
+    {
+        var (http, request) = (exchange.Http, exchange.Http.Request);
+        var (route, path) = table.Find(request, exchange.Path, http.Features.Get<ServerName>()?.Value ?? "");
         var target = route.Choose(Random.Shared);
+        (exchange.Source, exchange.Backend) = (route.Source, target.Backend);
         ChangeResponseHeaders(http.Response, target.Filters);
-        if (target.Filters.FirstOrDefault(f => f.Type == "RequestRedirect")?.RequestRedirect is { } redirect)
+        if (RedirectOf(exchange, route, target, path) is { } redirect)
         {
-            http.Response.StatusCode = redirect.StatusCode ?? StatusCodes.Status302Found;
-            http.Response.Headers.Location =
-                OriginOf(redirect, request) + UrlPath.Modify(path, route.Match.Path.Value, redirect.Path) + query;
+            (http.Response.StatusCode, http.Response.Headers.Location) = redirect;
             return;
         }
 
+        if (route.Access?.Admit(http, exchange.Origin.Client) == false) return;
         if (target.Backend is null)
         {
             http.Response.StatusCode = target.ErrorStatus;
@@ -35,20 +41,40 @@ internal sealed class RequestHandler(int port, Func<PortRoutes> routes, BackendF
 
         foreach (var filter in target.Filters)
         {
-            Change(request.Headers, filter.RequestHeaderModifier);
+            ChangeRequestHeaders(request.Headers, filter.RequestHeaderModifier);
             if (filter.UrlRewrite?.Hostname is { } hostname) request.Headers.Host = hostname;
             path = UrlPath.Modify(path, route.Match.Path.Value, filter.UrlRewrite?.Path);
         }
 
         using var timeout = route.Timeout is { } limit ? new CancellationTokenSource(limit) : null;
-        await forwarder.ForwardAsync(yarp, http, target.Backend, path + query, timeout?.Token ?? CancellationToken.None);
+        await forwarder.ForwardAsync(yarp, exchange, target.Backend, route.Rewrite?.Apply(path, exchange.Query) ?? path + exchange.Query,
+            timeout?.Token ?? CancellationToken.None);
+    }
+
+    private static (int Status, string Location)? RedirectOf(Exchange exchange, Route route, Target target, string path)
+    {
+        if (route.RequiresHttps && exchange.Origin.Scheme != "https" && !UrlPath.HasPrefix(path, AcmeChallenges))
+            return (StatusCodes.Status308PermanentRedirect, $"https://{exchange.Host}{path}{exchange.Query}");
+        if (route.AppRoot is { } root && path == "/") return (StatusCodes.Status302Found, root + exchange.Query);
+        if (route.Rewrite is { IsRedirect: true } rewrite) return (StatusCodes.Status302Found, rewrite.Apply(path, exchange.Query));
+        if (target.Filters.FirstOrDefault(f => f.Type == "RequestRedirect")?.RequestRedirect is not { } redirect) return null;
+        return (redirect.StatusCode ?? StatusCodes.Status302Found,
+            OriginOf(redirect, exchange) + UrlPath.Modify(path, route.Match.Path.Value, redirect.Path) + exchange.Query);
     }
 
     /// <summary>Reads the request line, because <see cref="HttpRequest.Path"/> cannot tell <c>%2F</c> from <c>%252F</c>.</summary>
     private static string PathOf(HttpContext http)
     {
-        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        var target = UrlPath.EscapeBytes(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         return UrlPath.Normalize(target.StartsWith('/') ? target.Split('?', 2)[0] : http.Request.Path.ToUriComponent());
+    }
+
+    /// <summary>The client of .NET writes one line for each name. It would add a space, which the suite of Gateway API refuses.</summary>
+    private static void ChangeRequestHeaders(IHeaderDictionary headers, HeaderFilter? filter)
+    {
+        Change(headers, filter);
+        foreach (var name in (filter?.Add ?? []).Select(header => header.Name).Except(["Cookie"], StringComparer.OrdinalIgnoreCase))
+            headers[name] = headers[name].ToString();
     }
 
     private static void Change(IHeaderDictionary headers, HeaderFilter? filter)
@@ -69,25 +95,11 @@ internal sealed class RequestHandler(int port, Func<PortRoutes> routes, BackendF
         });
     }
 
-    private static int DefaultPortOf(string scheme) => scheme == "https" ? GatewayDemand.HttpsPort : GatewayDemand.HttpPort;
-
-    /// <summary>Replaces what the client has sent, because backends trust these headers.</summary>
-    private void SetForwardedHeaders(HttpContext http)
+    private static string OriginOf(UrlFilter redirect, Exchange exchange)
     {
-        var (headers, client) = (http.Request.Headers, http.Connection.RemoteIpAddress);
-        headers["X-Forwarded-For"] = headers["X-Real-IP"] =
-            (client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client)?.ToString();
-        headers["X-Forwarded-Host"] = headers.Host;
-        headers["X-Forwarded-Proto"] = http.Request.Scheme;
-        headers["X-Forwarded-Port"] = port.ToString(CultureInfo.InvariantCulture);
-        headers.Remove("X-Forwarded-Prefix");
-        headers.Remove("Forwarded");
-    }
-
-    private string OriginOf(UrlFilter redirect, HttpRequest request)
-    {
-        var scheme = redirect.Scheme ?? request.Scheme;
-        var number = redirect.Port ?? (redirect.Scheme is null ? port : DefaultPortOf(scheme));
-        return $"{scheme}://{redirect.Hostname ?? PortRoutes.HostOf(request)}{(number == DefaultPortOf(scheme) ? "" : $":{number}")}";
+        var scheme = redirect.Scheme ?? exchange.Origin.Scheme;
+        var usual = RequestOrigin.DefaultPortOf(scheme);
+        var number = redirect.Port ?? (redirect.Scheme is null ? exchange.Origin.Port : usual);
+        return $"{scheme}://{redirect.Hostname ?? exchange.Host}{(number == usual ? "" : $":{number}")}";
     }
 }

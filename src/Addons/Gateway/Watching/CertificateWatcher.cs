@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Gateway.Passwords;
 using MiniKube.Addons.Gateway.Planning;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Core;
@@ -78,9 +79,14 @@ internal sealed class CertificateWatcher(KubeClient client, Action changed, Time
             changed();
         }
 
-        private SecretCertificate Parse(Secret? secret)
+        private SecretCertificate Parse(Secret? secret) => secret is null ? new(null, $"{name} not found") : CertificateOf(secret) with
         {
-            if (secret is null) return new(null, $"{name} not found");
+            UserFile = UserList.OfFile(secret.Data?.GetValueOrDefault("auth") ?? []),
+            UserMap = UserList.OfMap(secret.Data?.AsEnumerable() ?? []),
+        };
+
+        private SecretCertificate CertificateOf(Secret secret)
+        {
             try
             {
                 var leaf = X509Certificate2.CreateFromPem(Text("tls.crt"), Text("tls.key"));

@@ -8,8 +8,8 @@ using IPNetwork = System.Net.IPNetwork;
 
 namespace MiniKube.Machinery.Api.Rules;
 
-/// <summary>Finds the annotations with which other Ingress controllers are asked for access control. The gateway enforces none of them.
-/// They are recognized by the words in their names, which the controllers largely share.</summary>
+/// <summary>Finds the annotations with which other Ingress controllers are asked for access control. The gateway enforces only those of
+/// <see cref="NginxAccess"/>. They are recognized by the words in their names, which the controllers largely share.</summary>
 public static partial class IngressAccessControl
 {
     /// <summary>The reason of the event about a refused object.</summary>
@@ -37,8 +37,9 @@ public static partial class IngressAccessControl
     public static string? ClassOf(Ingress ingress) =>
         ingress.Spec?.IngressClassName ?? ingress.Annotations.GetValueOrDefault("kubernetes.io/ingress.class");
 
-    /// <summary>The keys of its own annotations that ask for access control, sorted.</summary>
-    public static IReadOnlyList<string> Unenforced(Ingress ingress) => Unenforced(ingress.Annotations);
+    /// <summary>The keys of its own annotations that ask for access control that the gateway lacks, sorted.</summary>
+    public static IReadOnlyList<string> Unenforced(Ingress ingress) =>
+        [.. Unenforced(ingress.Annotations).Except(NginxAccess.Of(ingress).Keys)];
 
     /// <summary>Only some controllers read the annotations of a backend.</summary>
     public static IReadOnlyList<string> Unenforced(Service service) =>
@@ -54,7 +55,7 @@ public static partial class IngressAccessControl
     /// <param name="findService">Takes <c>namespace/name</c>.</param>
     public static IReadOnlyDictionary<string, string> Refusals(IReadOnlyCollection<Ingress> ingresses, Func<string, Service?> findService)
     {
-        var guarded = ingresses.Select(i => (Ingress: i, Keys: Unenforced(i))).Where(g => g.Keys.Count > 0).ToList();
+        var guarded = ingresses.Select(i => (Ingress: i, Keys: Unenforced(i.Annotations))).Where(g => g.Keys.Count > 0).ToList();
         var byHost = guarded.SelectMany(g => HostsOf(g.Ingress).Select(host => (host, g))).ToLookup(x => x.host, x => x.g);
         Dictionary<string, string> refusals = new(StringComparer.Ordinal);
         foreach (var ingress in ingresses)
@@ -65,7 +66,7 @@ public static partial class IngressAccessControl
                 .SelectMany(g => g.Keys.Where(k => Inherits(ingress, g.Ingress, k)).Select(k => $"{k} of Ingress {g.Ingress.Key}"));
             List<string> causes = [.. Unenforced(ingress), .. ofServices];
             if (causes.Count == 0) causes.AddRange(inherited.Take(1));
-            if (causes.Count > 0) refusals[ingress.Key] = Explain(causes);
+            if (causes.Count > 0) refusals[ingress.Key] = string.Join("; ", [Explain(causes), .. NginxAccess.Of(ingress).Errors]);
         }
 
         return refusals;

@@ -50,10 +50,11 @@ public sealed class GatewayDemand
             .Select(l => l.Port).Union([HttpPort, HttpsPort]).Order(),
     ];
 
-    /// <summary>The Secrets with certificates, except those that a Gateway is not permitted to refer to.</summary>
+    /// <summary>The Secrets with certificates or passwords, except those that a Gateway is not permitted to refer to.</summary>
     public IReadOnlyList<(string Namespace, string Name)> Secrets =>
     [
         .. Ingresses.SelectMany(i => (i.Spec?.Tls ?? []).Select(tls => (i.Namespace, Name: tls.SecretName ?? "")))
+            .Union(Ingresses.Select(i => (i.Namespace, Name: NginxAccess.Of(i).Secret ?? "")))
             .Union(Gateways.SelectMany(SecretsOf)).Where(secret => secret.Name.Length > 0),
     ];
 

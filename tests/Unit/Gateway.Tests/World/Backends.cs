@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Gateway.Tests.World;
 
@@ -25,6 +26,8 @@ public sealed class Backends : IAsyncLifetime
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.MaxRequestBodySize = null;
+            kestrel.Limits.MaxRequestLineSize = kestrel.Limits.MaxRequestHeadersTotalSize = kestrel.Limits.MaxRequestHeaderCount = 500_000;
+            kestrel.Listen(IPAddress.Loopback, 0, listen => (_listeners["tls"] = listen).UseHttps(ServerTls.SelfSigned("pod")));
             foreach (var name in (string[])["a", "b", "c", "h2"])
             {
                 kestrel.Listen(IPAddress.Loopback, 0,

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Addons.Gateway;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
@@ -22,6 +21,10 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
     private protected InMemoryApi Api { get; } = new();
 
     protected Backends Backends => backends;
+
+    protected AccessLog AccessLog { get; } = new();
+
+    protected string Metrics => _process!.Metrics.Render();
 
     /// <summary>The subject of the certificate in the latest handshake.</summary>
     protected string? Subject { get; private set; }
@@ -73,9 +76,21 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
     {
         foreach (var manifest in manifests) await Api.ApplyAsync(manifest);
         _client = Api.Client("mk-gateway");
-        _process = new GatewayProcess(_client, _ => new IPEndPoint(IPAddress.Loopback, 0), NullLoggerFactory.Instance);
+        _process = new GatewayProcess(_client, _ => new IPEndPoint(IPAddress.Loopback, 0), AccessLog);
         _running = _process.RunAsync(_stop.Token);
         await EventuallyAsync(true, () => Task.FromResult(_process.IsReady));
+    }
+
+    protected Task EventAsync(string text) =>
+        Api.UntilAsync(() => Api.All("events").Any(e => ((string)e["message"]!).Contains(text, StringComparison.Ordinal)), text);
+
+    protected int RealPortOf(int port) => _process!.Servers.AddressOf(port)!.Port;
+
+    protected async Task<RawConnection> ConnectAsync()
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        await socket.ConnectAsync(IPAddress.Loopback, RealPortOf(80));
+        return new RawConnection(socket);
     }
 
     protected bool IsOpen(int port) => _process!.Servers.AddressOf(port) is not null;
@@ -90,7 +105,7 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
         ConnectCallback = async (context, stop) =>
         {
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            await socket.ConnectAsync(IPAddress.Loopback, _process!.Servers.AddressOf(context.DnsEndPoint.Port)!.Port, stop);
+            await socket.ConnectAsync(IPAddress.Loopback, RealPortOf(context.DnsEndPoint.Port), stop);
             return new NetworkStream(socket, ownsSocket: true);
         },
     };

@@ -68,7 +68,14 @@ internal static class Manifests
             .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         return $"kind: Secret\nmetadata: {{name: {name}, namespace: {ns}}}\n"
             + $"data: {{tls.crt: {Base64(certificate.ExportCertificatePem())}, tls.key: {Base64(key.ExportPkcs8PrivateKeyPem())}}}";
-
-        static string Base64(string pem) => Convert.ToBase64String(Encoding.ASCII.GetBytes(pem));
     }
+
+    public static string Base64(string text) => Convert.ToBase64String(Encoding.ASCII.GetBytes(text));
+
+    /// <param name="annotations">Without the prefix of ingress-nginx, separated by semicolons.</param>
+    public static string Nginx(string annotations, string manifest) =>
+        With(string.Join(", ", annotations.Split("; ").Select(a => "nginx.ingress.kubernetes.io/" + a)), manifest);
+
+    public static string With(string annotations, string manifest) =>
+        manifest.Replace("metadata: {", $"metadata: {{annotations: {{{annotations}}}, ", StringComparison.Ordinal);
 }
