@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Csi.V1;
 using Grpc.Core;
@@ -8,6 +9,8 @@ namespace MiniKube.CsiDriver;
 /// <summary>The part of the driver that runs on nodes. Every call is idempotent, as the protocol demands.</summary>
 public sealed class FolderNode(string data) : Node.NodeBase
 {
+    private readonly ConcurrentDictionary<string, long> _sizes = new(StringComparer.Ordinal);
+
     public event Action<string>? Called;
 
     public override Task<NodeGetInfoResponse> NodeGetInfo(NodeGetInfoRequest request, ServerCallContext context) =>
@@ -15,8 +18,25 @@ public sealed class FolderNode(string data) : Node.NodeBase
 
     public override Task<NodeGetCapabilitiesResponse> NodeGetCapabilities(NodeGetCapabilitiesRequest request, ServerCallContext context)
     {
-        var stages = new NodeServiceCapability { Rpc = new NodeServiceCapability.Types.RPC { Type = Capability.StageUnstageVolume } };
-        return Task.FromResult(new NodeGetCapabilitiesResponse { Capabilities = { stages } });
+        Capability[] types = [Capability.StageUnstageVolume, Capability.ExpandVolume, Capability.GetVolumeStats];
+        var capabilities = types.Select(type => new NodeServiceCapability { Rpc = new NodeServiceCapability.Types.RPC { Type = type } });
+        return Task.FromResult(new NodeGetCapabilitiesResponse { Capabilities = { capabilities } });
+    }
+
+    public override async Task<NodeExpandVolumeResponse> NodeExpandVolume(NodeExpandVolumeRequest request, ServerCallContext context)
+    {
+        Called?.Invoke($"expand {request.VolumeId}");
+        if (!await IsMountedAsync(request.VolumePath)) throw new RpcException(new Status(StatusCode.NotFound, "the volume is not mounted"));
+        _sizes[request.VolumeId] = request.CapacityRange.RequiredBytes;
+        return new NodeExpandVolumeResponse { CapacityBytes = request.CapacityRange.RequiredBytes };
+    }
+
+    public override Task<NodeGetVolumeStatsResponse> NodeGetVolumeStats(NodeGetVolumeStatsRequest request, ServerCallContext context)
+    {
+        var used = new DirectoryInfo(request.VolumePath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+        var size = _sizes.GetValueOrDefault(request.VolumeId, 1L << 30);
+        var bytes = new VolumeUsage { Unit = VolumeUsage.Types.Unit.Bytes, Total = size, Used = used, Available = size - used };
+        return Task.FromResult(new NodeGetVolumeStatsResponse { Usage = { bytes } });
     }
 
     public override async Task<NodeStageVolumeResponse> NodeStageVolume(NodeStageVolumeRequest request, ServerCallContext context)

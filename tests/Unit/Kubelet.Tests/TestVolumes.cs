@@ -19,8 +19,8 @@ internal static class TestVolumes
     }
 
     public static VolumeManager Manager(KubeletPaths paths, StoredObjects objects, VolumeRecords records, TimeProvider time,
-        params IVolumeType[] types) => new(new VolumeTurns(new VolumeLifecycle(types, records), time), new(objects, () => null), records,
-            [new PodDiskGuard(paths, null!, null!)], paths, time);
+        params IVolumeType[] types) => new(new VolumeTurns(new VolumeLifecycle(types, records, new(new(false), records, time)), time),
+            new(objects, () => null), records, [new PodDiskGuard(paths, null!, null!)], paths, time);
 
     public static ProjectedType Projected(KubeletPaths paths, ProjectedSources sources, TimeProvider time, PodBudget? budget = null) =>
         new(paths, sources, new AtomicWriter(time), budget is null ? new ProjectedMemory(paths) : new(paths) { Budget = budget });
@@ -38,4 +38,11 @@ internal sealed class StoredObjects(params IKubeObject[] objects) : IStorageObje
         Away
             ? throw new ObjectUnavailableException("away")
             : Task.FromResult(Objects.OfType<T>().FirstOrDefault(o => o.Name == name && (ns is null || o.Namespace == ns)));
+
+    public Task<PersistentVolumeClaim> UpdateStatusAsync(PersistentVolumeClaim claim, CancellationToken cancellationToken)
+    {
+        if (Away) throw new ObjectUnavailableException("away");
+        Objects[Objects.FindIndex(o => o is PersistentVolumeClaim && o.Name == claim.Name)] = claim;
+        return Task.FromResult(claim);
+    }
 }

@@ -25,6 +25,8 @@ internal static class VolumeSamples
         }),
         ["image"] = _ => Inline(new Volume { Image = new ImageVolumeSource { Reference = "busybox:1.36" } }),
         ["csi in the pod"] = _ => Inline(new Volume { Csi = new CSIVolumeSource { Driver = RunningDriver.Name } }),
+        ["nfs"] = data => Inline(new Volume { Nfs = new NFSVolumeSource { Server = "127.0.0.1", Path = data } }),
+        ["nfs by claim"] = data => Claimed(new PersistentVolumeSpec { Nfs = new NFSVolumeSource { Server = "127.0.0.1", Path = data } }),
         ["hostPath by claim"] = data => Claimed(new PersistentVolumeSpec { HostPath = Host(data) }),
         ["local by claim"] = data => Claimed(
             new PersistentVolumeSpec { Local = new LocalVolumeSource { Path = Directory.CreateDirectory(data).FullName } }),

@@ -10,6 +10,7 @@ using MiniKube.Node.Kubelet.Volumes.Types.EmptyDir;
 using MiniKube.Node.Kubelet.Volumes.Types.HostPath;
 using MiniKube.Node.Kubelet.Volumes.Types.Image;
 using MiniKube.Node.Kubelet.Volumes.Types.Local;
+using MiniKube.Node.Kubelet.Volumes.Types.Nfs;
 using MiniKube.Node.Kubelet.Volumes.Types.Projected;
 
 namespace MiniKube.Node.Kubelet.Composition;
@@ -37,6 +38,8 @@ public sealed record VolumeServices
     /// <summary>Whether a volume is among the <c>volumesInUse</c> and <c>volumesAttached</c> of the Node.</summary>
     public required Func<string, bool> IsReportedInUse { get; init; }
 
+    public Func<NfsMount, CancellationToken, Task> MountNfs { get; init; } = NfsMount.NewRunner();
+
     public required TimeProvider Time { get; init; }
 }
 
@@ -54,6 +57,7 @@ public static class VolumeTypes
             new ProjectedMemory(services.Paths)),
         new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),
             services.Storage, services.Tokens, services.Paths),
+        new NfsType(services.Paths, services.MountNfs, services.Time),
         new ImageType(services.Images, services.ImageContents, services.Paths),
     ];
 }

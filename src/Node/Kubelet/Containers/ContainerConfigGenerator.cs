@@ -28,6 +28,7 @@ public sealed class ContainerConfigGenerator(
         foreach (var guard in guards) await guard.PreConfigureContainerAsync(pod, container.Name, image.Reference, cancellationToken);
         var environment = await EnvironmentAsync(context, container, cancellationToken);
         var values = environment.ToDictionary(p => p.Key, p => p.Value, StringComparer.Ordinal);
+        await ContainerMounts.CheckServersAsync(container, context.Volumes.ByName, cancellationToken);
         var mounts = ContainerMounts.Build(container, context.Volumes.ByName, values, subPaths).ToList();
         mounts.AddRange(new SystemFiles(paths, node).Write(context, container));
         var message = TerminationFile(context, container, restartCount, mounts);

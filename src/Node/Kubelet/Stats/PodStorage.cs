@@ -20,19 +20,26 @@ public sealed record PodStorage(IReadOnlyDictionary<string, DiskUsage> Logs, IRe
         var volumes = new List<VolumeStats>();
         foreach (var record in records.OrderBy(r => r.Name, StringComparer.Ordinal))
         {
-            var (source, volume) = (record.Source, record.Source.Volume);
-            if (record.Mounted?.HostPath is not { } folder || source.IsBlock || volume.Image is not null
-                || (volume.HostPath ?? source.Persistent?.Spec?.HostPath) is not null)
-                continue;
-            var isFileSystem = volume.Csi is not null || (source.Persistent is not null && source.FolderLimit is null);
-            var used = isFileSystem ? DiskUsage.OfFileSystem(folder) : DiskUsage.Of(folder, cancellationToken);
-            if (volume.EmptyDir is { Medium: null or "" }) ephemeral += used;
+            var source = record.Source;
+            if (MeasureVolume(record, now, cancellationToken) is not { } stats) continue;
+            if (source.Volume.EmptyDir is { Medium: null or "" }) ephemeral += new DiskUsage(stats.UsedBytes, stats.InodesUsed);
             var claim = source.Persistent?.Spec?.ClaimRef?.Name is { } name ? new PvcReference(name, pod.Namespace) : null;
-            volumes.Add(new VolumeStats(On(DiskRoom.Read(folder), used, now), record.Name, claim));
+            volumes.Add(new VolumeStats(stats, record.Name, claim));
         }
         return new PodStorage(logs, volumes, ephemeral);
     }
 
     public static FsStats On(DiskRoom disk, DiskUsage used, Time now) =>
         new(now, disk.Available, disk.Total, used.Bytes, disk.FilesAvailable, disk.FilesTotal, used.Files);
+
+    private static FsStats? MeasureVolume(VolumeRecord record, Time now, CancellationToken cancellationToken)
+    {
+        if (record.Mounted?.Meter is { } meter)
+            return meter.Read(cancellationToken) is var (bytes, inodes)
+                ? new FsStats(now, bytes.Available, bytes.Total, bytes.Used, inodes.Available, inodes.Total, inodes.Used)
+                : null;
+        return record is { Mounted.HostPath: var folder, Source: { IsBlock: false, Volume: { Image: null, HostPath: null } } }
+            ? On(DiskRoom.Read(folder), DiskUsage.Of(folder, cancellationToken), now)
+            : null;
+    }
 }

@@ -34,6 +34,18 @@ public static class ContainerMounts
         return mounts;
     }
 
+    /// <summary>Keeps the kubelet and the runtime from opening a volume whose server is down, which would block them.</summary>
+    /// <exception cref="ContainerConfigException">A server does not respond.</exception>
+    public static async Task CheckServersAsync(Container container, IReadOnlyDictionary<string, MountedVolume> volumes,
+        CancellationToken cancellationToken)
+    {
+        foreach (var name in (container.VolumeMounts ?? []).Select(m => m.Name).Distinct())
+        {
+            if (Find(container, volumes, name).CheckServer is { } responds && !await responds(cancellationToken))
+                throw new ContainerConfigException($"the server of volume \"{name}\" is not responding");
+        }
+    }
+
     /// <exception cref="ContainerConfigException">The pod does not have the volume.</exception>
     public static IReadOnlyList<Cri.Device> Devices(Container container, IReadOnlyDictionary<string, MountedVolume> volumes) =>
         [.. (container.VolumeDevices ?? []).Select(device => (device, volume: Find(container, volumes, device.Name))).Select(

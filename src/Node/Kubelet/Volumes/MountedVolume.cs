@@ -12,5 +12,14 @@ public sealed record MountedVolume(string HostPath, bool ReadOnly = false, DateT
     /// <summary>Why the volume could not be updated, or null. It is still usable with its previous content.</summary>
     public string? Warning { get; init; }
 
+    /// <summary>Null for a volume whose files are counted one by one, or that has no statistics.</summary>
+    public VolumeMeter? Meter { get; init; }
+
+    /// <summary>Set if using <see cref="HostPath"/> blocks while a server is down. Returns whether the server responds.</summary>
+    public Func<CancellationToken, Task<bool>>? CheckServer { get; init; }
+
+    /// <summary>Grows the volume to a number of bytes, or throws a <see cref="VolumeException"/>. Null if the node cannot.</summary>
+    public Func<long, CancellationToken, Task>? Expand { get; init; }
+
     public bool IsStale(DateTimeOffset now) => FollowsApi || RefreshAt <= now;
 }

@@ -19,7 +19,7 @@ namespace MiniKube.Kubelet.Tests.Volumes;
 /// <summary>What every type of volume must do. A new type is tested by a sample in <see cref="VolumeSamples"/>. Some types mount, so the
 /// tests run as root.</summary>
 [Collection(nameof(LoopDevices))]
-public sealed class VolumeTypeSuite : IAsyncLifetime
+public sealed partial class VolumeTypeSuite : IAsyncLifetime
 {
     private static readonly PodFacts Facts = new([], [], new Dictionary<string, Quantity>());
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-volume-").FullName;
@@ -219,6 +219,7 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
             Images = _world.Images,
             ImageContents = new FakeImageContents(),
             NodeName = "node-1",
+            MountNfs = BindExportAsync,
             IsReportedInUse = _ => false,
             Time = TimeProvider.System,
         });

@@ -11,17 +11,25 @@ public interface IStorageObjects
     /// <exception cref="ObjectUnavailableException">The API server did not answer, or refused.</exception>
     Task<T?> FindAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubeObject;
+
+    /// <exception cref="ObjectUnavailableException">The API server did not answer, or the claim has changed since it was read.</exception>
+    Task<PersistentVolumeClaim> UpdateStatusAsync(PersistentVolumeClaim claim, CancellationToken cancellationToken);
 }
 
 /// <inheritdoc/>
 public sealed class StorageObjects(KubeClient client) : IStorageObjects
 {
-    public async Task<T?> FindAsync<T>(string? ns, string name, CancellationToken cancellationToken)
-        where T : class, IKubeObject
+    public Task<T?> FindAsync<T>(string? ns, string name, CancellationToken cancellationToken)
+        where T : class, IKubeObject => CallAsync(() => client.Resource<T>().FindAsync(ns, name, cancellationToken));
+
+    public Task<PersistentVolumeClaim> UpdateStatusAsync(PersistentVolumeClaim claim, CancellationToken cancellationToken) =>
+        CallAsync(() => client.Resource<PersistentVolumeClaim>().UpdateStatusAsync(claim, cancellationToken));
+
+    private static async Task<T> CallAsync<T>(Func<Task<T>> request)
     {
         try
         {
-            return await client.Resource<T>().FindAsync(ns, name, cancellationToken);
+            return await request();
         }
         catch (Exception e) when (e is HttpRequestException or IOException or StatusException or TimeoutException)
         {

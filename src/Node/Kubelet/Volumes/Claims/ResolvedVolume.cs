@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Kubelet.Model;
 
@@ -12,6 +14,11 @@ public sealed record ResolvedVolume(Volume Volume, PersistentVolume? Persistent 
 
     /// <summary>The name that messages and folders use: the PersistentVolume's, if there is one.</summary>
     public string SpecName => Persistent?.Name ?? Volume.Name;
+
+    /// <summary>The field that has the source, such as <c>iscsi</c>.</summary>
+    public string SourceField => (Persistent?.Spec is { } spec
+        ? ApiJson.ToDocument(spec with { Capacity = null, ClaimRef = null, NodeAffinity = null })
+        : ApiJson.ToDocument(Volume)).AsObject().FirstOrDefault(member => member.Value is JsonObject).Key ?? "unknown";
 
     /// <summary>Whether the pod may only read it.</summary>
     public bool IsReadOnly => Volume.PersistentVolumeClaim?.ReadOnly == true;

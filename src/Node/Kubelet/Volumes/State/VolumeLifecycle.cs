@@ -2,6 +2,7 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.Types;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;
+using MiniKube.Node.Kubelet.Volumes.Types.Nfs;
 
 namespace MiniKube.Node.Kubelet.Volumes.State;
 
@@ -16,7 +17,7 @@ public interface IVolumeLifecycle
 }
 
 /// <summary>Makes the steps that <see cref="VolumePlanner"/> plans, and records before each that it may have left something.</summary>
-public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeRecords records) : IVolumeLifecycle
+public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeRecords records, VolumeMetrics metrics) : IVolumeLifecycle
 {
     /// <summary>By device: whether one is staged or unstaged depends on all pods that use it.</summary>
     private readonly KeyedLocks _locks = new();
@@ -27,7 +28,8 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
     {
         var type = types.FirstOrDefault(t => t.Handles(context.Source)) ?? throw VolumeException.Unprocessed(context.Source.Name,
             new VolumeException(
-                $"failed to get Plugin from volumeSpec for volume \"{context.Source.SpecName}\" err=no volume plugin matched"));
+                $"failed to get Plugin from volumeSpec for volume \"{context.Source.SpecName}\" err=no volume plugin matched: "
+                + $"{context.Source.SourceField} {(context.Source.IsBlock ? "block " : "")}volumes are not supported"));
         if (!type.SupportsMountOptions && context.Source.Persistent?.Spec?.MountOptions is { Count: > 0 })
             throw new VolumeException("Mount options are not supported for this volume type");
         var device = type.DeviceOf(context.Source);
@@ -45,13 +47,22 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
         if (known is null && Related(record).Select(other => Conflict(record, other)).FirstOrDefault(c => c is not null) is { } conflict)
             throw Failure("MountVolume.SetUp", record, new VolumeException(conflict));
         if (record.Mounted?.IsStale(context.Now) == true) record = record with { Phase = VolumePhase.Stale };
+        if (record.Phase != VolumePhase.Published)
+            await metrics.TimeAsync(record.Source.IsBlock ? "map_volume" : "volume_mount", record,
+                async () => record = await MountAsync(type, record, context, cancellationToken));
+        return record.Mounted!;
+    }
+
+    private async Task<VolumeRecord> MountAsync(IVolumeType type, VolumeRecord record, VolumeContext context,
+        CancellationToken cancellationToken)
+    {
         while (VolumePlanner.Next(Related(record), record, wanted: true) is { } step)
         {
             records.Put(record with { Phase = VolumePhase.InDoubt });
             record = await ForwardAsync(type, step, record, context, cancellationToken);
             records.Put(record);
         }
-        return record.Mounted!;
+        return record;
     }
 
     /// <summary>Undoes whatever there may be of a volume.</summary>
@@ -73,7 +84,9 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
 
     /// <summary>The records that can affect this one. Most volumes have none, and a node can have 100,000.</summary>
     private IReadOnlyList<VolumeRecord> Related(VolumeRecord record) =>
-        record.Device is not null || record.Source.IsForOnePod || record.Type == CsiType.TypeName ? records.List() : [];
+        record.Device is not null || record.Source.IsForOnePod || HasFolderBySpecName(record) ? records.List() : [];
+
+    private static bool HasFolderBySpecName(VolumeRecord record) => record.Type is CsiType.TypeName or NfsType.TypeName;
 
     private static string? Conflict(VolumeRecord record, VolumeRecord other)
     {
@@ -81,7 +94,7 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
             return record.Source.IsForOnePod && other.Device == record.Device
                 ? "volume uses the ReadWriteOncePod access mode and is already in use by another pod" : null;
         // Both would be mounted on the same folder. It cannot have another name, because CSI drivers read the volume's name from it.
-        return (other.Type, record.Type) is (CsiType.TypeName, CsiType.TypeName)
+        return other.Type == record.Type && HasFolderBySpecName(record)
             && other.Source.SpecName == record.Source.SpecName && other.Device != record.Device
             ? "the pod has an inline volume and a PersistentVolume of this name; rename the inline volume" : null;
     }
@@ -109,12 +122,14 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
         }
     }
 
-    private static async Task BackAsync(IVolumeType type, VolumeStep step, VolumeRecord record, CancellationToken cancellationToken)
+    private async Task BackAsync(IVolumeType type, VolumeStep step, VolumeRecord record, CancellationToken cancellationToken)
     {
         try
         {
-            if (step == VolumeStep.Unpublish) await type.UnpublishAsync(record, cancellationToken);
-            if (step == VolumeStep.Unstage) await type.UnstageAsync(record, cancellationToken);
+            var (unpublish, unstage) = record.Source.IsBlock ? ("unmap_volume", "unmap_device") : ("volume_unmount", "unmount_device");
+            if (step == VolumeStep.Unpublish)
+                await metrics.TimeAsync(unpublish, record, () => type.UnpublishAsync(record, cancellationToken));
+            if (step == VolumeStep.Unstage) await metrics.TimeAsync(unstage, record, () => type.UnstageAsync(record, cancellationToken));
         }
         catch (Exception e) when (IsExpected(e))
         {

@@ -42,6 +42,11 @@ public sealed class CsiDriver : IDisposable
     /// <summary>Whether the driver tells one writing pod from several on the same node.</summary>
     public bool KnowsSingleWriter => _capabilities.Contains(Capability.SingleNodeMultiWriter);
 
+    /// <summary>Whether the node has a part in growing a volume, such as resizing its file system.</summary>
+    public bool Expands => _capabilities.Contains(Capability.ExpandVolume);
+
+    public bool HasStats => _capabilities.Contains(Capability.GetVolumeStats);
+
     /// <param name="endpoint">The path of its socket.</param>
     public static async Task<CsiDriver> ConnectAsync(string name, string endpoint, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -76,6 +81,19 @@ public sealed class CsiDriver : IDisposable
     public Task UnstageAsync(string handle, string staging, CancellationToken cancellationToken) => CallAsync(o =>
         _node.NodeUnstageVolumeAsync(new CsiV1.NodeUnstageVolumeRequest { VolumeId = handle, StagingTargetPath = staging }, o),
         cancellationToken);
+
+    public Task ExpandAsync(CsiV1.NodeExpandVolumeRequest request, CancellationToken cancellationToken) =>
+        CallAsync(o => _node.NodeExpandVolumeAsync(request, o), cancellationToken);
+
+    public async Task<VolumeUsage> MeasureAsync(CsiV1.NodeGetVolumeStatsRequest request, CancellationToken cancellationToken)
+    {
+        var response = await CallAsync(o => _node.NodeGetVolumeStatsAsync(request, o), cancellationToken);
+        if (response.Usage.Count == 0) throw new VolumeException($"driver {Name} has reported no usage");
+        return new VolumeUsage(Amounts(CsiV1.VolumeUsage.Types.Unit.Bytes), Amounts(CsiV1.VolumeUsage.Types.Unit.Inodes));
+
+        VolumeAmounts Amounts(CsiV1.VolumeUsage.Types.Unit unit) =>
+            response.Usage.Where(u => u.Unit == unit).Select(u => new VolumeAmounts(u.Available, u.Total, u.Used)).FirstOrDefault();
+    }
 
     public void Dispose() => _channel.Dispose();
 

@@ -66,11 +66,16 @@ public sealed class CsiType(
                 VolumeOwnership.Apply(target, group,
                     wasMounted ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy, cancellationToken);
             var again = use.Spec.RequiresRepublish == true;
-            return new MountedVolume(target, use.Volume.IsReadOnly, again ? context.Now + RepublishEvery : null) { FollowsApi = again };
+            return Mounted(use.Volume, use.Driver, target) with
+            {
+                RefreshAt = again ? context.Now + RepublishEvery : null,
+                FollowsApi = again,
+            };
         }
         catch (ObjectUnavailableException) when (wasMounted)
         {
-            return new MountedVolume(target, CsiVolume.Of(context.Source, context.Pod.Uid, context.Pod.Namespace).IsReadOnly);
+            var volume = CsiVolume.Of(context.Source, context.Pod.Uid, context.Pod.Namespace);
+            return Mounted(volume, await drivers.FindAsync(volume.Driver, cancellationToken), target);
         }
     }
 
@@ -91,6 +96,38 @@ public sealed class CsiType(
         if (!Directory.Exists(staging)) return;
         await (await drivers.FindAsync(volume.Driver, cancellationToken)).UnstageAsync(volume.Handle, staging, cancellationToken);
         RemoveUnmounted(staging, Path.GetDirectoryName(staging)!);
+    }
+
+    /// <summary>Later calls look up the driver again, because it may have been restarted.</summary>
+    private MountedVolume Mounted(CsiVolume volume, CsiDriver driver, string target) => new(target, volume.IsReadOnly)
+    {
+        Meter = driver.HasStats ? new VolumeMeter(() => MeasureAsync(volume, target))
+            : volume.IsBlock ? null : VolumeMeter.OfFileSystem(target),
+        Expand = volume.IsEphemeral ? null : (bytes, token) => ExpandAsync(volume, target, bytes, token),
+    };
+
+    private async Task<VolumeUsage> MeasureAsync(CsiVolume volume, string target)
+    {
+        var driver = await drivers.FindAsync(volume.Driver, CancellationToken.None);
+        return await driver.MeasureAsync(
+            new() { VolumeId = volume.Handle, VolumePath = target, StagingTargetPath = StagingIfAny(volume, driver) },
+            CancellationToken.None);
+    }
+
+    private async Task ExpandAsync(CsiVolume volume, string target, long bytes, CancellationToken cancellationToken)
+    {
+        var driver = await drivers.FindAsync(volume.Driver, cancellationToken);
+        if (!driver.Expands)
+            throw new VolumeException($"NodeExpand is not supported by the CSI driver {driver.Name}", new NotSupportedException());
+        await driver.ExpandAsync(new CsiV1.NodeExpandVolumeRequest
+        {
+            VolumeId = volume.Handle,
+            VolumePath = target,
+            StagingTargetPath = StagingIfAny(volume, driver),
+            CapacityRange = new CsiV1.CapacityRange { RequiredBytes = bytes },
+            VolumeCapability = CsiRequests.Capability(volume, driver.KnowsSingleWriter, group: null),
+            Secrets = { await SecretAsync(volume.ExpandSecret, cancellationToken) },
+        }, cancellationToken);
     }
 
     /// <summary>Everything that is known about a volume when it is staged or published.</summary>
@@ -116,7 +153,7 @@ public sealed class CsiType(
         var request = new CsiV1.NodePublishVolumeRequest
         {
             VolumeId = use.Volume.Handle,
-            StagingTargetPath = use.Driver.Stages && !use.Volume.IsEphemeral ? Staging(use.Volume) : "",
+            StagingTargetPath = StagingIfAny(use.Volume, use.Driver),
             TargetPath = target,
             VolumeCapability = use.Capability,
             Readonly = use.Volume.IsReadOnly,
@@ -163,6 +200,8 @@ public sealed class CsiType(
     }
 
     private string Target(string podUid, ResolvedVolume source) => Path.Combine(paths.Volume(podUid, TypeName, source.SpecName), "mount");
+
+    private string StagingIfAny(CsiVolume volume, CsiDriver driver) => driver.Stages && !volume.IsEphemeral ? Staging(volume) : "";
 
     private string Staging(CsiVolume volume) =>
         paths.CsiStaging(volume.Driver, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(volume.Handle))));

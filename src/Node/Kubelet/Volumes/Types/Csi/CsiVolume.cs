@@ -31,6 +31,8 @@ public sealed record CsiVolume
 
     public SecretReference? PublishSecret { get; init; }
 
+    public SecretReference? ExpandSecret { get; init; }
+
     public static CsiVolume Of(ResolvedVolume source, string podUid, string podNamespace)
     {
         if (source.Persistent is not { } persistent) return Of(source.Volume.Csi!, source.Name, podUid, podNamespace);
@@ -47,6 +49,7 @@ public sealed record CsiVolume
             Attributes = csi.VolumeAttributes ?? new Dictionary<string, string>(),
             StageSecret = csi.NodeStageSecretRef,
             PublishSecret = csi.NodePublishSecretRef,
+            ExpandSecret = csi.NodeExpandSecretRef,
         };
     }
 

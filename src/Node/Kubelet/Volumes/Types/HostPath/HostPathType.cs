@@ -12,7 +12,10 @@ public sealed class HostPathType : IVolumeType
     public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
         var source = Source(context.Source)!;
-        return Task.FromResult(new MountedVolume(Check(source.Path, source.Type), context.Source.IsReadOnly));
+        return Task.FromResult(new MountedVolume(Check(source.Path, source.Type), context.Source.IsReadOnly)
+        {
+            Meter = context.Source.Persistent is null ? null : VolumeMeter.OfFileSystem(source.Path),
+        });
     }
 
     private static HostPathVolumeSource? Source(ResolvedVolume volume) =>

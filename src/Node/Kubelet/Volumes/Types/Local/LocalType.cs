@@ -27,6 +27,9 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
         if (context.FsGroup is { } group && !source.IsBlock && !source.IsReadOnly)
             VolumeOwnership.Apply(path, group,
                 context.MayBeInUse ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy, cancellationToken);
-        return new MountedVolume(path, source.IsReadOnly);
+        return new MountedVolume(path, source.IsReadOnly)
+        {
+            Meter = source is { IsBlock: false, FolderLimit: null } ? VolumeMeter.OfFileSystem(path) : null,
+        };
     }
 }
