@@ -60,6 +60,13 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     public NamespacePids ProcessLimits() =>
         new(pods.Manager.List, parts.Cgroups, Settings.CgroupRoot, parts.Pids, parts.Events, parts.Time);
 
+    public ClaimMetrics ClaimStats()
+    {
+        var claims = new ClaimMetrics(pods.Volumes.Records, new BackgroundWalks<ClaimMetrics.Sample>(parts.Time, parts.Log), parts.Time);
+        claims.AddTo(parts.Metrics);
+        return claims;
+    }
+
     public KubeletServer Server(NodeCertificates certificates)
     {
         var limits = new ServerLimits(new InputTurns());

@@ -49,7 +49,7 @@ public static class VolumeTypes
     public static IReadOnlyList<IVolumeType> All(VolumeServices services) =>
     [
         new EmptyDirType(services.Paths),
-        new HostPathType(),
+        new HostPathType(services.Paths.Standard),
         new DiskType(services.Paths),
         new LocalType(NodePressures.IsScarceAt),
         new LoopType(services.Paths),

@@ -32,7 +32,7 @@ public sealed record PodStorage(IReadOnlyDictionary<string, DiskUsage> Logs, IRe
     public static FsStats On(DiskRoom disk, DiskUsage used, Time now) =>
         new(now, disk.Available, disk.Total, used.Bytes, disk.FilesAvailable, disk.FilesTotal, used.Files);
 
-    private static FsStats? MeasureVolume(VolumeRecord record, Time now, CancellationToken cancellationToken)
+    internal static FsStats? MeasureVolume(VolumeRecord record, Time now, CancellationToken cancellationToken)
     {
         if (record.Mounted?.Meter is { } meter)
             return meter.Read(cancellationToken) is var (bytes, inodes)

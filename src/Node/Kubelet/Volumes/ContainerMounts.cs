@@ -11,7 +11,7 @@ public static class ContainerMounts
         Container container, IReadOnlyDictionary<string, MountedVolume> volumes, IReadOnlyDictionary<string, string> environment,
         SubPathMounts subPaths)
     {
-        var mounts = new List<Cri.Mount>();
+        List<Cri.Mount> mounts = [], nested = [];
         foreach (var mount in container.VolumeMounts ?? [])
         {
             var volume = Find(container, volumes, mount.Name);
@@ -30,9 +30,16 @@ public static class ContainerMounts
                     _ => Cri.MountPropagation.PropagationPrivate,
                 },
             });
+            nested.AddRange(Nested(mounts[^1], volume));
         }
-        return mounts;
+        return [.. mounts, .. nested.ExceptBy(mounts.Select(m => m.ContainerPath.TrimEnd('/')), m => m.ContainerPath)];
     }
+
+    /// <summary>There are none in a subPath, nor in a bidirectional mount, which would pass them on to the node.</summary>
+    private static IEnumerable<Cri.Mount> Nested(Cri.Mount outer, MountedVolume volume) =>
+        from folder in volume.Subfolders
+        where outer.HostPath == volume.HostPath && outer.Propagation != Cri.MountPropagation.PropagationBidirectional
+        select new Cri.Mount(outer) { ContainerPath = Path.Join(outer.ContainerPath, folder.Name), HostPath = folder.HostPath };
 
     /// <summary>Keeps the kubelet and the runtime from opening a volume whose server is down, which would block them.</summary>
     /// <exception cref="ContainerConfigException">A server does not respond.</exception>

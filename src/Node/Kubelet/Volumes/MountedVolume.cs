@@ -21,5 +21,8 @@ public sealed record MountedVolume(string HostPath, bool ReadOnly = false, DateT
     /// <summary>Grows the volume to a number of bytes, or throws a <see cref="VolumeException"/>. Null if the node cannot.</summary>
     public Func<long, CancellationToken, Task>? Expand { get; init; }
 
+    /// <summary>Subfolders that are elsewhere on the node, and need mounts of their own.</summary>
+    public IReadOnlyList<(string Name, string HostPath)> Subfolders { get; init; } = [];
+
     public bool IsStale(DateTimeOffset now) => FollowsApi || RefreshAt <= now;
 }

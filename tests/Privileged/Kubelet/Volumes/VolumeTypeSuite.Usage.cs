@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MiniKube.CsiDriver;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Node.Kubelet.Stats;
 using MiniKube.Node.Kubelet.Volumes;
@@ -43,6 +44,18 @@ public sealed partial class VolumeTypeSuite
         await Assert.ThrowsAsync<VolumeException>(() => kubelet.TearDownAsync(pod.Uid, CancellationToken.None));
         await kubelet.TearDownAsync(pod.Uid, CancellationToken.None);
         Assert.True(File.Exists(Path.Combine(export, "kept")));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_driver_gets_paths_below_the_folder_in_which_it_has_registered(bool isStandard)
+    {
+        var standard = Path.Combine(_folder, "standard");
+        var root = isStandard ? standard : Paths.Root;
+        using var driver = await Node.Kubelet.Volumes.Types.Csi.CsiDriver.ConnectAsync(RunningDriver.Name,
+            $"{root}/plugins_registry/{RunningDriver.Name}-reg.sock", new((standard, Paths.Root)), TimeProvider.System, default);
+        Assert.Equal($"{root}/pods", driver.PathOf(Paths.Pods));
     }
 
     /// <summary>Stands in for the kernel's NFS client, which not every machine has.</summary>

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Node.Kubelet.Model;
 using Capability = Csi.V1.NodeServiceCapability.Types.RPC.Types.Type;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Csi;
@@ -17,14 +18,16 @@ public sealed class CsiDriver : IDisposable
     private readonly GrpcChannel _channel;
     private readonly CsiV1.Node.NodeClient _node;
     private readonly TimeProvider _time;
+    private readonly StandardPaths _view;
     private TimeSpan _timeout = ConnectTimeout;
     private HashSet<Capability> _capabilities = [];
 
-    private CsiDriver(string name, string endpoint, TimeProvider time)
+    private CsiDriver(string name, string endpoint, StandardPaths standard, TimeProvider time)
     {
         Name = name;
         _time = time;
-        _channel = GrpcChannels.Open("unix://" + endpoint, Connection);
+        _view = standard.ToOwn(endpoint) == endpoint ? new() : standard;
+        _channel = GrpcChannels.Open("unix://" + standard.ToOwn(endpoint), Connection);
         _node = new CsiV1.Node.NodeClient(_channel);
     }
 
@@ -48,9 +51,10 @@ public sealed class CsiDriver : IDisposable
     public bool HasStats => _capabilities.Contains(Capability.GetVolumeStats);
 
     /// <param name="endpoint">The path of its socket.</param>
-    public static async Task<CsiDriver> ConnectAsync(string name, string endpoint, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<CsiDriver> ConnectAsync(string name, string endpoint, StandardPaths standard, TimeProvider time,
+        CancellationToken cancellationToken)
     {
-        var driver = new CsiDriver(name, endpoint, time);
+        var driver = new CsiDriver(name, endpoint, standard, time);
         try
         {
             driver.Info = await driver.CallAsync(o => driver._node.NodeGetInfoAsync(new CsiV1.NodeGetInfoRequest(), o), cancellationToken);
@@ -68,6 +72,10 @@ public sealed class CsiDriver : IDisposable
         }
     }
 
+    /// <summary>A path of the node as requests must name it. A driver that has registered with a socket in <c>/var/lib/kubelet</c>
+    /// has the kubelet's folder mounted there.</summary>
+    public string PathOf(string path) => _view.ToStandard(path);
+
     public Task StageAsync(CsiV1.NodeStageVolumeRequest request, CancellationToken cancellationToken) =>
         CallAsync(o => _node.NodeStageVolumeAsync(request, o), cancellationToken);
 
@@ -75,11 +83,11 @@ public sealed class CsiDriver : IDisposable
         CallAsync(o => _node.NodePublishVolumeAsync(request, o), cancellationToken);
 
     public Task UnpublishAsync(string handle, string target, CancellationToken cancellationToken) => CallAsync(o =>
-        _node.NodeUnpublishVolumeAsync(new CsiV1.NodeUnpublishVolumeRequest { VolumeId = handle, TargetPath = target }, o),
+        _node.NodeUnpublishVolumeAsync(new CsiV1.NodeUnpublishVolumeRequest { VolumeId = handle, TargetPath = PathOf(target) }, o),
         cancellationToken);
 
     public Task UnstageAsync(string handle, string staging, CancellationToken cancellationToken) => CallAsync(o =>
-        _node.NodeUnstageVolumeAsync(new CsiV1.NodeUnstageVolumeRequest { VolumeId = handle, StagingTargetPath = staging }, o),
+        _node.NodeUnstageVolumeAsync(new CsiV1.NodeUnstageVolumeRequest { VolumeId = handle, StagingTargetPath = PathOf(staging) }, o),
         cancellationToken);
 
     public Task ExpandAsync(CsiV1.NodeExpandVolumeRequest request, CancellationToken cancellationToken) =>

@@ -37,13 +37,13 @@ public sealed class CsiType(
             var request = new CsiV1.NodeStageVolumeRequest
             {
                 VolumeId = use.Volume.Handle,
-                StagingTargetPath = Staging(use.Volume),
+                StagingTargetPath = StagingIfAny(use.Volume, use.Driver),
                 VolumeCapability = use.Capability,
                 PublishContext = { use.Attachment },
                 VolumeContext = { new Dictionary<string, string>(use.Volume.Attributes) },
                 Secrets = { await SecretAsync(use.Volume.StageSecret, cancellationToken) },
             };
-            Directory.CreateDirectory(request.StagingTargetPath);
+            Directory.CreateDirectory(Staging(use.Volume));
             await use.Driver.StageAsync(request, cancellationToken);
         }
         catch (ObjectUnavailableException) when (Posix.IsMountPoint(Target(context.Pod.Uid, context.Source)))
@@ -110,7 +110,7 @@ public sealed class CsiType(
     {
         var driver = await drivers.FindAsync(volume.Driver, CancellationToken.None);
         return await driver.MeasureAsync(
-            new() { VolumeId = volume.Handle, VolumePath = target, StagingTargetPath = StagingIfAny(volume, driver) },
+            new() { VolumeId = volume.Handle, VolumePath = driver.PathOf(target), StagingTargetPath = StagingIfAny(volume, driver) },
             CancellationToken.None);
     }
 
@@ -122,7 +122,7 @@ public sealed class CsiType(
         await driver.ExpandAsync(new CsiV1.NodeExpandVolumeRequest
         {
             VolumeId = volume.Handle,
-            VolumePath = target,
+            VolumePath = driver.PathOf(target),
             StagingTargetPath = StagingIfAny(volume, driver),
             CapacityRange = new CsiV1.CapacityRange { RequiredBytes = bytes },
             VolumeCapability = CsiRequests.Capability(volume, driver.KnowsSingleWriter, group: null),
@@ -154,7 +154,7 @@ public sealed class CsiType(
         {
             VolumeId = use.Volume.Handle,
             StagingTargetPath = StagingIfAny(use.Volume, use.Driver),
-            TargetPath = target,
+            TargetPath = use.Driver.PathOf(target),
             VolumeCapability = use.Capability,
             Readonly = use.Volume.IsReadOnly,
             PublishContext = { use.Attachment },
@@ -201,7 +201,8 @@ public sealed class CsiType(
 
     private string Target(string podUid, ResolvedVolume source) => Path.Combine(paths.Volume(podUid, TypeName, source.SpecName), "mount");
 
-    private string StagingIfAny(CsiVolume volume, CsiDriver driver) => driver.Stages && !volume.IsEphemeral ? Staging(volume) : "";
+    private string StagingIfAny(CsiVolume volume, CsiDriver driver) =>
+        driver.Stages && !volume.IsEphemeral ? driver.PathOf(Staging(volume)) : "";
 
     private string Staging(CsiVolume volume) =>
         paths.CsiStaging(volume.Driver, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(volume.Handle))));

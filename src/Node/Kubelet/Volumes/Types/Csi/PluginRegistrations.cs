@@ -133,7 +133,7 @@ public sealed class PluginRegistrations(
             var info = await plugin.GetInfoAsync(new InfoRequest(), Options());
             var endpoint = info.Endpoint.Length > 0 ? info.Endpoint : socket;
             var problem = PluginRules.WhyRefused(info, socket)
-                ?? Add(await CsiDriver.ConnectAsync(info.Name, endpoint, time, cancellationToken), socket, created);
+                ?? Add(await CsiDriver.ConnectAsync(info.Name, endpoint, paths.Standard, time, cancellationToken), socket, created);
             lock (_gate) _registered.TryAdd(socket, new Registered(created, null));
             if (problem is null) log.DriverRegistered(info.Name, endpoint);
             else log.DriverRefused(socket, problem);

@@ -1,10 +1,13 @@
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.HostPath;
 
 /// <summary>A path of the node itself, from the pod or from a PersistentVolume, checked against the type that is expected there.</summary>
-public sealed class HostPathType : IVolumeType
+public sealed class HostPathType(StandardPaths? standard = null) : IVolumeType
 {
+    private readonly StandardPaths _standard = standard ?? new();
+
     public string Name => "kubernetes.io/host-path";
 
     public bool Handles(ResolvedVolume volume) => Source(volume) is not null && !volume.IsBlock;
@@ -12,11 +15,21 @@ public sealed class HostPathType : IVolumeType
     public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
         var source = Source(context.Source)!;
-        return Task.FromResult(new MountedVolume(Check(source.Path, source.Type), context.Source.IsReadOnly)
+        var path = Check(_standard.ToOwn(source.Path), source.Type);
+        return Task.FromResult(new MountedVolume(path, context.Source.IsReadOnly)
         {
-            Meter = context.Source.Persistent is null ? null : VolumeMeter.OfFileSystem(source.Path),
+            Meter = context.Source.Persistent is null ? null : VolumeMeter.OfFileSystem(path),
+            // Other runtime handlers may refuse nested mounts. Their pods see what the node has mounted there.
+            Subfolders = string.IsNullOrEmpty(context.Pod.Spec?.RuntimeClassName) ? [.. Subfolders(source.Path)] : [],
         });
     }
+
+    /// <summary>Such as <c>pods</c> in <c>/var/log</c>. A read-only volume must already have the mount point.</summary>
+    private IEnumerable<(string Name, string HostPath)> Subfolders(string path) =>
+        from folder in _standard.Inside(path)
+        let own = _standard.ToOwn(folder)
+        where own != folder && new DirectoryInfo(folder) is { Exists: true, LinkTarget: null }
+        select (Path.GetFileName(folder), own);
 
     private static HostPathVolumeSource? Source(ResolvedVolume volume) =>
         volume.Persistent is { } persistent ? persistent.Spec?.HostPath : volume.Volume.HostPath;
