@@ -48,7 +48,8 @@ public sealed class GuardedRuntimesTests : IDisposable
     [InlineData("""echo '{"type":"bind","source":"/not-mounted"}' >config.json""", "",
         "create delete 1 volumes must not be mounted at /, in /proc or /sys, or through symbolic links that change during the mount")]
     [InlineData("echo exit 3 >awk; chmod +x awk", "",
-        "create delete 1 the mount table of the container is too large: it has too many mounts, or their paths are too long")]
+        "create delete 1 the mount table of the container is too large: it has too many mounts, or their paths are too long"
+        + " (MiniKube's limit mount-table-per-container: 8 MB)")]
     [InlineData("ln -s /bin/true mk", "", "create 0", "", "runc")]
     [InlineData("ln -s /etc rootfs/dev", "", "1 /dev must not be a symbolic link in the image", "", "runc")]
     [InlineData("ln -s /bin/false mk", "",

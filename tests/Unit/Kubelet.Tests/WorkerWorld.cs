@@ -271,6 +271,8 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
         ImageContents = ImageFiles,
         Disks = new PodDiskGuard(paths, this, (_, _) => Task.FromResult<string?>(null)),
         Configs = Configs,
+        KernelLimits = new KernelLimitEvents(new PodCgroups(paths.Root), pod => $"/{pod.Uid}", paths, this, Time),
+        Events = this,
         Finished = Finished,
         Cgroups = this,
         CgroupRoot = node.Sandbox.CgroupRoot,

@@ -39,5 +39,5 @@ shorten() { cut -b -32768 "$@"; }
 head -c 16000000 "/proc/$pid/mountinfo" | shorten |
   { shorten /proc/self/mountinfo | LC_ALL=C awk -f "${0%/*}/check-mounts.awk" "$bundle/config.json" /dev/fd/0 /dev/fd/3; } 3<&0 &&
   exit
-[ $? != 3 ] || discard "the mount table of the container is too large: it has too many mounts, or their paths are too long"
+[ $? != 3 ] || discard "the mount table of the container is too large: it has too many mounts, or their paths are too long (MiniKube's limit mount-table-per-container: 8 MB)"
 discard "volumes must not be mounted at /, in /proc or /sys, or through symbolic links that change during the mount"

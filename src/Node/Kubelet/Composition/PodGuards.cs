@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Protections.ImageChecks;
 using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
@@ -25,6 +26,10 @@ public sealed record GuardServices
 
     public required string CgroupRoot { get; init; }
 
+    public required KernelLimitEvents KernelLimits { get; init; }
+
+    public required IEventRecorder Events { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public required ILogger Log { get; init; }
@@ -37,10 +42,11 @@ public static class PodGuards
     [
         new LeftoverMemory(services.Cgroups, services.CgroupRoot),
         new ImageCheck(services.ImageContents, services.Paths),
+        services.KernelLimits,
         services.Disks,
         services.Configs,
         new ForcedDeletions(),
-        new OverduePods(services.Cgroups, services.CgroupRoot, services.Time, services.Log),
+        new OverduePods(services.Cgroups, services.CgroupRoot, services.Events, services.Time, services.Log),
         new FinishedPodGuard(services.Finished, services.Configs, services.Paths),
     ];
 }

@@ -12,11 +12,13 @@ using MiniKube.Node.Kubelet.Protections.Turns;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Recovery;
 using MiniKube.Node.Kubelet.Registration;
+using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.StaticPods;
 using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Claims;
+using MiniKube.Node.Kubelet.Volumes.Expansion;
 using MiniKube.Node.Kubelet.Volumes.State;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 using MiniKube.Node.Kubelet.Volumes.Types.Projected;
@@ -36,7 +38,8 @@ internal sealed class PodParts : IAsyncDisposable
     public PodParts(KubeletParts parts)
     {
         _parts = parts;
-        _objects = new ReferencedObjects(parts.Client, ServerSeen, parts.Time, parts.Log, uids => Manager!.RefreshVolumes(uids));
+        _objects = new ReferencedObjects(parts.Client, ServerSeen, parts.Time, parts.Log, uids => Manager!.RefreshVolumes(uids),
+            parts.Events);
         _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
         Checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
         Status = new StatusManager(parts.Client, StatusTurns.Order(parts.Time), parts.Time, parts.Log,
@@ -46,8 +49,9 @@ internal sealed class PodParts : IAsyncDisposable
         _repair = parts.Settings.RegistryConfigDir is null ? null : new ImageRepair(parts.Channel, parts.Time, parts.Log);
         Recovery = new NodeRecovery(parts.Channel, _cniRecords, _repair, parts.Paths, parts.Time, parts.Log);
         Images = NewImagePuller();
+        KernelLimits = new KernelLimitEvents(parts.CgroupFiles, CgroupOf, parts.Paths, parts.Events, parts.Time);
         var guards = NewGuards();
-        Volumes = NewVolumeManager(guards);
+        (Volumes, Expansion) = NewVolumeManager(guards);
         SubPaths = new SubPathMonitor(parts.Paths, parts.Time, parts.Log);
         Cni = new CniConfigFile(parts.Settings.CniConfFile);
         Services = NewServices(guards);
@@ -79,6 +83,10 @@ internal sealed class PodParts : IAsyncDisposable
 
     public VolumeManager Volumes { get; }
 
+    public ExpandingLifecycle Expansion { get; }
+
+    public KernelLimitEvents KernelLimits { get; }
+
     public SubPathMonitor SubPaths { get; }
 
     public CniConfigFile Cni { get; }
@@ -95,6 +103,10 @@ internal sealed class PodParts : IAsyncDisposable
 
     private bool ServerSeen() => Source?.Synced.IsCompletedSuccessfully == true;
 
+    private string CgroupOf(Pod pod) => _parts.Settings.CgroupDriver.PathOf(CgroupPath.ForPod(_parts.Settings.CgroupRoot, pod));
+
+    private WaitEvents Waits() => new(_parts.Events, _parts.Time);
+
     private BackOff Doubling() => new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), _parts.Time);
 
     private ImagePuller NewImagePuller()
@@ -107,7 +119,8 @@ internal sealed class PodParts : IAsyncDisposable
             }
             : new RuntimePulls(_parts.Runtime, access);
         if (pulls is RegistryPulls) pulls = new MeasuredPulls(pulls, _parts.RuntimeMetrics);
-        return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, new PullSlots(), access, pulls);
+        var slots = new PullSlots { Waits = Waits() };
+        return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, slots, access, pulls);
 
         bool HasRoom(DiskUsage reserve) => NodePressures.HasRoomForImages(_parts.Room.Read(), _parts.Settings.Thresholds, reserve);
     }
@@ -121,6 +134,8 @@ internal sealed class PodParts : IAsyncDisposable
             ImageContents = _parts.Snapshots,
             Disks = new(_parts.Paths, _parts.Events, _parts.Snapshots.WritableLayerAsync) { RemovedPods = () => Manager.ListRemoved() },
             Configs = configs,
+            KernelLimits = KernelLimits,
+            Events = _parts.Events,
             Finished = new FinishedPods(configs.PerNamespace),
             Cgroups = _parts.Cgroups,
             CgroupRoot = _parts.Settings.CgroupRoot,
@@ -129,7 +144,7 @@ internal sealed class PodParts : IAsyncDisposable
         });
     }
 
-    private VolumeManager NewVolumeManager(IReadOnlyList<IPodGuard> guards)
+    private (VolumeManager, ExpandingLifecycle) NewVolumeManager(IReadOnlyList<IPodGuard> guards)
     {
         var storage = new StorageObjects(_parts.Client);
         var types = VolumeTypes.All(new VolumeServices
@@ -146,15 +161,19 @@ internal sealed class PodParts : IAsyncDisposable
             Time = _parts.Time,
         });
         var records = new VolumeRecords(_parts.Paths, _parts.Log, () => Agent?.Wake());
-        var lifecycle = new VolumeTurns(new VolumeLifecycle(types, records), _parts.Time);
-        return new VolumeManager(lifecycle, new ClaimResolver(storage, () => Agent?.Node), records, guards, _parts.Paths, _parts.Time);
+        var metrics = new VolumeMetrics(_parts.Metrics, records, _parts.Time);
+        var turns = new VolumeTurns(new VolumeLifecycle(types, records, metrics), _parts.Time) { Waits = Waits() };
+        var expander = new NodeExpander(storage, _parts.Events, metrics, _parts.Settings.NodeName, _parts.Time);
+        var lifecycle = new ExpandingLifecycle(turns, records, expander, _parts.Time, _parts.Log);
+        var claims = new ClaimResolver(storage, () => Agent?.Node);
+        return (new VolumeManager(lifecycle, claims, records, guards, _parts.Paths, _parts.Time), lifecycle);
     }
 
     private PodServices NewServices(IReadOnlyList<IPodGuard> guards)
     {
         var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
         var (probes, ids, links) = (new ProbeResults(), new RuntimeIdIndex(), new ContainerLogLinks(runtime, _parts.Paths, _parts.Log));
-        var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time);
+        var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time) { Waits = Waits() };
         IPodRuntime podRuntime = new QueuedRuntime(new FixedImageNames(new PodRuntime(runtime), _parts.Channel, time), starts);
         if (_repair is not null) podRuntime = new CheckedSandboxes(podRuntime, runtime, _repair);
         var probers = NewProbers(starts);

@@ -20,5 +20,5 @@ public interface IImagePulls
 public interface IPullSlots
 {
     /// <returns>Frees the slot when disposed.</returns>
-    Task<IDisposable> EnterAsync(string ns, CancellationToken cancellationToken);
+    Task<IDisposable> EnterAsync(Pod pod, CancellationToken cancellationToken);
 }

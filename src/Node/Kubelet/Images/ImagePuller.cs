@@ -94,7 +94,7 @@ public sealed class ImagePuller(
         }
         events.Event(subject, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
-        using var slot = await slots.EnterAsync(pod.Namespace, cancellationToken);
+        using var slot = await slots.EnterAsync(pod, cancellationToken);
         try
         {
             var started = time.GetTimestamp();

@@ -29,7 +29,7 @@ public static class PodStatusBuilder
             AllocatedResources = PodResources.Requests(pod with { Status = null }) is { Count: > 0 } requests ? requests : null,
             Resources = inputs.AppliedResources,
             ObservedGeneration = pod.Metadata?.Generation,
-        });
+        }, inputs.OnShortened);
     }
 
     private static string Phase(PodStatusInputs inputs, IReadOnlyList<ContainerStatus> init, IReadOnlyList<ContainerStatus> main)

@@ -41,6 +41,9 @@ public sealed record PodStatusInputs
     public bool Terminated { get; init; }
 
     public bool IsRestartingAll => !Terminated && Failure is null && PodPlanner.CauseToRestartAll(Pod, Runtime) is not null;
+
+    /// <summary>Gets a message if the status is too large.</summary>
+    public Action<string>? OnShortened { get; init; }
 }
 
 /// <summary>Probe verdicts, for the plan and for the status.</summary>

@@ -17,10 +17,11 @@ internal static class StatusSize
         InKubernetes = "The status is not stored if the pod becomes too large.",
     };
 
-    public static PodStatus Limit(PodStatus status)
+    public static PodStatus Limit(PodStatus status, Action<string>? warn = null)
     {
         if (ApiJson.Serialize(status).Length <= MaxBytes) return status;
         Size.Reached();
+        warn?.Invoke(Size.Explain("Messages, images and mounts are left out of the pod's status"));
         return Shortened(status);
     }
 

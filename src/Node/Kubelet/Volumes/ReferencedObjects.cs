@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Kubelet.Model;
 
@@ -6,11 +7,11 @@ namespace MiniKube.Node.Kubelet.Volumes;
 /// <summary>Reads referenced ConfigMaps and Secrets through one watch per object, shared by the pods that use it.</summary>
 /// <param name="serverSeen">Whether the API server has answered since the kubelet started: if not, nobody waits for it long.</param>
 public sealed class ReferencedObjects(
-    KubeClient client, Func<bool> serverSeen, TimeProvider time, ILogger log, Action<IReadOnlyCollection<string>> changed)
-        : IReferencedObjects, IAsyncDisposable
+    KubeClient client, Func<bool> serverSeen, TimeProvider time, ILogger log, Action<IReadOnlyCollection<string>> changed,
+    IEventRecorder events) : IReferencedObjects, IAsyncDisposable
 {
-    private readonly ObjectWatches<ConfigMap> _configMaps = new(client, "configmap", serverSeen, time, log, changed);
-    private readonly ObjectWatches<Secret> _secrets = new(client, "secret", serverSeen, time, log, changed);
+    private readonly ObjectWatches<ConfigMap> _configMaps = new(client, "configmap", serverSeen, time, log, changed) { Events = events };
+    private readonly ObjectWatches<Secret> _secrets = new(client, "secret", serverSeen, time, log, changed) { Events = events };
 
     public Task<ConfigMap?> ConfigMapAsync(Pod pod, string name, CancellationToken cancellationToken) =>
         _configMaps.GetAsync(pod, name, cancellationToken);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Types.Image;
 
@@ -51,6 +52,7 @@ public sealed class ImageCheck(IImageContents contents, KubeletPaths paths) : IP
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or VolumeException)
         {
+            if (e.Message == ContainerdSnapshots.TooManyLayers) return ImageManifest.LayerCount.Refuse(e.Message);
             return e.InnerException is NotSupportedException ? null : $"failed to check the image: {e.Message}";
         }
     }

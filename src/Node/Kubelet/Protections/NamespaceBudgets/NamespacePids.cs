@@ -43,6 +43,7 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
 
     private long _limit = limits.OneNamespace;
     private long? _lastShortage;
+    private bool _isNodeShort;
     private HashSet<string> _warned = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -58,15 +59,17 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
         var total = Tasks(CgroupPath.Kubepods(cgroupRoot));
         var used = (total < _limit * NearlyFull ? [] : pods()).Select(p => p.Namespace).Distinct()
             .ToDictionary(ns => ns, ns => Tasks(CgroupPath.ForNamespace(cgroupRoot, ns)));
-        if (total > limits.AllPods * PidLimits.UnderPressure)
+        var isNodeShort = total > limits.AllPods * PidLimits.UnderPressure;
+        if (isNodeShort)
         {
             OfNode.Reached();
+            if (!_isNodeShort) WarnOfNode();
             SetLimit(Math.Min(_limit, limits.FairShare(used.Values)), time.GetTimestamp());
         }
 
         var full = used.Where(ns => ns.Value >= _limit * NearlyFull).Select(ns => ns.Key).ToHashSet();
         foreach (var ns in full.Except(_warned)) Warn(ns);
-        _warned = full;
+        (_warned, _isNodeShort) = (full, isNodeShort);
     }
 
     private void SetLimit(long limit, long? shortage)
@@ -82,6 +85,14 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
         events.Event(pod, "Warning", "NamespacePidLimit", OfNamespace.Refuse(
             $"Namespace {ns} is at or near its limit of {_limit} processes and threads on this node. This pod has the most."
             + (_limit < limits.OneNamespace ? " The limit was lowered for an hour, because the node ran short of process IDs." : "")));
+    }
+
+    /// <summary>Any pod of the node can be evicted, or fail to fork.</summary>
+    private void WarnOfNode()
+    {
+        foreach (var pod in pods().Where(p => !p.IsTerminal))
+            events.Event(pod, "Warning", "NodePidLimit",
+                OfNode.Explain($"The pods of this node are at or near their limit of {limits.AllPods} processes and threads."));
     }
 
     private long Tasks(string cgroup) => cgroups.Measure(cgroup).Tasks;

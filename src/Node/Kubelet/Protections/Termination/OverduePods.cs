@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
@@ -6,7 +7,7 @@ namespace MiniKube.Node.Kubelet.Protections.Termination;
 
 /// <summary>Kills the cgroup of a pod that is past its grace period, from a timer. A pod can block its worker: with a huge folder that is
 /// being removed, or by stopping a process that the runtime is starting.</summary>
-public sealed class OverduePods(IPodCgroups cgroups, string cgroupRoot, TimeProvider time, ILogger log) : IPodGuard
+public sealed class OverduePods(IPodCgroups cgroups, string cgroupRoot, IEventRecorder events, TimeProvider time, ILogger log) : IPodGuard
 {
     public static readonly Limit Overdue = new("time-after-grace-period", 8, "seconds")
     {
@@ -25,12 +26,12 @@ public sealed class OverduePods(IPodCgroups cgroups, string cgroupRoot, TimeProv
     {
         var left = TimeArithmetic.WaitOfSeconds(graceSeconds) + Allowance;
         if (left > TimeArithmetic.LongestWait) left = TimeArithmetic.LongestWait;
-        var (at, key, cgroup) = (time.GetSteadyNow() + left, pod.Key, CgroupPath.ForPod(cgroupRoot, pod));
+        var (at, cgroup) = (time.GetSteadyNow() + left, CgroupPath.ForPod(cgroupRoot, pod));
         lock (_gate)
         {
             if (_deadlines.TryGetValue(pod.Uid, out var earlier) && earlier.At <= at) return;
             earlier.Timer?.Dispose();
-            _deadlines[pod.Uid] = (time.CreateTimer(_ => Kill(key, cgroup), null, left, period: Allowance), at);
+            _deadlines[pod.Uid] = (time.CreateTimer(_ => Kill(pod, cgroup), null, left, period: Allowance), at);
         }
     }
 
@@ -42,16 +43,18 @@ public sealed class OverduePods(IPodCgroups cgroups, string cgroupRoot, TimeProv
         }
     }
 
-    private void Kill(string pod, string cgroup)
+    private void Kill(Pod pod, string cgroup)
     {
         Overdue.Reached();
+        if (cgroups.Measure(cgroup).Tasks > 0)
+            events.Event(pod, "Warning", "ExceededGracePeriod", Overdue.Explain("Killing the processes that have not stopped in time"));
         try
         {
             cgroups.Remove(cgroup);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            log.PodRoundFailed(pod, e.Message);
+            log.PodRoundFailed(pod.Key, e.Message);
         }
     }
 }

@@ -18,6 +18,14 @@ public sealed class PullSlots : IPullSlots
     private readonly Lock _gate = new();
     private readonly List<Slot> _waiting = [], _running = [];
 
+    public WaitEvents? Waits { get; init; }
+
+    public async Task<IDisposable> EnterAsync(Pod pod, CancellationToken cancellationToken)
+    {
+        using var wait = Waits?.Begin(pod, Pulls);
+        return await EnterAsync(pod.Namespace, cancellationToken);
+    }
+
     /// <returns>Frees the slot when disposed.</returns>
     public async Task<IDisposable> EnterAsync(string ns, CancellationToken cancellationToken)
     {

@@ -50,27 +50,42 @@ public sealed class StartQueue(int width, TimeProvider time)
     private readonly KeyedConcurrency _commands = new(Commands, width, inTotal: 3 * width);
     private readonly KeyedConcurrency _subPaths = new(SubPaths);
 
+    public WaitEvents? Waits { get; init; }
+
     public async Task<string> SandboxAsync(Pod pod, Func<Task<string>> start, CancellationToken cancellationToken)
     {
         var id = "";
-        await _sandboxes.RunAsync(pod.Namespace, async () => id = await start(), LongestTurn, time, cancellationToken);
+        await RunAsync(pod, _sandboxes, Sandboxes, async () => id = await start(), LongestTurn, cancellationToken);
         return id;
     }
 
     /// <summary>Containers do not wait behind sandboxes: a pod that has begun to start is finished first.</summary>
     public Task ContainerAsync(Pod pod, Func<Task> start, CancellationToken cancellationToken) =>
-        _containers.RunAsync(pod.Namespace, start, LongestTurn, time, cancellationToken);
+        RunAsync(pod, _containers, Containers, start, LongestTurn, cancellationToken);
 
     /// <summary>Queues a container before its subPaths are mounted, because mounted subPaths count toward a limit.</summary>
     /// <returns>Ends the turn when it is disposed. Null if the container has no subPaths.</returns>
-    public async Task<IDisposable?> EnterSubPathsAsync(Pod pod, Container container, CancellationToken cancellationToken) =>
-        container.VolumeMounts?.Any(m => m is { SubPath.Length: > 0 } or { SubPathExpr.Length: > 0 }) == true
-            ? new ExpiringTurn(await _subPaths.EnterAsync(pod.Namespace, cancellationToken), time)
-            : null;
+    public async Task<IDisposable?> EnterSubPathsAsync(Pod pod, Container container, CancellationToken cancellationToken)
+    {
+        if (container.VolumeMounts?.Any(m => m is { SubPath.Length: > 0 } or { SubPathExpr.Length: > 0 }) != true) return null;
+        using var wait = Waits?.Begin(pod, SubPaths);
+        return new ExpiringTurn(await _subPaths.EnterAsync(pod.Namespace, cancellationToken), time);
+    }
 
     /// <summary>Preparing a command takes several copies of its container's environment.</summary>
     public Task CommandAsync(Pod pod, Func<Task> prepare, CancellationToken cancellationToken) =>
-        _commands.RunAsync(pod.Namespace, prepare, LongestCommandTurn, time, cancellationToken);
+        RunAsync(pod, _commands, Commands, prepare, LongestCommandTurn, cancellationToken);
+
+    private async Task RunAsync(Pod pod, KeyedConcurrency turns, Limit limit, Func<Task> work, TimeSpan longestTurn,
+        CancellationToken cancellationToken)
+    {
+        using var wait = Waits?.Begin(pod, limit);
+        await turns.RunAsync(pod.Namespace, () =>
+        {
+            wait?.Dispose();
+            return work();
+        }, longestTurn, time, cancellationToken);
+    }
 
     private sealed class ExpiringTurn(IDisposable turn, TimeProvider time) : IDisposable
     {

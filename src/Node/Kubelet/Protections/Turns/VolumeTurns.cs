@@ -22,8 +22,17 @@ public sealed class VolumeTurns(IVolumeLifecycle inner, TimeProvider time) : IVo
 
     private readonly KeyedConcurrency _ofNamespace = new(Operations);
 
-    public async Task<MountedVolume> SetUpAsync(VolumeContext context, CancellationToken cancellationToken) =>
-        await await BeginAsync(context.Pod.Namespace, () => inner.SetUpAsync(context, cancellationToken), cancellationToken);
+    public WaitEvents? Waits { get; init; }
+
+    public async Task<MountedVolume> SetUpAsync(VolumeContext context, CancellationToken cancellationToken)
+    {
+        using var wait = Waits?.Begin(context.Pod, Operations);
+        return await await BeginAsync(context.Pod.Namespace, () =>
+        {
+            wait?.Dispose();
+            return inner.SetUpAsync(context, cancellationToken);
+        }, cancellationToken);
+    }
 
     public async Task TearDownAsync(VolumeRecord left, CancellationToken cancellationToken) =>
         await await BeginAsync(left.Namespace, () => inner.TearDownAsync(left, cancellationToken), cancellationToken);

@@ -26,6 +26,7 @@ public sealed class NamespacePidsTests
         Check(world, loop, a: 1700, b: 1000);
         Assert.Equal(900, world.NamespacePids);
         Assert.Equal(2, world.Events.Count(e => e.Contains("The limit was lowered", StringComparison.Ordinal)));
+        Assert.Equal(3, world.Events.Count(e => e.Contains("limit node-pids", StringComparison.Ordinal)));
 
         world.Time.Advance(59 * 60);
         Check(world, loop, a: 0, b: 0);

@@ -16,6 +16,8 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
     /// <summary>The kernel silently truncates the mount options of more layers. Docker builds at most 127.</summary>
     public const int MaxLayers = 190;
 
+    internal static readonly string TooManyLayers = $"the image has more than {MaxLayers} layers";
+
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
     private readonly Snapshots.SnapshotsClient _snapshots = new(channel);
     private readonly Cri.ImageService.ImageServiceClient _images = new(channel);
@@ -84,7 +86,7 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
         const string prefix = "lowerdir=";
         var list = options.FirstOrDefault(o => o.StartsWith(prefix, StringComparison.Ordinal));
         var paths = list?[prefix.Length..].Split(':') ?? [source, folder]; // an overlay needs two
-        if (paths.Length > MaxLayers) throw new IOException($"the image has more than {MaxLayers} layers");
+        if (paths.Length > MaxLayers) throw new IOException(TooManyLayers);
         var layers = new List<Inode>();
         try
         {
