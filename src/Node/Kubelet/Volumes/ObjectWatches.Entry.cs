@@ -54,7 +54,7 @@ public sealed partial class ObjectWatches<T>
 
         public void Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable)
         {
-            if (unreadable.Count == 0) Set(items.FirstOrDefault());
+            if (unreadable.Count == 0) Set(items is [var first, ..] ? first : null);
             else Problem = "the object cannot be decoded";
         }
 

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace MiniKube.Node.Kubelet.Volumes;
 
 /// <summary>The bytes, or the inodes, of a volume.</summary>
@@ -32,6 +34,7 @@ public sealed class VolumeMeter(Func<Task<VolumeUsage>> measure)
 
     /// <summary>Blocks briefly for a new result, and otherwise returns the previous one.</summary>
     /// <returns>Null if no measurement has finished yet, or the last one has failed.</returns>
+    [SuppressMessage("Usage", "VSTHRD002", Justification = "Folders are measured on threads of their own.")]
     public VolumeUsage? Read(CancellationToken cancellationToken)
     {
         if (_running.IsCompleted) RefreshAsync().Wait(MaxWait, cancellationToken);

@@ -1,17 +1,18 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Volumes.Expansion;
 
 namespace MiniKube.Kubelet.Tests.Volumes;
 
-public sealed class ExpansionTests : IAsyncLifetime, IVolumeType
+public sealed class ExpansionTests : IDisposable, IEventRecorder, IVolumeType
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-expansion-");
     private readonly ResolvedVolume _volume = VolumeSamples.Claimed(new() { Capacity = Size(100), Csi = new() { Driver = "d" } });
-    private readonly WorkerWorld _world = new();
+    private readonly TestTime _time = new();
     private readonly MetricRegistry _registry = new(includeProcess: false);
-    private readonly List<string> _calls = [];
+    private readonly List<string> _calls = [], _events = [];
     private readonly StoredObjects _objects;
     private readonly VolumeRecords _records;
     private readonly ExpandingLifecycle _kubelet;
@@ -21,9 +22,9 @@ public sealed class ExpansionTests : IAsyncLifetime, IVolumeType
     {
         _objects = VolumeSamples.Objects(_volume);
         _records = new VolumeRecords(new KubeletPaths(_folder.FullName, _folder.FullName), NullLogger.Instance);
-        var metrics = new VolumeMetrics(_registry, _records, _world.Time);
+        var metrics = new VolumeMetrics(_registry, _records, _time);
         _kubelet = new ExpandingLifecycle(new VolumeLifecycle([this], _records, metrics), _records,
-            new NodeExpander(_objects, _world, metrics, "node-1", _world.Time), _world.Time, NullLogger.Instance);
+            new NodeExpander(_objects, this, metrics, "node-1", _time), _time, NullLogger.Instance);
         Claim = Claim with { Status = new() { Capacity = Size(100) } };
     }
 
@@ -39,13 +40,9 @@ public sealed class ExpansionTests : IAsyncLifetime, IVolumeType
     private string Summary => string.Join(' ', (IEnumerable<string>)[$"{Claim.Status!.Capacity!["storage"]}",
         .. Claim.Status.AllocatedResourceStatuses?.Values ?? [], .. Claim.Status.Conditions?.Select(c => c.Type) ?? []]);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public void Dispose() => _folder.Delete(recursive: true);
 
-    public async Task DisposeAsync()
-    {
-        await _world.DisposeAsync();
-        _folder.Delete(recursive: true);
-    }
+    void IEventRecorder.Event(IKubeObject about, string type, string reason, string message) => _events.Add($"{type} {reason}: {message}");
 
     bool IVolumeType.Handles(ResolvedVolume volume) => true;
 
@@ -59,8 +56,7 @@ public sealed class ExpansionTests : IAsyncLifetime, IVolumeType
         await MountAsync(_volume);
         Assert.Equal(["to 200 from 100 NodeResizeInProgress FileSystemResizePending"], _calls);
         Assert.Equal("200", Summary);
-        Assert.Contains("Normal FileSystemResizeSuccessful: MountVolume.NodeExpandVolume succeeded for volume \"pv\" node-1",
-            _world.Events);
+        Assert.Contains("Normal FileSystemResizeSuccessful: MountVolume.NodeExpandVolume succeeded for volume \"pv\" node-1", _events);
     }
 
     [Theory]
@@ -119,7 +115,7 @@ public sealed class ExpansionTests : IAsyncLifetime, IVolumeType
         var readOnly = _volume.Volume with { PersistentVolumeClaim = new() { ClaimName = "data", ReadOnly = true } };
         await MountAsync(_volume with { Volume = readOnly });
         Assert.Empty(_calls);
-        Assert.StartsWith("Warning FileSystemResizeFailed", _world.Events[0], StringComparison.Ordinal);
+        Assert.StartsWith("Warning FileSystemResizeFailed", _events[0], StringComparison.Ordinal);
     }
 
     [Fact]
