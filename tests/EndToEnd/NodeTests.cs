@@ -122,6 +122,14 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         Assert.Equal(limits[0] * 2 / 3, limits[1]);
         Assert.Equal(2, Assert.Single(await NumbersAsync($"cat {Kubepods}/ns-forks/pids.current")));
 
+        // Lowers the pod's limit to what it uses, because the real one can be tens of thousands.
+        Assert.Equal(2, Assert.Single(await NumbersAsync($"echo 2 | tee {Kubepods}/ns-forks/pod*/pids.max")));
+        await Shell.UntilAsync("an event names the limit", async () =>
+        {
+            var events = await cluster.KubectlAsync("get events -n forks --field-selector reason=PodPidLimit");
+            return (events.Output.Contains("limit pod-pids", StringComparison.Ordinal), events.Output);
+        });
+
         (await cluster.KubectlAsync("delete pod idle -n forks --grace-period=1")).MustSucceed();
         (await cluster.KubectlAsync("delete namespace forks --wait=false")).MustSucceed();
         await Shell.UntilAsync("the cgroup is removed",

@@ -9,9 +9,9 @@ public sealed partial class PodCgroups
     {
         var cgroup = PidsTree + path;
         if (Read(cgroup, "pids.max") is not (> 0 and var max)) return null;
-        var isReached = Read(cgroup, "pids.peak") is > 0 and var peak
-            ? peak >= max
-            : Read(cgroup, "pids.current") > max / 2 && Children(cgroup).Any(container => Read(container, "pids.events") > 0);
+        var (peak, current) = (Read(cgroup, "pids.peak"), Read(cgroup, "pids.current"));
+        var isReached = Math.Max(peak, current) >= max
+            || (peak == 0 && current > max / 2 && Children(cgroup).Any(container => Read(container, "pids.events") > 0));
         return isReached ? max : null;
 
         static long Read(string folder, string file) => Number(Lines(Path.Combine(folder, file)).FirstOrDefault()?.Split(' ')[^1]);
