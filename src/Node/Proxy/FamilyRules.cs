@@ -13,9 +13,11 @@ namespace MiniKube.Node.Proxy;
 /// <summary>Writes the rules of one address family. Service rules use iptables or nftables, depending on the mode. Pod network rules
 /// always use iptables. Rules that the other mode left behind are removed. Not thread-safe.</summary>
 /// <param name="clusterCidr">The network of all pods in this family.</param>
-public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandRunner commands)
+/// <param name="servesServices">False if another proxy writes the rules of Services.</param>
+public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandRunner commands, bool servesServices = true)
 {
-    private readonly IptablesSync _iptables = new(new ProcessIptables(commands, IpFamily.Of(clusterCidr)), ["filter", "nat"]);
+    private readonly IptablesSync _iptables = new(new ProcessIptables(commands, IpFamily.Of(clusterCidr)), ["filter", "nat"],
+        servesServices ? null : ServiceHandover.Keeps);
     private readonly NftablesSync _nftables = new(commands, NftRules.TableOf(IpFamily.Of(clusterCidr)!));
     private readonly NftRules _nftRules = new(clusterCidr);
     private readonly ConditionalWeakTable<ServicePortState, RuleSet> _rulesOfPort = [];
@@ -42,6 +44,7 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     public async Task<int> ApplyAsync(IReadOnlyList<ServicePortState> ports, IEnumerable<IPNetwork> answered, int healthCheckPort,
         Action<RuleSet> addPodNetwork, CancellationToken cancellationToken)
     {
+        if (!servesServices) return await ApplyWithoutServicesAsync(ports, addPodNetwork, cancellationToken);
         if (!_isFirstWrite) ports = _batches.Next(Written, ports);
         var rules = usesNftables ? new RuleSet(Family) : ServiceRules.Build(ports, clusterCidr, healthCheckPort, _rulesOfPort);
         addPodNetwork(rules);
@@ -58,4 +61,21 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     /// <summary>Whether somebody else has changed the rules. The next write then starts from what the kernel holds.</summary>
     public async Task<bool> LostRulesAsync(CancellationToken cancellationToken) =>
         await _iptables.LostRulesAsync(cancellationToken) | await _nftables.LostRulesAsync(cancellationToken);
+
+    /// <summary>The ports count as written, so that the node still answers for the addresses of their load balancers.</summary>
+    private async Task<int> ApplyWithoutServicesAsync(IReadOnlyList<ServicePortState> ports, Action<RuleSet> addPodNetwork,
+        CancellationToken cancellationToken)
+    {
+        foreach (var table in _isFirstWrite ? ["filter", "nat"] : Array.Empty<string>())
+        {
+            if (await ServiceHandover.RemoveAsync(new ProcessIptables(commands, Family), table, cancellationToken))
+                await _nftables.RemoveAsync(cancellationToken);
+        }
+        var rules = new RuleSet(Family);
+        ServiceHandover.Mark(rules);
+        addPodNetwork(rules);
+        var changed = await _iptables.ApplyAsync(rules, cancellationToken);
+        (_isFirstWrite, Written) = (false, ports);
+        return changed;
+    }
 }

@@ -64,7 +64,8 @@ public sealed class ProxyLoop : IDisposable
         open ??= (family, type, protocol) => new Socket(family, type, protocol);
         _routes = new PodRoutes(options, nodeName, commands, open, log);
         if (options.SharesMachine && options.LoadBalancerCidrs.Count > 0) _failover = new AddressFailover(commands, open, time, log);
-        _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
+        _families = [.. IpFamily.ParseNetworks(options.ClusterCidr)
+            .Select(n => new FamilyRules($"{n}", options.UsesNftables, commands, options.ServesServices))];
         _addresses = new LoopbackAddresses(commands);
         _announcer = new AddressAnnouncer(nodeName, log);
         _flows = new FlowRemoval(commands, time, log);
@@ -141,7 +142,7 @@ public sealed class ProxyLoop : IDisposable
         var writing = Task.WhenAll(_families.Select(rules => WriteAsync(rules, cancellationToken)));
         await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a family that fails must not hold up the rest
         var ports = _families.SelectMany(f => f.Written).ToList();
-        _refused.Report([.. _tables.Values.SelectMany(t => t.TooLarge)]);
+        if (_options.ServesServices) _refused.Report([.. _tables.Values.SelectMany(t => t.TooLarge)]);
         try
         {
             _healthChecks.Apply(LocalEndpoints.Of(ports));
@@ -192,6 +193,7 @@ public sealed class ProxyLoop : IDisposable
         var before = rules.Written;
         var changed = await rules.ApplyAsync(ports, _loadBalancers, _healthChecks.Port, set => AddPodNetwork(set, podCidrs, rules),
             cancellationToken);
+        if (!_options.ServesServices) return changed;
         _flows.Add(ConntrackPlan.Between(before, rules.Written, family));
         TraceStep.Current?.Note(RuleChanges.Between(before, rules.Written, _options.UsesNftables));
         if (rules.IsBehind) _queue.Add(Rules);

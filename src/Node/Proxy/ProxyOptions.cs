@@ -21,7 +21,8 @@ public sealed record ProxyOptions
         + "For dual stack, an IPv6 network follows after a comma.")]
     public string ClusterCidr { get; init; } = "10.244.0.0/16";
 
-    [Flag("proxy-mode", "Which packet filter carries the traffic of Services: iptables or nftables.")]
+    [Flag("proxy-mode",
+        "Which packet filter carries the traffic of Services: iptables or nftables. none leaves them to another proxy.")]
     public string ProxyMode { get; init; } = "iptables";
 
     [Flag("pod-network",
@@ -83,6 +84,8 @@ public sealed record ProxyOptions
 
     public bool UsesNftables => ProxyMode == "nftables";
 
+    public bool ServesServices => ProxyMode != "none";
+
     public bool HasPodNetwork => PodNetwork != "none";
 
     public bool UsesTunnel => PodNetwork is "auto" or "vxlan";
@@ -98,7 +101,8 @@ public sealed record ProxyOptions
         if (Cleanup) return null;
         if (Kubeconfig.Length == 0) return "--kubeconfig is required";
         if (IpFamily.ValidateCidrs(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
-        if (ProxyMode is not ("iptables" or "nftables")) return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
+        if (ProxyMode is not ("iptables" or "nftables" or "none"))
+            return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
         if (PodNetwork is not ("direct" or "auto" or "vxlan" or "none"))
             return $"--pod-network: \"{PodNetwork}\" is not supported; use direct, auto, vxlan or none";
         if (UsesTunnel && Families.Count > 1) return $"--pod-network={PodNetwork} does not support an IPv6 network in --cluster-cidr";

@@ -6,7 +6,8 @@ namespace MiniKube.Node.Proxy.Iptables;
 /// <summary>Makes the kernel's tables hold a rule set. Remembers what it wrote, so that a later change costs only its own chains;
 /// reads the kernel back at the start and whenever that memory may be wrong. Not for concurrent use.</summary>
 /// <param name="tables">The tables to write; null for all.</param>
-public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tables = null)
+/// <param name="owns">Which chains may be rewritten and removed; null for <see cref="RuleSet.Owns"/>.</param>
+public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tables = null, Func<string, bool>? owns = null)
 {
     /// <summary>Reading a large table takes seconds, so most checks of one look only at the canary.</summary>
     public const int ChecksPerFullCheck = 10;
@@ -88,7 +89,7 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
 
     private async Task<Difference> CompareAsync(string table, RuleSet wanted, CancellationToken cancellationToken)
     {
-        var saved = SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken));
+        var saved = SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken), owns);
         var rules = wanted.Table(table);
         return new Difference(RestoreScript.For(table, rules, wanted.Jumps, saved).Text, saved.PrintExcept(rules));
     }
@@ -96,7 +97,7 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
     private async Task<SavedTable> HeldAsync(string table, CancellationToken cancellationToken)
     {
         if (!_held.TryGetValue(table, out var held))
-            _held[table] = held = SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken));
+            _held[table] = held = SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken), owns);
         return held;
     }
 

@@ -14,12 +14,12 @@ public sealed class SavedTable
     public Dictionary<string, HashSet<string>> KernelChains { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Reads the text of iptables-save. Unknown lines are passed over.</summary>
-    public static SavedTable Parse(string saved)
+    public static SavedTable Parse(string saved, Func<string, bool>? owns = null)
     {
         var table = new SavedTable();
         foreach (var line in saved.AsSpan().EnumerateLines())
         {
-            if (line.StartsWith(":")) table.Declare(line[1..line.IndexOf(' ')].ToString());
+            if (line.StartsWith(":")) table.Declare(line[1..line.IndexOf(' ')].ToString(), owns ?? RuleSet.Owns);
             else if (line.StartsWith("-A ")) table.AddRule(line[3..]);
         }
         return table;
@@ -33,9 +33,9 @@ public sealed class SavedTable
         return string.Join('\n', chains.Concat(jumps).Order(StringComparer.Ordinal));
     }
 
-    private void Declare(string chain)
+    private void Declare(string chain, Func<string, bool> owns)
     {
-        if (RuleSet.Owns(chain)) Owned.TryAdd(chain, []);
+        if (owns(chain)) Owned.TryAdd(chain, []);
     }
 
     private void AddRule(ReadOnlySpan<char> line)
