@@ -45,7 +45,12 @@ services:
   console:
     <<: *control-plane
     command: console
-    environment: {NET: "${MK_NET:-172.30.0}", API_PORT: "${MK_PORT:-6443}", CONSOLE_PORT: "${MK_CONSOLE_PORT:-8080}", WEB_PORT: "${MK_WEB_PORT:-30080}"}
+    environment:
+      NET: ${MK_NET:-172.30.0}
+      API_PORT: ${MK_PORT:-6443}
+      CONSOLE_PORT: ${MK_CONSOLE_PORT:-8080}
+      WEB_PORT: ${MK_WEB_PORT:-30080}
+      DISABLE: ${MK_DISABLE:-} # as for `mk up --disable`; if empty, the cluster keeps its list
     labels: [dev.mk.console] # `mk image load` on the machine finds the cluster by this
     init: false
     cpu_shares: 8192 # not a limit: on a busy machine, `mk` must get enough time to observe all other containers

@@ -17,6 +17,26 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:
 subjects:
 - {kind: ServiceAccount, name: mk-dns, namespace: kube-system}
 ---
+# The servers copy the last valid data of coredns-custom here, for pods that start while it is invalid.
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: mk-dns-accepted, namespace: kube-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: "system:mk-dns", namespace: kube-system}
+rules:
+- {apiGroups: [""], resources: [configmaps], resourceNames: [coredns-custom], verbs: [list, watch]}
+- {apiGroups: [""], resources: [configmaps], resourceNames: [mk-dns-accepted], verbs: [get, update]}
+- {apiGroups: [""], resources: [events], verbs: [create, patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: "system:mk-dns", namespace: kube-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: "system:mk-dns"}
+subjects:
+- {kind: ServiceAccount, name: mk-dns, namespace: kube-system}
+---
 apiVersion: v1
 kind: Service
 metadata:

@@ -74,6 +74,32 @@ kind: ValidatingAdmissionPolicyBinding
 metadata: {name: metrics-server}
 spec: {policyName: metrics-server, validationActions: [Deny]}
 ---
+# The original's manifest sets insecureSkipTLSVerify, which is refused while the APIService has our caBundle.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: mk-metrics-handover}
+spec:
+  failurePolicy: Ignore
+  reinvocationPolicy: Never
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [apiregistration.k8s.io]
+      apiVersions: [v1]
+      operations: [UPDATE]
+      resources: [apiservices]
+      resourceNames: [v1beta1.metrics.k8s.io]
+  matchConditions:
+  - name: unverified
+    expression: object.spec.?insecureSkipTLSVerify.orValue(false) && has(object.spec.caBundle)
+  mutations:
+  - patchType: JSONPatch
+    jsonPatch: {expression: "[JSONPatch{op: 'remove', path: '/spec/caBundle'}]"}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: mk-metrics-handover}
+spec: {policyName: mk-metrics-handover}
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {name: metrics-server-auth-reader, namespace: kube-system}
@@ -116,6 +142,7 @@ spec:
   versionPriority: 100
   service: {namespace: kube-system, name: metrics-server, port: 443}
 ---
+# The original's manifest can be applied over this one, so every field that it does not set must also suit the original.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -124,8 +151,8 @@ metadata:
   labels: {k8s-app: metrics-server}
 spec:
   replicas: 1
-  # The API servers trust the certificate of one process.
-  strategy: {type: Recreate}
+  # The API servers trust the certificate of one process, so the old pod ends at once.
+  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 1}}
   selector:
     matchLabels: {k8s-app: metrics-server}
   template:
@@ -140,10 +167,10 @@ spec:
       containers:
       - name: metrics-server
         image: $(IMAGE)
-        command: [mk-metrics, --secure-port=10250, --kubelet-token-file=/var/run/secrets/kubelet/token]
+        args: [mk-metrics, --secure-port=10250, --kubelet-token-file=/var/run/secrets/kubelet/token]
         ports:
         - {name: https, containerPort: 10250, protocol: TCP}
-        startupProbe: {httpGet: {path: /readyz, port: 8080}, periodSeconds: 1, failureThreshold: 300}
+        startupProbe: {tcpSocket: {port: https}, periodSeconds: 1, failureThreshold: 300}
         readinessProbe: {httpGet: {path: /readyz, port: 8080}, timeoutSeconds: 5}
         livenessProbe: {httpGet: {path: /livez, port: 8080}, timeoutSeconds: 5, periodSeconds: 30}
         resources:

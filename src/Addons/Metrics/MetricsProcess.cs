@@ -34,14 +34,16 @@ internal static class MetricsProcess
         await using var scraping = new ScrapeLoop(client, usage, options, TimeProvider.System, log);
         var names = new ObjectNames(client);
         using var certificate = new ServingCertificate(options.Service);
-        await using var api = await ServeAsync(options, new MetricsApi(usage, names, trust), certificate, logs, cancellationToken);
-        log.Serving(MetricsApi.Root, options.SecurePort);
 
         var checks = new HealthChecks();
         checks.Add("front-proxy", HealthEndpoints.Readyz, () => trust.IsKnown ? null : "the API server's authority is not known yet");
         await using var health = await HealthServer.StartAsync(
             new HealthServerOptions { Address = options.BindAddress, Port = options.HealthPort, Tls = false }, checks, null, logs,
             cancellationToken);
+        // The startup probe only connects, so the port opens when requests can be answered.
+        await RepeatAsync(trust.RefreshAsync, log, cancellationToken);
+        await using var api = await ServeAsync(options, new MetricsApi(usage, names, trust), certificate, logs, cancellationToken);
+        log.Serving(MetricsApi.Root, options.SecurePort);
         await new LoopGroup()
             .Add("scraping", scraping.RunAsync)
             .Add("trust", stop => MaintainAsync(trust.RefreshAsync, log, stop))

@@ -26,7 +26,7 @@ public sealed class AddonTests
         Assert.All(pods, pod =>
         {
             Assert.Equal(Image.Name, (string?)pod["containers"]![0]!["image"]);
-            Assert.Equal(addon.Program, (string?)pod["containers"]![0]!["command"]![0]);
+            Assert.Equal(addon.Program, (string?)(pod["containers"]![0]!["command"] ?? pod["containers"]![0]!["args"])![0]);
             Assert.Contains(pod["volumes"]!.AsArray(), v => (string?)v!["hostPath"]?["path"] == Image.DotnetRoot);
         });
     }

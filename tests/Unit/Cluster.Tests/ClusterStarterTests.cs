@@ -132,6 +132,8 @@ public sealed class ClusterStarterTests : IDisposable
             (_, "/apis") => FakeApi.JsonAsync(http, $$"""{"items": [{{string.Join(',', Objects.Select(Discovery))}}]}"""),
             (_, "/api/v1/namespaces/kube-system/configmaps") => FakeApi.JsonAsync(http, $$"""{"items": [{{configMaps}}]}"""),
             (_, "/api") or ("PATCH", _) => FakeApi.JsonAsync(http, "{}"),
+            (_, { } path) when path.Split('/')[^1] is "deployments" or "daemonsets" or "services" or "storageclasses" =>
+                FakeApi.JsonAsync(http, """{"items": []}"""),
             _ => FakeApi.StatusAsync(http, 404, "NotFound", "not found"),
         };
         Directory.CreateDirectory(_paths.Conf);

@@ -20,6 +20,9 @@ internal sealed record AddonPods(string Title, string Label, string Name, string
 
     public static IReadOnlyList<AddonPods> All { get; } = [Dns, Metrics, Storage, Gateway];
 
+    /// <summary>Its name for <c>--disable</c>.</summary>
+    public string Part => Title.ToLowerInvariant();
+
     /// <summary>The arguments with which kubectl selects them.</summary>
     public string Selection => $"-n {Namespace} -l {Label}={Name}";
 

@@ -73,11 +73,11 @@ public static class Examination
         new("the add-ons run", "AddonDown", AddonChecks.AddonsRun, f => f.Objects is not null)
         { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
         new("a name resolves on each node", "NamesDoNotResolve", ServiceChecks.NamesResolve, HasTrials)
-        { FindGap = ServiceChecks.UntriedNames },
+        { Applies = AddonChecks.HasDns, FindGap = ServiceChecks.UntriedNames },
         new("the metrics API answers for each node", "MetricsMissing", AddonChecks.MetricsAnswer, f => f.Metrics is not null)
-        { FindGap = AddonChecks.UnmeasuredNodes },
+        { Applies = AddonChecks.HasMetrics, FindGap = AddonChecks.UnmeasuredNodes },
         new("the gateway accepts its Ingresses", "IngressNotServed", AddressChecks.IngressesAreServed)
-        { Applies = f => f.Api?.Ingresses.Count > 0 },
+        { Applies = f => f.Api?.Ingresses.Count > 0 && !f.Spec.IsDisabled(AddonPods.Gateway.Part) },
         new("published addresses answer", "AddressUnreachable", AddressChecks.AddressesAnswer, HasTrials)
         { Applies = f => f.Api?.GatewayAddresses is null || PublishedAddresses.Of(f).Count > 0, FindGap = AddressChecks.UntriedAddresses },
         new("no host port hides a program of its machine", "HostPortHidesProgram", AddressChecks.HostPortsHideNothing)

@@ -13,6 +13,9 @@ namespace MiniKube.Machinery.Cluster.Addons;
 /// <param name="image">Pods with another image are not waited for: they are about to be replaced, or are the user's.</param>
 internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, string image, TimeProvider time)
 {
+    /// <summary>What is said in place of the wait.</summary>
+    public const string WithoutProxy = "not waiting for their pods, which reach the API only through your proxy for Services";
+
     private const string Namespace = "kube-system";
 
     /// <summary>A container that has ended this often during the wait will not recover.</summary>
@@ -29,6 +32,9 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
 
     /// <summary>How long to wait for a pod that is not on these nodes. Its machine may be off, or all nodes may be cordoned.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The add-ons that are disabled or replaced.</summary>
+    public IEnumerable<string> Skipped { get; init; } = [];
 
     /// <returns>What does not work for a reason outside these nodes; empty if everything works.</returns>
     /// <exception cref="ClusterException">A pod on these nodes keeps crashing, or is not ready in time.</exception>
@@ -52,7 +58,8 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
         {
             var options = cluster.Spec.IsWorker ? new ListOptions { FieldSelector = $"spec.nodeName={_nodes[0]}" } : null;
             var pods = (await client.Resource<Pod>().ListAsync(Namespace, options, cancellationToken).ConfigureAwait(false)).Items
-                .Where(pod => pod.IsActive && pod.Spec?.Containers is [var first, ..] && first.Image == image).ToList();
+                .Where(pod => pod.IsActive && pod.Spec?.Containers is [var first, ..] && first.Image == image
+                    && !Addon.All.Any(a => a.Program == AddonObject.ProgramOf(first) && Skipped.Contains(a.Name))).ToList();
             foreach (var pod in pods.Where(IsOwn)) await RequireNoCrashesAsync(pod, cancellationToken).ConfigureAwait(false);
             _isFirstLook = false;
             return (pods.Where(pod => IsOwn(pod) && !Works(pod)).Select(Describe).FirstOrDefault(),
@@ -69,9 +76,9 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     private IEnumerable<string> Absent(List<Pod> pods)
     {
         string[] names = cluster.Spec.IsWorker ? ["storage"] : ["dns", "metrics", "storage"];
-        return Addon.All.IntersectBy(names, addon => addon.Name)
+        return Addon.All.IntersectBy(names.Except(Skipped), addon => addon.Name)
             .Where(addon => !pods.Exists(pod =>
-                pod.Spec!.Containers![0].Command?[0] == addon.Program && pod.IsReady && (IsOwn(pod) || addon.Name == "metrics")))
+                AddonObject.ProgramOf(pod.Spec!.Containers![0]) == addon.Program && pod.IsReady && (IsOwn(pod) || addon.Name == "metrics")))
             .Select(addon => $"{addon.Name} has no pod that is ready");
     }
 

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Joining;
 
 namespace MiniKube.Machinery.Cluster.Addons;
 
@@ -23,15 +24,22 @@ internal static class MachineAddons
     /// <summary>A link to the machine's .NET runtime or to the folder of its native executable, at a path that all machines have.</summary>
     public static string RuntimeLink(ClusterPaths paths) => Path.Combine(paths.Root, "dotnet");
 
-    public static AddonInstaller Installer(LocalCluster cluster, KubeClient client, TimeProvider time)
+    /// <param name="settings">The cluster's, if they are to count in place of this machine's copy, which may be older.</param>
+    public static AddonInstaller Installer(LocalCluster cluster, KubeClient client, ClusterSettings? settings, Progress progress,
+        TimeProvider time)
     {
+        var spec = settings?.ApplyTo(cluster.Spec) ?? cluster.Spec;
         var image = new ProgramImage(Image, RuntimeLink(cluster.Paths), []);
         return new AddonInstaller(client, image, cluster.Paths.Volumes, time)
         {
             ClusterDns = cluster.Spec.ClusterDns,
-            HasLoadBalancers = cluster.Spec.Machine!.LoadBalancerPool.Count > 0,
+            HasLoadBalancers = spec.Machine!.LoadBalancerPool.Count > 0 && !spec.IsDisabled(ClusterParts.LoadBalancer),
             TimeLimit = cluster.Timeout,
-            Adapt = objects => AddonManifest.Read("machines", image, cluster.Paths.Volumes).Concat(objects.Select(Adapt)),
+            Names = ["machines", .. AddonManifest.Names],
+            Disabled = spec.Disabled ?? [],
+            LoadBalancerPool = spec.Machine.LoadBalancerPool,
+            Notify = progress.WarnOnce,
+            Adapt = objects => objects.Select(Adapt),
         };
     }
 

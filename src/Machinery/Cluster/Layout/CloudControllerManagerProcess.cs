@@ -30,6 +30,13 @@ public static class CloudControllerManagerProcess
         };
     }
 
+    internal static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    {
+        var process = Of(n, paths);
+        return !spec.IsDisabled(ClusterParts.LoadBalancer) ? process
+            : process with { Arguments = [.. process.Arguments, "--controllers=*,-service-lb-controller"] };
+    }
+
     /// <summary>The addresses and machines of the cloud. It is read again when it changes.</summary>
     public static string Config(ClusterSpec spec) => spec.Plan.CloudConfig;
 }

@@ -9,7 +9,10 @@ public static class ProxyProcess
     {
         var node = spec.NodeName(n);
         var name = $"proxy-{node}";
-        var address = $"{spec.NodeIp(n)}:10256";
+        // Without Services it still makes the routes and policies of pods, and leaves the usual ports to kube-proxy.
+        var (mode, healthPort, metricsPort) = spec.IsDisabled(ClusterParts.Proxy) ? ("none", 10356, 10349) : (spec.ProxyMode, 10256, 10249);
+        string[] balancers = spec.IsDisabled(ClusterParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}"];
+        var address = $"{spec.NodeIp(n)}:{healthPort}";
         // Including those that can be added later, without a restart of the proxy.
         var servers = Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(new ControlPlaneAddresses(spec).ApiServer);
         return new ProcessSpec
@@ -28,11 +31,11 @@ public static class ProxyProcess
                 $"--kubeconfig={paths.Kubeconfig("proxy-" + node)}",
                 $"--hostname-override={node}",
                 $"--cluster-cidr={spec.PodCidrs}",
-                $"--proxy-mode={spec.ProxyMode}",
-                $"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}",
+                $"--proxy-mode={mode}",
+                .. balancers,
                 $"--api-servers={string.Join(',', servers.Select(s => $"{s.Host}:{s.Port}"))}",
                 $"--healthz-bind-address={address}",
-                $"--metrics-bind-address={spec.NodeIp(n)}:10249",
+                $"--metrics-bind-address={spec.NodeIp(n)}:{metricsPort}",
                 $"--metrics-clients={spec.Network.ControlPlane}",
             ],
         };

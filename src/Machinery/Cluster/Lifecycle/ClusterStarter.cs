@@ -89,7 +89,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             p => p.Kind == ProcessKind.Store && !GrowingStore.HasNotJoined(cluster, cluster.Process(p.Name)), cancellationToken)
             .ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
-        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready } && !isNew)
+        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready } && !isNew && !_spec.IsDisabled(ClusterParts.Proxy))
             await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
     }
 
@@ -135,7 +135,14 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     }
 
     private AddonInstaller Installer(KubeClient client, ProgramImage image) => new(client, image, _paths.Volumes, time)
-    { ClusterDns = _spec.ClusterDns, HasLoadBalancers = _spec.CloudControllerManagers > 0, TimeLimit = cluster.Timeout };
+    {
+        ClusterDns = _spec.ClusterDns,
+        HasLoadBalancers = _spec.CloudControllerManagers > 0 && !_spec.IsDisabled(ClusterParts.LoadBalancer),
+        TimeLimit = cluster.Timeout,
+        Disabled = _spec.Disabled ?? [],
+        LoadBalancerPool = [_spec.Network.LoadBalancerCidr],
+        Notify = progress.WarnOnce,
+    };
 
     internal static Func<int, string?> Created(string what) => n => n == 0 ? "nothing to do" : $"{Count(n, what)} created";
 
@@ -165,6 +172,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     /// </summary>
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
+            || (p.Spec.Kind is ProcessKind.Proxy or ProcessKind.CloudControllerManager
+                && Array.Exists([ClusterParts.Proxy, ClusterParts.LoadBalancer], part => saved.IsDisabled(part) != _spec.IsDisabled(part)))
             || (p.Spec.Kind == ProcessKind.Kubelet
                 && (saved.NodeNumbers.Count, saved.HasResolver) != (_spec.NodeNumbers.Count, _spec.HasResolver)))
         .Select(p => p.StopAsync(StopGrace, cancellationToken)));
@@ -250,13 +259,17 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         var lockedOut = (await nodes.ConfigureAwait(false)).LockedOut;
         IReadOnlyList<string> missing = [.. await applied.ConfigureAwait(false),
             .. lockedOut.Select(n => $"not waiting for their pods, because {n} is locked out but not deleted")];
-        if (missing.Count == 0)
+        var own = Addon.All.Select(a => a.Name).Except(installer.NotOurs).ToList();
+        if (_spec.Disabled is { } disabled) progress.Line("✓", "disabled", string.Join(", ", disabled));
+        if (_spec.IsDisabled(ClusterParts.Proxy)) progress.WarnOnce("add-ons", AddonReadiness.WithoutProxy);
+        else if (missing.Count == 0 && own.Count > 0)
             missing = await progress.StepAsync("add-ons", WaitAsync,
-                left => left.Count == 0 ? string.Join(", ", Addon.All.Select(a => a.Name)) + " ready" : null).ConfigureAwait(false);
+                left => left.Count == 0 ? string.Join(", ", own) + " ready" : null).ConfigureAwait(false);
         foreach (var text in missing) progress.Lacks("add-ons", text);
 
         async Task<IReadOnlyList<string>> WaitAsync() =>
-            await new AddonReadiness(cluster, client, image.Name, time) { Patience = cluster.Timeout }.WaitAsync(cancellationToken)
-                .ConfigureAwait(false) is [_, ..] absent ? absent : await installer.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await new AddonReadiness(cluster, client, image.Name, time) { Patience = cluster.Timeout, Skipped = installer.NotOurs }
+                .WaitAsync(cancellationToken).ConfigureAwait(false) is [_, ..] absent ? absent
+                : await installer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -41,7 +41,8 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
             .ConfigureAwait(false);
         await RestartUnregisteredKubeletAsync(isFirstStart, cancellationToken).ConfigureAwait(false);
         if (isFirstStart) await StartAsync("components", _ => true, cancellationToken).ConfigureAwait(false);
-        await Task.WhenAll(WaitForNodeAsync(cancellationToken), InstallAddonsAsync(isFirstStart, cancellationToken)).ConfigureAwait(false);
+        await Task.WhenAll(WaitForNodeAsync(cancellationToken), InstallAddonsAsync(isFirstStart, usesOwnSpec: false, cancellationToken))
+            .ConfigureAwait(false);
         if (_machine.IsControlPlane) await EnterControlPlaneAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -60,9 +61,12 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     public async Task WaitUntilUsableAsync(CancellationToken cancellationToken)
     {
         await _readiness.WaitForProcessesAsync(p => p.Kind != ProcessKind.Console, cancellationToken).ConfigureAwait(false);
-        if (!_machine.HasPodNetwork) return;
+        if (cluster.Spec.IsDisabled(ClusterParts.Proxy)) progress.WarnOnce("add-ons", AddonReadiness.WithoutProxy);
+        if (!_machine.HasPodNetwork || cluster.Spec.IsDisabled(ClusterParts.Proxy)) return;
         await using var client = _machine.IsControlPlane ? cluster.Connect() : cluster.ConnectAsNode();
-        var addons = new AddonReadiness(cluster, client, MachineAddons.Image, time);
+        var installer = MachineAddons.Installer(cluster, client, null, progress, time);
+        if (_machine.IsControlPlane) await installer.FindReplacedAsync(cancellationToken).ConfigureAwait(false);
+        var addons = new AddonReadiness(cluster, client, MachineAddons.Image, time) { Skipped = installer.NotOurs };
         var missing = await progress.StepAsync("add-ons", () => addons.WaitAsync(cancellationToken),
             left => left.Count == 0 ? "ready" : null).ConfigureAwait(false);
         foreach (var text in missing) progress.Lacks("add-ons", text);
@@ -122,13 +126,18 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     }
 
     /// <summary>Applies the manifests, unless this is a worker, or a newer version has applied its own.</summary>
-    public async Task InstallAddonsAsync(bool isFirstStart, CancellationToken cancellationToken)
+    public Task InstallAddonsAsync(bool isFirstStart, CancellationToken cancellationToken) =>
+        InstallAddonsAsync(isFirstStart, usesOwnSpec: true, cancellationToken);
+
+    /// <param name="usesOwnSpec">False if another machine may have changed the cluster's settings since this one has read them.</param>
+    private async Task InstallAddonsAsync(bool isFirstStart, bool usesOwnSpec, CancellationToken cancellationToken)
     {
         if (!_machine.IsControlPlane) return;
         await using var admin = cluster.Connect();
-        if (!isFirstStart && await ClusterRecord.FindAsync(admin, cancellationToken).ConfigureAwait(false) is { } record
-            && record.Settings.CompareVersion(_machine.Version) < 0) return;
-        foreach (var text in await MachineAddons.Installer(cluster, admin, time).ApplyAsync(cancellationToken).ConfigureAwait(false))
+        var record = isFirstStart ? null : await ClusterRecord.FindAsync(admin, cancellationToken).ConfigureAwait(false);
+        if (record?.Settings.CompareVersion(_machine.Version) < 0) return;
+        var installer = MachineAddons.Installer(cluster, admin, usesOwnSpec ? null : record?.Settings, progress, time);
+        foreach (var text in await installer.ApplyAsync(cancellationToken).ConfigureAwait(false))
             progress.Lacks("add-ons", text);
     }
 

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
@@ -9,7 +10,7 @@ internal static class AddonChecks
 {
     public static IEnumerable<Finding> AddonsRun(Facts facts) => AddonPods.All.Select(addon => FailureOf(addon, facts)).OfType<Finding>();
 
-    /// <summary>Null if the add-on works, or has been removed with its Service. Only DNS is always needed.</summary>
+    /// <summary>Null if the add-on works, or has been removed with its Service. DNS is needed unless it is disabled.</summary>
     public static Finding? FailureOf(AddonPods addon, Facts facts)
     {
         var api = facts.Objects!;
@@ -28,15 +29,23 @@ internal static class AddonChecks
 
             return new Finding(Severity.Error, $"{title}: {Advice.List(unready.Select(Place))} ({failure ?? "not ready"})",
                 addon.Loss + api.LastWarning(pod),
-                $"{facts.OnControlPlane()}{PodChecks.Inspection(pod, failure)}; "
-                    + $"to restore its image and settings: {facts.On(pod.Spec?.NodeName ?? "")}mk up");
+                $"{facts.OnControlPlane()}{PodChecks.Inspection(pod, failure)}" + (facts.Spec.IsDisabled(addon.Part) ? ""
+                    : $"; to restore its image and settings: {facts.On(pod.Spec?.NodeName ?? "")}mk up"));
         }
 
         return !isDead ? null : new Finding(Severity.Error, $"{title}: no pod serves it", addon.Loss,
             pods.Count > 0 && unready.Count == 0 && !pods.Exists(p => p.IsReady)
                 ? $"bring {Advice.List(pods.Select(p => p.Spec?.NodeName ?? ""))} back"
+                : facts.Spec.IsDisabled(addon.Part) ? $"it is disabled, so check its replacement: kubectl get all -n {AddonPods.Namespace}"
                 : $"{facts.OnControlPlane()}mk up; if that does not bring it back: kubectl describe all {addon.Selection}");
     }
+
+    /// <summary>False if our DNS is disabled, and nothing has taken its place.</summary>
+    public static bool HasDns(Facts facts) =>
+        !facts.Spec.IsDisabled(ClusterParts.Dns) || facts.Objects?.Services.Any(s => s.Spec?.ClusterIP == facts.Spec.ClusterDns) == true;
+
+    /// <summary>False if our metrics server is disabled, and no other one answers.</summary>
+    public static bool HasMetrics(Facts facts) => !facts.Spec.IsDisabled(ClusterParts.Metrics) || facts.Metrics is { Failure: null };
 
     public static IEnumerable<Finding> MetricsAnswer(Facts facts)
     {
@@ -75,7 +84,7 @@ internal static class AddonChecks
         var (api, key) = (facts.Objects!, $"{AddonPods.Namespace}/{addon.Name}");
         var service = api.Services.FirstOrDefault(s => addon == AddonPods.Dns ? s.Spec?.ClusterIP == facts.Spec.ClusterDns : s.Key == key);
         return service is not null ? !api.HasReadyEndpoint(service)
-            : addon == AddonPods.Dns ? api.Services.Count > 0
+            : addon == AddonPods.Dns ? api.Services.Count > 0 && !facts.Spec.IsDisabled(ClusterParts.Dns)
             : api.DaemonSets.Any(d => d.Key == key && d.Status is { NumberReady: 0 });
     }
 }

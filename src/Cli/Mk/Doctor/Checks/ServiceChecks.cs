@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -16,7 +17,9 @@ internal static class ServiceChecks
            select new Finding(Severity.Error, $"Services do not answer on {Advice.List(nodes)}: {nodes.Key}",
                $"A connection to the Service kubernetes at {facts.Spec.KubernetesService} has failed. "
                    + "The rules of the proxy are missing, or a firewall drops the packets.",
-               RepairNetwork(facts, nodes.First()))
+               facts.Spec.IsDisabled(ClusterParts.Proxy)
+                   ? "the proxy is disabled, so install or repair your own, such as kube-proxy, or take proxy out of --disable"
+                   : RepairNetwork(facts, nodes.First()))
            { IsSymptom = MayHaveHitLostNode(facts, nodes.Key) || nodes.All(node => HasKnownFault(facts, node)) },
         .. from result in Connections(facts)
            where LacksRoute(result)

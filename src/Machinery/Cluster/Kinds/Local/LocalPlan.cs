@@ -55,7 +55,7 @@ internal class LocalPlan(ClusterSpec spec) : IClusterPlan
         LoadBalancerProcess.Of(Spec, paths),
         .. Spec.HasResolver ? new[] { ResolverProcess.Of(Spec, paths) } : [],
         .. Range(Spec.ControllerManagers).Select(n => Place(n, ControllerManagerProcess.Of(n, Spec, paths))),
-        .. Range(Spec.CloudControllerManagers).Select(n => CloudControllerManagerProcess.Of(n, paths)),
+        .. Range(Spec.CloudControllerManagers).Select(n => CloudControllerManagerProcess.Of(n, Spec, paths)),
         .. Range(Spec.Schedulers).Select(n => Place(n, SchedulerProcess.Of(n, Spec, paths))),
         .. Spec.NodeNumbers.Select(n => KubeletProcess.Of(n, Spec, paths)),
         .. Spec.NodeNumbers.Select(n => ProxyProcess.Of(n, Spec, paths)),
