@@ -28,5 +28,19 @@ public sealed class DnsTests(LocalClusterFixture cluster)
         (await cluster.KubectlAsync("delete service late")).MustSucceed();
     }
 
+    [Fact]
+    public async Task Pods_resolve_the_names_of_coredns_custom()
+    {
+        await cluster.ExampleAsync();
+        (await cluster.KubectlAsync("create configmap coredns-custom -n kube-system "
+            + "--from-literal=a.override='rewrite name api.office.test kubernetes.default.svc.cluster.local'")).MustSucceed();
+        await Shell.UntilAsync("the rewritten name", async () =>
+        {
+            var answer = await InPodAsync("nslookup -type=a api.office.test.");
+            return (answer.Output.Contains("Address: 10.96.0.1\n", StringComparison.Ordinal), answer.Output + answer.Error);
+        });
+        (await cluster.KubectlAsync("delete configmap coredns-custom -n kube-system")).MustSucceed();
+    }
+
     private Task<ToolResult> InPodAsync(string command) => cluster.KubectlAsync($"exec deployment/web -- {command}");
 }

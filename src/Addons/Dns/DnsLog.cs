@@ -1,4 +1,6 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Wire;
 
 namespace MiniKube.Addons.Dns;
 
@@ -30,6 +32,15 @@ internal static partial class DnsLog
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Cannot update the records of Service {Key}")]
     public static partial void UpdateFailed(this ILogger log, Exception error, string key);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Loaded the ConfigMap {Name}")]
+    public static partial void SettingsLoaded(this ILogger log, string name);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Custom settings: {Problem}")]
+    public static partial void SettingRefused(this ILogger log, string problem);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Client} asked for {Type} {Name}: {Code}")]
+    public static partial void Answered(this ILogger log, IPAddress client, RecordType type, string name, ResponseCode code);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "No answer from {Server}: {Problem}")]
     public static partial void NoAnswer(this ILogger log, string server, string problem);

@@ -1,8 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Custom;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Serving;
+using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
@@ -16,12 +19,11 @@ internal static class DnsProcess
     public static async Task RunAsync(DnsOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
         var log = logs.CreateLogger("dns");
-        var clientOptions = new KubeClientOptions { UserAgent = "mk-dns", LoggerFactory = logs };
-        await using var client = options.Kubeconfig.Length > 0
-            ? KubeClient.FromKubeConfig(options.Kubeconfig, clientOptions)
-            : KubeClient.InCluster(clientOptions);
+        await using var client = Connect(options, new KubeClientOptions { UserAgent = "mk-dns", LoggerFactory = logs });
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var watcher = new ClusterWatcher(options.ClusterDomain.Trim('.').ToLowerInvariant(), memory, log);
+        var events = new EventRecorder(client, "mk-dns", null, TimeProvider.System, log);
+        var custom = new CustomWatcher(client, watcher.Records.Domain, events, TimeProvider.System, log);
 
         var registry = new MetricRegistry();
         var metrics = new DnsMetrics(registry, options.Port);
@@ -29,7 +31,8 @@ internal static class DnsProcess
         using var forwarder = new Forwarder(servers, new NameServerClient(), TimeProvider.System, log);
         metrics.Observe(forwarder);
 
-        var handler = new QueryHandler(() => watcher.HasSynced ? watcher.Records : null, forwarder, metrics, TimeProvider.System);
+        var handler = new QueryHandler(() => watcher.HasSynced ? watcher.Records : null, forwarder, metrics, TimeProvider.System)
+        { Settings = () => custom.Settings, Log = log };
         var address = new IPEndPoint(IPAddress.Parse(options.BindAddress), options.Port);
         using var udp = new UdpServer(handler, TimeProvider.System, log);
         using var tcp = new TcpServer(udp.Bind(address), handler, log);
@@ -37,11 +40,13 @@ internal static class DnsProcess
         log.Serving(watcher.Records.Domain, address.ToString(), servers.Count == 0 ? "no name servers" : string.Join(", ", servers));
 
         var checks = new HealthChecks();
-        checks.Add("sync", HealthEndpoints.Readyz, () => watcher.HasSynced ? null : "Services are not synced yet");
+        checks.Add("sync", HealthEndpoints.Readyz, () => watcher.HasSynced && custom.IsReady ? null : "Services are not synced yet");
         await using var health = await ServeAsync(options.HealthPort, null);
         await using var metricsServer = await ServeAsync(options.MetricsPort, registry);
         await new LoopGroup()
             .Add("watcher", token => watcher.RunAsync(client, TimeProvider.System, token))
+            .Add("custom settings", token => FollowSettingsAsync(watcher, custom, new(client, logs, TimeProvider.System), token))
+            .Add("events", events.RunAsync)
             .Add("DNS over UDP", udp.RunAsync)
             .Add("DNS over TCP", tcp.RunAsync)
             .AddTask("loop check", token => CheckLoopsAsync(watcher, forwarder, log, token))
@@ -49,6 +54,17 @@ internal static class DnsProcess
 
         Task<HealthServer> ServeAsync(int port, MetricRegistry? served) => HealthServer.StartAsync(
             new HealthServerOptions { Address = options.BindAddress, Port = port, Tls = false }, checks, served, logs, cancellationToken);
+    }
+
+    private static KubeClient Connect(DnsOptions options, KubeClientOptions settings) =>
+        options.Kubeconfig.Length > 0 ? KubeClient.FromKubeConfig(options.Kubeconfig, settings) : KubeClient.InCluster(settings);
+
+    /// <summary>Starts when the API has responded, because readiness waits only briefly for the settings.</summary>
+    private static async Task FollowSettingsAsync(ClusterWatcher watcher, CustomWatcher custom, InformerFactory informers,
+        CancellationToken cancellationToken)
+    {
+        await watcher.WaitForSyncAsync(cancellationToken);
+        await custom.RunAsync(informers, cancellationToken);
     }
 
     private static async Task CheckLoopsAsync(ClusterWatcher watcher, Forwarder forwarder, ILogger log,

@@ -55,7 +55,7 @@ internal static class SmallCluster
         Ports = [new MiniKube.Machinery.Api.Types.Discovery.EndpointPort { Name = "sql", Port = 5432, Protocol = "TCP" }],
     };
 
-    private static string Text(DnsRecord record)
+    public static string Text(DnsRecord record)
     {
         var offset = record.Type == RecordType.SRV ? 6 : 0;
         return record.Type switch

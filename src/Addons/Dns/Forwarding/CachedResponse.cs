@@ -19,6 +19,9 @@ public sealed class CachedResponse(byte[] packet, IReadOnlyList<ReceivedRecord> 
 
     public ResponseCode Code => ResponseReader.Code(packet);
 
+    /// <summary>Whether it has no answer.</summary>
+    public bool IsDenial => BinaryPrimitives.ReadUInt16BigEndian(packet.AsSpan(6)) == 0;
+
     public bool HasText { get; } = records.Any(r => r.Type == RecordType.TXT);
 
     /// <summary>The memory that it takes, in bytes.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Caching.Memory;
@@ -22,9 +21,9 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = MaxCachedBytes });
     private readonly ConcurrentDictionary<Key, Task<CachedResponse?>> _pending = new();
-    private IReadOnlyList<IPEndPoint> _servers = servers;
+    private readonly Upstream _node = new(servers);
 
-    private readonly record struct Key(string Name, RecordType Type, bool IsExtended, bool WantsSignatures);
+    private readonly record struct Key(Upstream Upstream, string Name, RecordType Type, bool IsExtended, bool WantsSignatures);
 
     public int CachedResponses => _cache.Count;
 
@@ -32,9 +31,18 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     public ForwarderCounts Counts { get; } = new();
 
     /// <returns>The response for the client, of any length.</returns>
-    public async Task<byte[]> AskAsync(Query query, CancellationToken cancellationToken)
+    public Task<byte[]> AskAsync(Query query, CancellationToken cancellationToken) =>
+        AskAsync(query, null, TimeSpan.MaxValue, cancellationToken);
+
+    /// <param name="upstream">Null for the name servers of the node.</param>
+    /// <param name="maxAge">An older response in the cache is not used.</param>
+    internal async Task<byte[]> AskAsync(Query query, Upstream? upstream, TimeSpan maxAge, CancellationToken cancellationToken)
     {
-        var response = await ResponseAsync(query).WaitAsync(cancellationToken);
+        var key = new Key(upstream ?? _node, query.Name, query.Type, query.IsExtended, query.WantsSignatures);
+        var isHit = _cache.TryGetValue(key, out CachedResponse? response)
+            && time.GetElapsedTime(response!.Received) is var age && age < response.Lifetime && age < maxAge;
+        if (!isHit) response = await ResponseAsync(key, query).WaitAsync(cancellationToken);
+        Counts.CountLookup(isHit, response?.IsDenial != false);
         return response?.For(query, time.GetElapsedTime(response.Received)) ?? ResponseWriter.Empty(query, ResponseCode.ServFail);
     }
 
@@ -45,7 +53,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     {
         byte[] question = [.. WireName.Encode(name), 0, (byte)RecordType.TXT, 0, 1];
         var query = new Query(0, name, RecordType.TXT, question);
-        var unknown = _servers.ToList();
+        var unknown = _node.Servers.ToList();
         while (true)
         {
             foreach (var server in unknown.ToList())
@@ -55,7 +63,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
                 unknown.Remove(server);
                 if (!response.HasText) continue;
                 log.LoopDetected(server.ToString());
-                ImmutableInterlocked.Update(ref _servers, all => [.. all.Where(s => !s.Equals(server))]);
+                _node.Remove(server);
             }
 
             if (unknown.Count == 0) return;
@@ -65,16 +73,8 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
 
     public void Dispose() => _cache.Dispose();
 
-    private Task<CachedResponse?> ResponseAsync(Query query)
+    private Task<CachedResponse?> ResponseAsync(Key key, Query query)
     {
-        var key = new Key(query.Name, query.Type, query.IsExtended, query.WantsSignatures);
-        if (_cache.TryGetValue(key, out CachedResponse? cached) && time.GetElapsedTime(cached!.Received) < cached.Lifetime)
-        {
-            Counts.CountHit();
-            return Task.FromResult<CachedResponse?>(cached);
-        }
-
-        Counts.CountMiss();
         if (_pending.TryGetValue(key, out var pending)) return pending;
         if (_pending.Count >= MaxConcurrent)
         {
@@ -93,7 +93,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
         CachedResponse? response = null;
         try
         {
-            response = await AskServersAsync(query);
+            response = await AskServersAsync(key.Upstream, query);
             if (response is { Size: var size, Lifetime: { Ticks: > 0 } lifetime })
                 _cache.Set(key, response, new MemoryCacheEntryOptions { Size = size, AbsoluteExpirationRelativeToNow = lifetime });
         }
@@ -105,16 +105,15 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     }
 
     /// <summary>Asks one after another. A server that did not respond is asked last from then on.</summary>
-    private async Task<CachedResponse?> AskServersAsync(Query query)
+    private async Task<CachedResponse?> AskServersAsync(Upstream upstream, Query query)
     {
         CachedResponse? failure = null;
-        foreach (var server in _servers)
+        foreach (var server in upstream.Servers)
         {
             var response = await TryAskAsync(server, query, CancellationToken.None);
             if (response is not null and not { Code: ResponseCode.ServFail or ResponseCode.Refused }) return response;
             failure = response ?? failure;
-            if (response is null)
-                ImmutableInterlocked.Update(ref _servers, all => [.. all.Where(s => s != server), .. all.Where(s => s == server)]);
+            if (response is null) upstream.MoveToEnd(server);
         }
 
         return failure;
@@ -143,19 +142,16 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
 /// <summary>Counts what a <see cref="Forwarder"/> does.</summary>
 public sealed class ForwarderCounts
 {
-    private long _hits;
-    private long _misses;
+    private readonly long[] _lookups = new long[4];
     private long _rejected;
-
-    public long Hits => Interlocked.Read(ref _hits);
-
-    public long Misses => Interlocked.Read(ref _misses);
 
     public long Rejected => Interlocked.Read(ref _rejected);
 
-    internal void CountHit() => Interlocked.Increment(ref _hits);
+    internal long Lookups(bool isHit, bool isDenial) => Interlocked.Read(ref _lookups[IndexOf(isHit, isDenial)]);
 
-    internal void CountMiss() => Interlocked.Increment(ref _misses);
+    internal void CountLookup(bool isHit, bool isDenial) => Interlocked.Increment(ref _lookups[IndexOf(isHit, isDenial)]);
 
     internal void CountRejected() => Interlocked.Increment(ref _rejected);
+
+    private static int IndexOf(bool isHit, bool isDenial) => (isHit ? 2 : 0) + (isDenial ? 1 : 0);
 }

@@ -1,4 +1,6 @@
 using System.Net;
+using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Custom;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Wire;
@@ -6,12 +8,15 @@ using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Addons.Dns.Serving;
 
-/// <summary>Answers a packet: names of the cluster from the snapshot, all others from the name servers of the node.</summary>
+/// <summary>Answers a packet: from the user's settings, else from the snapshot of the cluster, else from other name servers.</summary>
 /// <param name="records">The snapshot. While there is none, every query fails, so that clients ask another server.</param>
 public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwarder, DnsMetrics metrics, TimeProvider time)
 {
     /// <summary>The maximum number of records that are read for the target of an ExternalName. A response can have thousands.</summary>
     private const int MostTargetRecords = 100;
+
+    /// <summary>Rewrites and aliases can form a ring.</summary>
+    private const int MaxAliases = 8;
 
     private static readonly Limit Forwarded = new("dns-forwarded-queries", Forwarder.MaxConcurrent / 2, "queries")
     {
@@ -40,6 +45,11 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
     private readonly SharedBudget<IPAddress> _reserve = new(Reserve, Share.OfWhatIsFree(divisor: 128));
     private int _rotation;
 
+    internal Func<CustomSettings> Settings { get; init; } = () => CustomSettings.None;
+
+    /// <summary>Receives the queries of blocks that have <c>log</c>.</summary>
+    internal ILogger? Log { get; init; }
+
     /// <param name="packet">Must not change any more.</param>
     /// <param name="isUdp">Whether the response must fit into a packet.</param>
     /// <returns>Null if the packet is not a query. Completes at once for names of the cluster.</returns>
@@ -51,41 +61,72 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
             return refusal is { } code ? ResponseWriter.Refusal(packet.Span, code) : null;
         if (records() is not { } snapshot) return ResponseWriter.Empty(query, ResponseCode.ServFail);
         var limit = isUdp ? query.UdpLimit : ushort.MaxValue;
-        var answer = snapshot.Find(query.Name, query.Type, limit);
-        var response = answer switch
-        {
-            null => await ForwardAsync(query, client, cancellationToken),
-            { ExternalTarget: { } target } => Write(query, await WithTargetAsync(answer, query, target, client, cancellationToken), limit),
-            _ => Write(query, answer, limit),
-        };
+        var lookup = new Lookup(snapshot, Settings(), client, limit, Aliases: 0);
+        var result = await ResolveAsync(query, lookup, cancellationToken);
+        var response = result.Packet ?? Write(query, result.Answer!, limit);
         if (response.Length > limit) response = ResponseWriter.Truncated(query);
-        metrics.Answered(answer is null ? "." : snapshot.Zone, isUdp, query.Type, ResponseReader.Code(response),
-            time.GetElapsedTime(started));
+        metrics.Answered((result.Zone, result.Plugin), isUdp, query, packet.Length, response, time.GetElapsedTime(started));
+        if (lookup.BlockOf(query).LogsQueries)
+            Log?.Answered(client, query.Type, Uri.EscapeDataString(query.Name), ResponseReader.Code(response));
         return response;
     }
 
-    private byte[] Write(Query query, Answer answer, int limit) =>
-        ResponseWriter.Write(query, answer, ClusterRecords.Ttl, limit, Interlocked.Increment(ref _rotation) & int.MaxValue);
-
-    private async Task<byte[]> ForwardAsync(Query query, IPAddress client, CancellationToken cancellationToken)
+    /// <summary>Rewrites the name, finds its answer, and restores the name.</summary>
+    private async ValueTask<Result> ResolveAsync(Query query, Lookup lookup, CancellationToken cancellationToken)
     {
+        var block = lookup.BlockOf(query);
+        if (lookup.Aliases > MaxAliases || block.Rewrite(query.Name) is not { } name)
+            return new(block.Zone, "rewrite", new Answer(ResponseCode.ServFail, []));
+        if (name == query.Name) return await FindAsync(query, block, lookup, cancellationToken);
+        var asked = query.For(name);
+        var result = await FindAsync(asked, block, lookup, cancellationToken);
+        var answer = result.Answer ?? ResponseReader.AnswerOf(result.Packet!, asked.Question.Length, MostTargetRecords);
+        return new(result.Zone, result.Plugin, Renamed(answer, name, query.Name));
+    }
+
+    private static Answer Renamed(Answer answer, string from, string to) =>
+        answer with { Records = [.. answer.Records.Select(r => r.Name == from ? r with { Name = to } : r)], Authority = null };
+
+    private async ValueTask<Result> FindAsync(Query query, ServerBlock block, Lookup lookup, CancellationToken cancellationToken)
+    {
+        if (block.Find(query.Name, query.Type) is var (own, plugin))
+            return new(block.Zone, plugin, await WithTargetAsync(own, query, lookup, cancellationToken));
+        if (!block.IsWithin(lookup.Cluster.Zone) && lookup.Cluster.Find(query.Name, query.Type, lookup.Limit) is { } answer)
+            return new(lookup.Cluster.Zone, "kubernetes", await WithTargetAsync(answer, query, lookup, cancellationToken));
+        return new(block.Zone, "forward", null, await ForwardAsync(query, block, lookup.Client, cancellationToken));
+    }
+
+    private byte[] Write(Query query, Answer answer, int limit) =>
+        ResponseWriter.Write(query, answer, answer.Ttl ?? ClusterRecords.Ttl, limit, Interlocked.Increment(ref _rotation) & int.MaxValue);
+
+    private async Task<byte[]> ForwardAsync(Query query, ServerBlock block, IPAddress client, CancellationToken cancellationToken)
+    {
+        if (Array.Find(block.Forwards, f => f.Covers(query.Name)) is not { } rule)
+            return ResponseWriter.Empty(query, ResponseCode.ServFail);
         using var slot = _forwarded.TryTake(client) ?? _reserve.TryTake(client);
-        if (slot is not null) return await forwarder.AskAsync(query, cancellationToken);
+        if (slot is not null) return await forwarder.AskAsync(query, rule.Upstream, block.MaxAge, cancellationToken);
         forwarder.Counts.CountRejected();
         return ResponseWriter.Empty(query, ResponseCode.ServFail);
     }
 
     /// <summary>Clients do not follow aliases themselves, so the addresses of the target belong into the answer.</summary>
-    private async Task<Answer> WithTargetAsync(Answer answer, Query query, string target, IPAddress client,
-        CancellationToken cancellationToken)
+    private async ValueTask<Answer> WithTargetAsync(Answer answer, Query query, Lookup lookup, CancellationToken cancellationToken)
     {
-        if (query.Type is not (RecordType.A or RecordType.AAAA)) return answer;
-        byte[] question = [.. WireName.Encode(target), 0, (byte)query.Type, 0, 1];
-        var response = await ForwardAsync(new Query(0, target, query.Type, question), client, cancellationToken);
-        return answer with
-        {
-            Code = ResponseReader.Code(response),
-            Records = [.. answer.Records, .. ResponseReader.Addresses(response, question.Length, MostTargetRecords)],
-        };
+        if (answer.ExternalTarget is not { } target || query.Type is not (RecordType.A or RecordType.AAAA)) return answer;
+        var asked = query.For(target);
+        var result = await ResolveAsync(asked, lookup with { Aliases = lookup.Aliases + 1 }, cancellationToken);
+        var found = result.Answer ?? new Answer(ResponseReader.Code(result.Packet),
+            ResponseReader.Addresses(result.Packet!, asked.Question.Length, MostTargetRecords));
+        return answer with { Code = found.Code, Records = [.. answer.Records, .. found.Records] };
     }
+
+    /// <param name="Limit">The largest response, in bytes.</param>
+    /// <param name="Aliases">How many have been followed.</param>
+    private readonly record struct Lookup(ClusterRecords Cluster, CustomSettings Settings, IPAddress Client, int Limit, int Aliases)
+    {
+        public ServerBlock BlockOf(Query query) => Settings.BlockOf(query.Name, Cluster.Domain);
+    }
+
+    /// <summary>Has either an answer, or the packet of another name server.</summary>
+    private readonly record struct Result(string Zone, string Plugin, Answer? Answer, byte[]? Packet = null);
 }

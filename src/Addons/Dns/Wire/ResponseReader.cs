@@ -12,6 +12,8 @@ public readonly record struct ReceivedRecord(int NameOffset, RecordType Type, ui
 /// <summary>Reads responses of other name servers.</summary>
 public static class ResponseReader
 {
+    private const RecordType MailExchange = (RecordType)15;
+
     public static ResponseCode Code(ReadOnlySpan<byte> packet) => (ResponseCode)(packet[3] & 0x0F);
 
     public static bool IsTruncated(ReadOnlySpan<byte> packet) => (packet[2] & 2) != 0;
@@ -62,5 +64,36 @@ public static class ResponseReader
         }
 
         return found;
+    }
+
+    /// <summary>The first records of a response's answer section, so that they can be written into another response.</summary>
+    internal static Answer AnswerOf(byte[] packet, int questionLength, int most)
+    {
+        var count = Math.Min(most, BinaryPrimitives.ReadUInt16BigEndian(packet.AsSpan(6)));
+        var records = Records(packet, questionLength)?.Take(count).ToList() ?? [];
+        return new(Code(packet), [.. records.Select(r => Expand(packet, r)).OfType<DnsRecord>()]) { Ttl = records.Min(r => (uint?)r.Ttl) };
+    }
+
+    /// <summary>The record without compression; null if it is malformed.</summary>
+    private static DnsRecord? Expand(byte[] packet, ReceivedRecord record)
+    {
+        var (bytesBeforeNames, names) = record.Type switch
+        {
+            RecordType.CNAME or RecordType.NS or RecordType.PTR => (0, 1),
+            RecordType.SOA => (0, 2),
+            RecordType.SRV => (6, 1),
+            MailExchange => (2, 1),
+            _ => (0, 0),
+        };
+        var (start, offset, end) = (record.NameOffset, record.DataOffset + bytesBeforeNames, record.DataOffset + record.DataLength);
+        if (offset > end || !WireName.TryRead(packet, ref start, out var owner)) return null;
+        List<byte> data = [.. packet.AsSpan(record.DataOffset..offset)];
+        for (; names > 0; names--)
+        {
+            if (!WireName.TryRead(packet, ref offset, out var name) || offset > end) return null;
+            data.AddRange(WireName.Encode(name));
+        }
+
+        return new DnsRecord(owner, record.Type, [.. data, .. packet.AsSpan(offset..end)]);
     }
 }

@@ -86,6 +86,15 @@ public static class WireName
         return bytes.Count <= MaxLength ? [.. bytes] : throw new FormatException($"the name {name} is too long");
     }
 
+    /// <summary>A host name in the form of this class; null if it is not valid.</summary>
+    internal static string? Normalize(string text)
+    {
+        var name = (text.EndsWith('.') ? text[..^1] : text).ToLowerInvariant();
+        return name.Length == 0 || (name.Length <= MaxLength - 2 && name.Split('.').All(IsLabel)) ? name : null;
+
+        static bool IsLabel(string part) => part.Length is > 0 and < 64 && part.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+    }
+
     private static void EndLabel(List<byte> bytes, int start)
     {
         var size = bytes.Count - start - 1;
