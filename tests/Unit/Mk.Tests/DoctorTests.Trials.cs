@@ -53,6 +53,18 @@ public sealed partial class DoctorTests
         Assert.Equal(line[0] != '✗', StatusCommand.Describe(facts, hidesReasons: false).IsHealthy);
     }
 
+    [Theory]
+    [InlineData("10.96.0.1", true)]
+    [InlineData("10.96.0.10", false)]
+    public void Disabled_DNS_is_checked_only_if_a_Service_has_taken_its_place(string address, bool isHealthy)
+    {
+        var service = Parse<Service>("{metadata: {name: a, namespace: b}}") with { Spec = new() { ClusterIP = address } };
+        var facts = Tried(new ApiFacts { Services = [service] }, Trial.OfDns(Healthy.Spec), Trial.NoResponse);
+        var status = StatusCommand.Describe(facts with { Spec = facts.Spec with { Disabled = ["dns"] } }, hidesReasons: false);
+        Assert.Equal(isHealthy, status.IsHealthy);
+        Assert.Contains("Disabled: dns\n", status.Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Dead_DNS_is_the_cause_and_the_lookup_its_symptom()
     {

@@ -41,7 +41,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
     {
         yield return Candidate(ControllerManagerProcess.Of(1, spec, paths), "controller-manager");
         if (spec.CloudControllerManagers > 0)
-            yield return Candidate(CloudControllerManagerProcess.Of(1, paths), "cloud-controller-manager");
+            yield return Candidate(CloudControllerManagerProcess.Of(1, spec, paths), "cloud-controller-manager");
         yield return Candidate(SchedulerProcess.Of(1, spec, paths), "scheduler");
     }
 
@@ -81,7 +81,8 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--cni-conf-file", machine.HasPodNetwork ? ExternalCni.ConfigFile : null));
 
     private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, spec, paths), "proxy"),
-        ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 ? string.Join(',', machine.LoadBalancerPool) : null),
+        ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 && !spec.IsDisabled(ClusterParts.LoadBalancer)
+            ? string.Join(',', machine.LoadBalancerPool) : null),
         ("--api-servers", null),
         ("--api-address-file", machine.IsControlPlane ? MachineApiAddress.FileOf(paths) : null),
         ("--iptables-sync-period", "15s"),

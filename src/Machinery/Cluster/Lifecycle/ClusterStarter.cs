@@ -171,7 +171,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     /// Kubelets are started again with their new share of the process IDs, or with the resolver. That does not restart their pods.
     /// </summary>
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
-        .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
+        .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode) || Component.Differs(p.Spec.Kind, saved, _spec)
             || (p.Spec.Kind is ProcessKind.Proxy or ProcessKind.CloudControllerManager
                 && Array.Exists([ClusterParts.Proxy, ClusterParts.LoadBalancer], part => saved.IsDisabled(part) != _spec.IsDisabled(part)))
             || (p.Spec.Kind == ProcessKind.Kubelet
