@@ -71,11 +71,12 @@ public sealed class ProxyLoop : IDisposable
         _flows = new FlowRemoval(commands, time, log);
         _refused = new RefusedServices(options.NamespaceSizeLimit, events, log);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
-        _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
+        _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30))) { Name = "proxy" };
         _services = informers.For<Service>(labelSelector: Proxied);
         _slices = informers.For<EndpointSlice>(labelSelector: Proxied);
         _nodes = informers.For<KubeNode>();
         _services.AddHandler(_ => _queue.Add(Rules), (_, _) => _queue.Add(Rules), _ => _queue.Add(Rules));
+        metrics.Watch(_slices, time);
         _slices.AddHandler(_ => _queue.Add(Rules), (_, _) => _queue.Add(Rules), _ => _queue.Add(Rules));
         _nodes.AddHandler(NodeChanged, (old, now) => { if (Differs(old, now)) NodeChanged(now); }, NodeChanged);
     }
