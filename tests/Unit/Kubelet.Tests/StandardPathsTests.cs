@@ -28,6 +28,22 @@ public sealed class StandardPathsTests
         Assert.Equal(["/var/log/pods", "/var/log/containers"], Paths.Inside("/var/log/"));
     }
 
+    /// <summary>Any folder that exists can stand for <c>/var/log/pods</c>.</summary>
+    [Theory]
+    [InlineData("/usr/share/x", "None", "/own/x /host True")]
+    [InlineData("/usr", "None", "/usr /host True, /own /host/share True")]
+    [InlineData("/usr", "Bidirectional", "/usr /host True")]
+    public async Task A_host_path_gets_the_folders_of_the_node(string path, string propagation, string expected)
+    {
+        var source = new ResolvedVolume(new Volume { Name = "v", HostPath = new() { Path = path } });
+        var volume = await new HostPathType(new(("/usr/share", "/own"), ("/usr/missing", "/other")))
+            .PublishAsync(new VolumeContext(Samples.Pod(), source, new PodFacts([], [], new Dictionary<string, Quantity>())), default);
+        var mount = new VolumeMount { Name = "v", MountPath = "/host", ReadOnly = true, MountPropagation = propagation };
+        var mounts = ContainerMounts.Build(Samples.Container("c") with { VolumeMounts = [mount] },
+            new Dictionary<string, MountedVolume> { ["v"] = volume }, new Dictionary<string, string>(), subPaths: null!);
+        Assert.Equal(expected, string.Join(", ", mounts.Select(m => $"{m.HostPath} {m.ContainerPath} {m.Readonly}")));
+    }
+
     [Fact]
     public void Nothing_is_translated_without_the_flag() =>
         Assert.Equal("/var/lib/kubelet", KubeletSettings.From(Flags, "m").ToPaths().Standard.ToOwn("/var/lib/kubelet"));
