@@ -154,6 +154,7 @@ public sealed class PolicyLoop : IDisposable
             var objects = new PolicyObjects(family, pods, namespaces);
             var networks = _self is null ? null : RoutePlan.PodCidrs(_self, family);
             var rules = PolicyRules.Build(policies, objects, _options.NodeName, networks, tooLarge, LocalPods);
+            if (!_options.ServesServices) PolicyRules.IncludeIpvs(rules);
             changed += await iptables.ApplyAsync(rules, cancellationToken);
             addressed.AddRange(objects.Pods);
         }

@@ -73,6 +73,15 @@ public sealed class PolicyRules
         return rules;
     }
 
+    /// <summary>kube-proxy in IPVS mode passes packets on through OUTPUT, not FORWARD. They still have their sender's address.</summary>
+    public static void IncludeIpvs(RuleSet rules) => rules.Jumps.Add(new Jump("mangle", "OUTPUT", new Rule
+    {
+        Source = rules.Family == IpFamily.V6 ? "!" + LinkLocal : null,
+        Comment = "network policies",
+        Match = "-m addrtype ! --src-type LOCAL",
+        Target = Entry,
+    }.ToString()));
+
     /// <summary>Whether a pod has an address outside the pod CIDRs, which can change when a node registers again.</summary>
     private bool HasPodsOutside(IReadOnlyList<string> podCidrs, IReadOnlyList<LocalPod> running)
     {
