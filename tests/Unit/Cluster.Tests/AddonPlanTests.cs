@@ -54,6 +54,19 @@ public sealed class AddonPlanTests
     }
 
     [Fact]
+    public void Our_pods_make_room_for_pods_that_cannot_share_a_node_with_them()
+    {
+        var pending = Read<Deployment>("""
+            metadata: {name: coredns}
+            spec:
+              template:
+                metadata: {labels: {k8s-app: kube-dns}}
+                spec: {affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: node}]}}}
+            """);
+        Assert.Equal("mk-dns", Assert.Single(AddonPlan.Of(Installed("dns"), None with { Deployments = [pending] }, false).Delete).Name);
+    }
+
+    [Fact]
     public void Another_Service_can_have_the_address_of_DNS()
     {
         var rivals = None with { Services = [Read<Service>("{metadata: {name: mine}, spec: {clusterIP: 10.96.0.10}}")] };

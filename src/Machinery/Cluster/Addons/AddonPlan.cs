@@ -26,7 +26,7 @@ internal sealed record AddonPlan(IReadOnlyList<AddonObject> Apply, IReadOnlyList
             // The replacement may rely on our other objects. Our pods serve until its own are ready.
             var own = objects.Where(o => o.IsWorkload && o.IsOurs).ToList();
             var notice = isDisabled ? null : $"left alone, because your {replacement.Name} has taken its place";
-            return isDisabled || replacement.IsServing ? new([], own, false, notice) : new(own, [], false, notice);
+            return isDisabled || replacement.EndsOurPods ? new([], own, false, notice) : new(own, [], false, notice);
         }
 
         // The controller manager needs its roles to remove what it has created for the add-on.
@@ -70,9 +70,9 @@ internal sealed record AddonPlan(IReadOnlyList<AddonObject> Apply, IReadOnlyList
             return new($"Service {other.Name}");
         var selector = ApiJson.FromDocument<Service>(service.Live ?? service.Manifest).Spec?.Selector;
         var deployments = rivals.Deployments.Where(d => d.Spec?.Replicas != 0 && Selects(d.Spec?.Template))
-            .Select(d => new Replacement($"Deployment {d.Name}", d.Status?.ReadyReplicas > 0));
+            .Select(d => new Replacement($"Deployment {d.Name}", d.Status?.ReadyReplicas > 0 || AvoidsPods(d.Spec!.Template)));
         var sets = rivals.DaemonSets.Where(d => Selects(d.Spec?.Template))
-            .Select(d => new Replacement($"DaemonSet {d.Name}", d.Status?.NumberReady > 0));
+            .Select(d => new Replacement($"DaemonSet {d.Name}", d.Status?.NumberReady > 0 || AvoidsPods(d.Spec!.Template)));
         return deployments.Concat(sets).FirstOrDefault(r => r.Name != $"{workload.Kind} {workload.Name}")
             ?? (service.IsUsers && !Selects(workload.PodOf(workload.Manifest)) ? new($"Service {service.Name}") : null);
 
@@ -80,5 +80,9 @@ internal sealed record AddonPlan(IReadOnlyList<AddonObject> Apply, IReadOnlyList
             selector is { Count: > 0 } && selector.All(label => pod?.Metadata?.Labels?.GetValueOrDefault(label.Key) == label.Value);
     }
 
-    private sealed record Replacement(string Name, bool IsServing = true);
+    /// <summary>CoreDNS's manifest keeps its pods from nodes that have one with our label, so they may not start while ours run.</summary>
+    private static bool AvoidsPods(PodTemplateSpec? pod) =>
+        pod?.Spec?.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution is [_, ..];
+
+    private sealed record Replacement(string Name, bool EndsOurPods = true);
 }

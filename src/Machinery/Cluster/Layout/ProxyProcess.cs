@@ -10,7 +10,7 @@ public static class ProxyProcess
         var node = spec.NodeName(n);
         var name = $"proxy-{node}";
         // Without Services it still makes the routes and policies of pods, and leaves the usual ports to kube-proxy.
-        var (mode, healthPort, metricsPort) = spec.IsDisabled(ClusterParts.Proxy) ? ("none", 10356, 10349) : (spec.ProxyMode, 10256, 10249);
+        var (mode, healthPort) = spec.IsDisabled(ClusterParts.Proxy) ? ("none", 10356) : (spec.ProxyMode, 10256);
         string[] balancers = spec.IsDisabled(ClusterParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}"];
         var address = $"{spec.NodeIp(n)}:{healthPort}";
         // Including those that can be added later, without a restart of the proxy.
@@ -35,9 +35,11 @@ public static class ProxyProcess
                 .. balancers,
                 $"--api-servers={string.Join(',', servers.Select(s => $"{s.Host}:{s.Port}"))}",
                 $"--healthz-bind-address={address}",
-                $"--metrics-bind-address={spec.NodeIp(n)}:{metricsPort}",
+                $"--metrics-bind-address={spec.NodeIp(n)}:{MetricsPort(spec)}",
                 $"--metrics-clients={spec.Network.ControlPlane}",
             ],
         };
     }
+
+    internal static int MetricsPort(ClusterSpec spec) => spec.IsDisabled(ClusterParts.Proxy) ? 10349 : 10249;
 }
