@@ -21,10 +21,11 @@ public sealed partial class DialectTests
         Assert.Single(Repository.SourceFiles(), f => File.ReadAllText(f).Contains("\"containerd-namespace\"", StringComparison.Ordinal));
 
     /// <summary>Otherwise a server that resets a new connection causes a bare <c>SocketException</c>, which callers do not expect. The API
-    /// client, the gRPC client and the package for tests cannot use Hosting, and convert that exception themselves.</summary>
+    /// client, the gRPC client and the package for tests cannot use Hosting, and convert that exception themselves.
+    /// CRI-O is reached through a Unix socket.</summary>
     [Fact]
     public void HTTP_clients_do_not_use_the_default_way_to_connect() => Assert.Empty(Repository.SourceFiles()
-        .Where(f => Path.GetFileName(f) is not ("KubeTransport.cs" or "GrpcChannels.cs" or "ApiConnection.cs"))
+        .Where(f => Path.GetFileName(f) is not ("KubeTransport.cs" or "GrpcChannels.cs" or "ApiConnection.cs" or "Crio.cs"))
         .Where(f => File.ReadAllText(f) is var text && NewHttpHandler().Count(text) > SafeConnect().Count(text))
         .Select(Repository.Relative));
 
