@@ -21,6 +21,10 @@ public sealed class WireTests(Backends backends) : GatewayWorld(backends)
     });
 
     [Fact]
+    public Task A_browser_can_ask_for_HTTPS() => PlayAsync("Upgrade-Insecure-Requests: 1|", async (_, backend) =>
+        Assert.Matches(@"\|Upgrade-Insecure-Requests: 1\|", await backend.ReadAsync()));
+
+    [Fact]
     public Task An_offer_of_h2c_is_dropped() => PlayAsync("Connection: Upgrade|Upgrade: h2c|", async (client, backend) =>
     {
         Assert.DoesNotMatch("Upgrade", await backend.ReadAsync());

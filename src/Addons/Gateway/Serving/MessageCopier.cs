@@ -11,6 +11,9 @@ namespace MiniKube.Addons.Gateway.Serving;
 /// <param name="target">The path and query, which are sent exactly as they are given.</param>
 internal sealed partial class MessageCopier(string target) : HttpTransformer
 {
+    /// <summary>YARP drops this header, although it is meant for the backend.</summary>
+    private const string InsecureRequests = "Upgrade-Insecure-Requests";
+
     public bool HasResponse { get; private set; }
 
     public override async ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest,
@@ -19,6 +22,8 @@ internal sealed partial class MessageCopier(string target) : HttpTransformer
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
         proxyRequest.RequestUri =
             new Uri(destinationPrefix + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+        if (httpContext.Request.Headers.TryGetValue(InsecureRequests, out var value))
+            proxyRequest.Headers.TryAddWithoutValidation(InsecureRequests, value.ToString());
         if (proxyRequest.Version == HttpVersion.Version11 && httpContext.Features.Get<IHttpUpgradeFeature>()?.IsUpgradableRequest == true)
             CopyUpgrade(httpContext.Request, proxyRequest);
     }
