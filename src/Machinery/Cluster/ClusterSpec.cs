@@ -73,7 +73,7 @@ public sealed record ClusterSpec
     /// <summary>Each is <c>URL</c> for Docker Hub, or <c>REGISTRY=URL</c>. Null for none.</summary>
     public IReadOnlyList<string>? RegistryMirrors { get; init; }
 
-    /// <summary>The <see cref="ClusterParts"/> that are left out. The same on all machines. Null for none.</summary>
+    /// <summary>The <see cref="OptionalParts"/> that are left out. The same on all machines. Null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Disabled { get; init; }
 
@@ -136,7 +136,7 @@ public sealed record ClusterSpec
 
     internal IClusterPlan Plan => Kind.PlanOf(this);
 
-    /// <param name="part">One of <see cref="ClusterParts"/>.</param>
+    /// <param name="part">One of <see cref="OptionalParts"/>.</param>
     public bool IsDisabled(string part) => Disabled?.Contains(part) == true;
 
     public string RuntimeSocket(int node, ClusterPaths paths) => ExternalRuntime?.Socket ?? paths.ContainerdSocket(node);

@@ -8,10 +8,10 @@ internal sealed class DisableOption : Option<string[]>
 {
     public DisableOption() : base("--disable")
     {
-        Description = $"parts to leave out: {string.Join(", ", ClusterParts.All)}; replaces the earlier list, and `none` enables all";
+        Description = $"parts to leave out: {string.Join(", ", OptionalParts.All)}; replaces the earlier list, and `none` enables all";
         HelpName = "PARTS";
     }
 
     public ClusterSpec Apply(ParseResult result, ClusterSpec spec) =>
-        result.GetValue(this) is [_, ..] lists ? spec with { Disabled = ClusterParts.Parse(Name, string.Join(',', lists)) } : spec;
+        result.GetValue(this) is [_, ..] lists ? spec with { Disabled = OptionalParts.Parse(Name, string.Join(',', lists)) } : spec;
 }

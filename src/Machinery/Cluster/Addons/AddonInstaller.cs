@@ -70,7 +70,7 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
                 await client.Resource<Deployment>().UpdateAsync(cleaned, cancellationToken: cancellationToken).ConfigureAwait(false);
         }
 
-        if (Disabled.Contains(ClusterParts.LoadBalancer))
+        if (Disabled.Contains(OptionalParts.LoadBalancer))
             await StaleAddresses.ClearServicesAsync(client, LoadBalancerPool, cancellationToken).ConfigureAwait(false);
         return [];
     }, cancellationToken);

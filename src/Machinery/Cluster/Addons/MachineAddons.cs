@@ -33,7 +33,7 @@ internal static class MachineAddons
         return new AddonInstaller(client, image, cluster.Paths.Volumes, time)
         {
             ClusterDns = cluster.Spec.ClusterDns,
-            HasLoadBalancers = spec.Machine!.LoadBalancerPool.Count > 0 && !spec.IsDisabled(ClusterParts.LoadBalancer),
+            HasLoadBalancers = spec.Machine!.LoadBalancerPool.Count > 0 && !spec.IsDisabled(OptionalParts.LoadBalancer),
             TimeLimit = cluster.Timeout,
             Names = ["machines", .. AddonManifest.Names],
             Disabled = spec.Disabled ?? [],

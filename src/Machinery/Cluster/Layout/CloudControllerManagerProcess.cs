@@ -33,7 +33,7 @@ public static class CloudControllerManagerProcess
     internal static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
         var process = Of(n, paths);
-        return !spec.IsDisabled(ClusterParts.LoadBalancer) ? process
+        return !spec.IsDisabled(OptionalParts.LoadBalancer) ? process
             : process with { Arguments = [.. process.Arguments, "--controllers=*,-service-lb-controller"] };
     }
 

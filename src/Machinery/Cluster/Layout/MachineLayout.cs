@@ -81,7 +81,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--cni-conf-file", machine.HasPodNetwork ? ExternalCni.ConfigFile : null));
 
     private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, spec, paths), "proxy"),
-        ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 && !spec.IsDisabled(ClusterParts.LoadBalancer)
+        ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 && !spec.IsDisabled(OptionalParts.LoadBalancer)
             ? string.Join(',', machine.LoadBalancerPool) : null),
         ("--api-servers", null),
         ("--api-address-file", machine.IsControlPlane ? MachineApiAddress.FileOf(paths) : null),

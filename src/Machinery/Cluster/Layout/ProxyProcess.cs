@@ -10,8 +10,8 @@ public static class ProxyProcess
         var node = spec.NodeName(n);
         var name = $"proxy-{node}";
         // Without Services it still makes the routes and policies of pods, and leaves the usual ports to kube-proxy.
-        var (mode, healthPort) = spec.IsDisabled(ClusterParts.Proxy) ? ("none", 10356) : (spec.ProxyMode, 10256);
-        string[] balancers = spec.IsDisabled(ClusterParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}"];
+        var (mode, healthPort) = spec.IsDisabled(OptionalParts.Proxy) ? ("none", 10356) : (spec.ProxyMode, 10256);
+        string[] balancers = spec.IsDisabled(OptionalParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}"];
         var address = $"{spec.NodeIp(n)}:{healthPort}";
         // Including those that can be added later, without a restart of the proxy.
         var servers = Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(new ControlPlaneAddresses(spec).ApiServer);
@@ -41,5 +41,5 @@ public static class ProxyProcess
         };
     }
 
-    internal static int MetricsPort(ClusterSpec spec) => spec.IsDisabled(ClusterParts.Proxy) ? 10349 : 10249;
+    internal static int MetricsPort(ClusterSpec spec) => spec.IsDisabled(OptionalParts.Proxy) ? 10349 : 10249;
 }

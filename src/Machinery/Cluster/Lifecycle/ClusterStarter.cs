@@ -89,7 +89,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             p => p.Kind == ProcessKind.Store && !GrowingStore.HasNotJoined(cluster, cluster.Process(p.Name)), cancellationToken)
             .ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
-        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready } && !isNew && !_spec.IsDisabled(ClusterParts.Proxy))
+        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready } && !isNew && !_spec.IsDisabled(OptionalParts.Proxy))
             await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
     }
 
@@ -137,7 +137,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private AddonInstaller Installer(KubeClient client, ProgramImage image) => new(client, image, _paths.Volumes, time)
     {
         ClusterDns = _spec.ClusterDns,
-        HasLoadBalancers = _spec.CloudControllerManagers > 0 && !_spec.IsDisabled(ClusterParts.LoadBalancer),
+        HasLoadBalancers = _spec.CloudControllerManagers > 0 && !_spec.IsDisabled(OptionalParts.LoadBalancer),
         TimeLimit = cluster.Timeout,
         Disabled = _spec.Disabled ?? [],
         LoadBalancerPool = [_spec.Network.LoadBalancerCidr],
@@ -173,7 +173,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode) || Component.Differs(p.Spec.Kind, saved, _spec)
             || (p.Spec.Kind is ProcessKind.Proxy or ProcessKind.CloudControllerManager
-                && Array.Exists([ClusterParts.Proxy, ClusterParts.LoadBalancer], part => saved.IsDisabled(part) != _spec.IsDisabled(part)))
+                && Array.Exists([OptionalParts.Proxy, OptionalParts.LoadBalancer], part => saved.IsDisabled(part) != _spec.IsDisabled(part)))
             || (p.Spec.Kind == ProcessKind.Kubelet
                 && (saved.NodeNumbers.Count, saved.HasResolver) != (_spec.NodeNumbers.Count, _spec.HasResolver)))
         .Select(p => p.StopAsync(StopGrace, cancellationToken)));
@@ -261,7 +261,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             .. lockedOut.Select(n => $"not waiting for their pods, because {n} is locked out but not deleted")];
         var own = Addon.All.Select(a => a.Name).Except(installer.NotOurs).ToList();
         if (_spec.Disabled is { } disabled) progress.Line("✓", "disabled", string.Join(", ", disabled));
-        if (_spec.IsDisabled(ClusterParts.Proxy)) progress.WarnOnce("add-ons", AddonReadiness.WithoutProxy);
+        if (_spec.IsDisabled(OptionalParts.Proxy)) progress.WarnOnce("add-ons", AddonReadiness.WithoutProxy);
         else if (missing.Count == 0 && own.Count > 0)
             missing = await progress.StepAsync("add-ons", WaitAsync,
                 left => left.Count == 0 ? string.Join(", ", own) + " ready" : null).ConfigureAwait(false);

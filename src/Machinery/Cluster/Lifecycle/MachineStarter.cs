@@ -61,8 +61,8 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     public async Task WaitUntilUsableAsync(CancellationToken cancellationToken)
     {
         await _readiness.WaitForProcessesAsync(p => p.Kind != ProcessKind.Console, cancellationToken).ConfigureAwait(false);
-        if (cluster.Spec.IsDisabled(ClusterParts.Proxy)) progress.WarnOnce("add-ons", AddonReadiness.WithoutProxy);
-        if (!_machine.HasPodNetwork || cluster.Spec.IsDisabled(ClusterParts.Proxy)) return;
+        if (cluster.Spec.IsDisabled(OptionalParts.Proxy)) progress.WarnOnce("add-ons", AddonReadiness.WithoutProxy);
+        if (!_machine.HasPodNetwork || cluster.Spec.IsDisabled(OptionalParts.Proxy)) return;
         await using var client = _machine.IsControlPlane ? cluster.Connect() : cluster.ConnectAsNode();
         var installer = MachineAddons.Installer(cluster, client, null, progress, time);
         if (_machine.IsControlPlane) await installer.FindReplacedAsync(cancellationToken).ConfigureAwait(false);

@@ -51,7 +51,7 @@ internal sealed class UnservedServices
         settings is { LoadBalancersOnNodes: false, LoadBalancerPool: [] } && !IsDisabled(settings)
         && string.IsNullOrEmpty(service.Spec?.LoadBalancerClass) && service.Status?.LoadBalancer?.Ingress is null or [];
 
-    private static bool IsDisabled(ClusterSettings settings) => settings.Disabled?.Contains(ClusterParts.LoadBalancer) == true;
+    private static bool IsDisabled(ClusterSettings settings) => settings.Disabled?.Contains(OptionalParts.LoadBalancer) == true;
 
     private void EnqueueAll()
     {

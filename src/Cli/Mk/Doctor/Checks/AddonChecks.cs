@@ -42,10 +42,10 @@ internal static class AddonChecks
 
     /// <summary>False if our DNS is disabled, and nothing has taken its place.</summary>
     public static bool HasDns(Facts facts) =>
-        !facts.Spec.IsDisabled(ClusterParts.Dns) || facts.Objects?.Services.Any(s => s.Spec?.ClusterIP == facts.Spec.ClusterDns) == true;
+        !facts.Spec.IsDisabled(OptionalParts.Dns) || facts.Objects?.Services.Any(s => s.Spec?.ClusterIP == facts.Spec.ClusterDns) == true;
 
     /// <summary>False if our metrics server is disabled, and no other one answers.</summary>
-    public static bool HasMetrics(Facts facts) => !facts.Spec.IsDisabled(ClusterParts.Metrics) || facts.Metrics is { Failure: null };
+    public static bool HasMetrics(Facts facts) => !facts.Spec.IsDisabled(OptionalParts.Metrics) || facts.Metrics is { Failure: null };
 
     public static IEnumerable<Finding> MetricsAnswer(Facts facts)
     {
@@ -84,7 +84,7 @@ internal static class AddonChecks
         var (api, key) = (facts.Objects!, $"{AddonPods.Namespace}/{addon.Name}");
         var service = api.Services.FirstOrDefault(s => addon == AddonPods.Dns ? s.Spec?.ClusterIP == facts.Spec.ClusterDns : s.Key == key);
         return service is not null ? !api.HasReadyEndpoint(service)
-            : addon == AddonPods.Dns ? api.Services.Count > 0 && !facts.Spec.IsDisabled(ClusterParts.Dns)
+            : addon == AddonPods.Dns ? api.Services.Count > 0 && !facts.Spec.IsDisabled(OptionalParts.Dns)
             : api.DaemonSets.Any(d => d.Key == key && d.Status is { NumberReady: 0 });
     }
 }

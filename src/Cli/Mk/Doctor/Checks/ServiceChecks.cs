@@ -17,7 +17,7 @@ internal static class ServiceChecks
            select new Finding(Severity.Error, $"Services do not answer on {Advice.List(nodes)}: {nodes.Key}",
                $"A connection to the Service kubernetes at {facts.Spec.KubernetesService} has failed. "
                    + "The rules of the proxy are missing, or a firewall drops the packets.",
-               facts.Spec.IsDisabled(ClusterParts.Proxy)
+               facts.Spec.IsDisabled(OptionalParts.Proxy)
                    ? "the proxy is disabled, so install or repair your own, such as kube-proxy, or take proxy out of --disable"
                    : RepairNetwork(facts, nodes.First()))
            { IsSymptom = MayHaveHitLostNode(facts, nodes.Key) || nodes.All(node => HasKnownFault(facts, node)) },

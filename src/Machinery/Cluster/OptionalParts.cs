@@ -1,7 +1,7 @@
 namespace MiniKube.Machinery.Cluster;
 
 /// <summary>The parts that <c>--disable</c> leaves out, so that other software can take their place.</summary>
-public static class ClusterParts
+public static class OptionalParts
 {
     public const string Dns = "dns";
     public const string Metrics = "metrics";
