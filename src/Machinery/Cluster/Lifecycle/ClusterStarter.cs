@@ -173,7 +173,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode) || Component.Differs(p.Spec.Kind, saved, _spec)
             || (p.Spec.Kind is ProcessKind.Proxy or ProcessKind.CloudControllerManager
-                && Array.Exists([OptionalParts.Proxy, OptionalParts.LoadBalancer], part => saved.IsDisabled(part) != _spec.IsDisabled(part)))
+                && Array.Exists([OptionalParts.Proxy, OptionalParts.LoadBalancer], p => saved.IsDisabled(p) != _spec.IsDisabled(p)))
             || (p.Spec.Kind == ProcessKind.Kubelet
                 && (saved.NodeNumbers.Count, saved.HasResolver) != (_spec.NodeNumbers.Count, _spec.HasResolver)))
         .Select(p => p.StopAsync(StopGrace, cancellationToken)));
