@@ -19,6 +19,7 @@ public sealed partial class MachinesTests
         var diaries = await StartDiariesAsync("m1");
         await _lab.UntilAsync("m1", "curl -sS -m 5 $(kubectl get service web -o jsonpath={.spec.clusterIP})", "Hello");
         await _lab.MustRunAsync("m1", NodeFolderCheck.Script);
+        await LoadBalancersGetTheFreePortsOfTheNodeAsync();
         await TheIngressOutlivesTheFirewallAsync();
         await EmptyFilesAreWrittenAgainAsync(diaries);
         await TheMachineMovesAsync(diaries);
@@ -54,6 +55,16 @@ public sealed partial class MachinesTests
         (await _lab.RunAsync("m1", $"{Behind} mk up")).MustFail().MustSay("clock");
         await _lab.DoAsync("off m1");
         Assert.Equal(before, await _lab.OnDiskAsync("m1", $"sed -i /faketime/Id /etc/default/mk; {Certificates}"));
+    }
+
+    private async Task LoadBalancersGetTheFreePortsOfTheNodeAsync()
+    {
+        const string Expose = "kubectl expose deployment web --type LoadBalancer --target-port http";
+        await _lab.MustRunAsync("m1", "sudo busybox httpd -p 8092 -h /mnt");
+        await _lab.MustRunAsync("m1", $"{Expose} --name free --port 8091 && {Expose} --name taken --port 8092");
+        await _lab.UntilOnRouterAsync($"curl -sS -m 5 {First}:8091", "Hello");
+        await _lab.UntilAsync("m1", "kubectl describe service taken", "port 8092/TCP of node m1 is used by a program");
+        await _lab.MustRunAsync("m1", "kubectl delete service free taken");
     }
 
     /// <summary>Debian's configuration of nftables begins by deleting all rules.</summary>
