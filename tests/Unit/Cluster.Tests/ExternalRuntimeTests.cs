@@ -59,6 +59,14 @@ public sealed class ExternalRuntimeTests
             RuntimeChecks.Problems(_cluster, crio).Any(p => p.Fix.Contains("cgroup_manager", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void CRI_O_gets_an_image_under_each_of_its_names()
+    {
+        Assert.Equal([("a.tar", "x/alias:1")], Crio.PlanCopies("a.tar", "x/alias:1", new Dictionary<string, string>()));
+        Assert.Equal([("a.tar:b:1", "x/b:1"), ("a.tar:c:1", "x/c:1")],
+            Crio.PlanCopies("a.tar", null, new Dictionary<string, string> { ["b:1"] = "x/b:1", ["c:1"] = "x/c:1" }));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("crio.sock")]

@@ -72,15 +72,20 @@ internal sealed record Crio(string Storage, string CgroupDriver)
     public async Task LoadAsync(string archive, string? alias, IReadOnlyDictionary<string, string> fullNames,
         CancellationToken cancellationToken)
     {
-        foreach (var (name, full) in fullNames)
+        foreach (var (source, full) in PlanCopies(archive, alias, fullNames))
         {
-            var source = alias is not null || fullNames.Count == 1 ? archive : $"{archive}:{name}";
             var docker = await CopyAsync($"docker-archive:{source}", full, cancellationToken).ConfigureAwait(false);
             if (docker.ExitCode == 0) continue;
             var oci = await CopyAsync($"oci-archive:{source}", full, cancellationToken).ConfigureAwait(false);
             if (oci.ExitCode != 0) throw new ClusterException((docker.Error + oci.Error).Trim());
         }
     }
+
+    /// <summary>One copy for each name. An archive with an alias has only one image, which need not have a name of its own.</summary>
+    internal static IEnumerable<(string Source, string Name)> PlanCopies(string archive, string? alias,
+        IReadOnlyDictionary<string, string> fullNames) => alias is not null
+        ? fullNames.Values.Append(alias).Select(name => (archive, name))
+        : fullNames.Select(name => (fullNames.Count == 1 ? archive : $"{archive}:{name.Key}", name.Value));
 
     private static Task<ToolResult> RunAsync(string[] arguments, CancellationToken cancellationToken) =>
         Tool.RunAsync(Skopeo, arguments, cancellationToken: cancellationToken);
