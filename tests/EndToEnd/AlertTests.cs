@@ -69,7 +69,7 @@ public sealed partial class AlertTests(LocalClusterFixture cluster)
             ($"container_memory_working_set_bytes{{{cadvisor},container='memory'}}", 32 * MiB, 40 * MiB),
             ($"pod_memory_working_set_bytes{{{pod}}}", 32 * MiB, 56 * MiB),
             ($"sum(container_network_transmit_bytes_total{{{pod}}})", 8 * MiB, 11 * MiB),
-            ($"sum(container_network_receive_bytes_total{{{pod}}})", 100, MiB),
+            ($"sum(container_network_receive_bytes_total{{{pod},image=~'.*pause.*'}})", 100, MiB),
             ("kubelet_volume_stats_used_bytes{namespace='default',persistentvolumeclaim='known-load'}", 8 * MiB, 8.1 * MiB));
     }
 

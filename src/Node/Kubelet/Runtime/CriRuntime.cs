@@ -102,7 +102,7 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time, p
     }
 
     /// <summary>Reads the image from the verbose status, because the CRI has no field for it.</summary>
-    /// <returns>Null if the runtime has not answered; the usual image if it names none.</returns>
+    /// <returns>Null if the runtime has not answered; the usual image if it has no name for it but our internal one.</returns>
     public async Task<string?> SandboxImageAsync(string sandboxId, CancellationToken cancellationToken)
     {
         try
@@ -110,7 +110,7 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time, p
             var request = new Cri.PodSandboxStatusRequest { PodSandboxId = sandboxId, Verbose = true };
             var status = await Call(_runtime.PodSandboxStatusAsync(request, Options(cancellationToken, StatsTimeout)), cancellationToken);
             var image = JsonNode.Parse(status.Info.GetValueOrDefault("info", "{}"))?["image"]?.ToString();
-            return string.IsNullOrEmpty(image) ? PauseImage : image;
+            return string.IsNullOrEmpty(image) || FixedName.Is(image) ? PauseImage : image;
         }
         catch (RuntimeException) { return null; }
     }
