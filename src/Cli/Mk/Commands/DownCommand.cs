@@ -34,13 +34,12 @@ public static class DownCommand
 
     /// <param name="timeout">For each call to a container runtime.</param>
     internal static Task StopAsync(LocalCluster cluster, TimeSpan timeout, Progress progress, CancellationToken cancellationToken) =>
-        cluster.StopAsync((socket, token) => RemovePodsAsync(socket, timeout, progress, token), progress, cancellationToken);
-
-    private static async Task<int> RemovePodsAsync(string socket, TimeSpan timeout, Progress progress, CancellationToken cancellationToken)
-    {
-        var (removed, failure) = await NodeSandboxes.RemoveAllAsync(socket, timeout, cancellationToken);
-        if (failure is not null)
-            progress.Line("!", "pods", $"{Path.GetFileName(Path.GetDirectoryName(socket))}: {failure}; what is left will be killed");
-        return removed;
-    }
+        cluster.StopAsync(async (socket, token) =>
+        {
+            var (removed, failure) = await NodeSandboxes.RemoveAllAsync(socket, timeout, token);
+            var fate = cluster.Spec.ExternalRuntime is null ? "will be killed" : "may keep running";
+            if (failure is not null)
+                progress.Line("!", "pods", $"{Path.GetFileName(Path.GetDirectoryName(socket))}: {failure}; what is left {fate}");
+            return removed;
+        }, progress, cancellationToken);
 }

@@ -48,7 +48,8 @@ internal static class ResetCommand
         List<string> lines =
         [
             $"\n{name} is reset. If it joins its cluster again under that name, pods find their volumes.",
-            "Its images are deleted, so repeat any `mk image load` afterwards.",
+            member.Machine.RuntimeEndpoint is not null ? "Its container runtime keeps running, and keeps its images."
+                : "Its images are deleted, so repeat any `mk image load` afterwards.",
         ];
         if (hasOthers && !isWithdrawn)
             lines.Add($"If the cluster still lists it, first run `sudo mk leave {name}` on a machine of the control plane.");

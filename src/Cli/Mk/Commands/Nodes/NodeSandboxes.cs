@@ -48,14 +48,19 @@ public static class NodeSandboxes
     }
 
     private static string Reason(RpcException error, TimeSpan timeout) => error.StatusCode == StatusCode.DeadlineExceeded
-        ? $"containerd did not respond within {timeout.TotalSeconds:0.###}s (see --timeout)"
-        : $"containerd failed: {error.Status.Detail}";
+        ? $"the runtime did not respond within {timeout.TotalSeconds:0.###}s (see --timeout)"
+        : $"the runtime failed: {error.Status.Detail}";
 
     private static async Task<RpcException?> RemoveAsync(
         RuntimeService.RuntimeServiceClient runtime, string id, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
+            // containerd kills the containers of a sandbox that it stops, but CRI-O waits for them until the call's deadline.
+            var filter = new ContainerFilter { PodSandboxId = id, State = new() { State = ContainerState.ContainerRunning } };
+            var running = await runtime.ListContainersAsync(new() { Filter = filter }, Options(timeout, cancellationToken));
+            foreach (var container in running.Containers)
+                await runtime.StopContainerAsync(new() { ContainerId = container.Id, Timeout = 0 }, Options(timeout, cancellationToken));
             await runtime.StopPodSandboxAsync(new StopPodSandboxRequest { PodSandboxId = id }, Options(timeout, cancellationToken));
             await runtime.RemovePodSandboxAsync(new RemovePodSandboxRequest { PodSandboxId = id }, Options(timeout, cancellationToken));
             return null;
