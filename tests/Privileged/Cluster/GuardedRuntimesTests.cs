@@ -113,6 +113,20 @@ public sealed class GuardedRuntimesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_shim_whose_folder_was_removed_uses_the_lock_of_the_sandbox()
+    {
+        GuardedRuntimes.Write(1, _paths);
+        var result = await Tool.RunAsync("sh", ["-c", $$"""
+            top={{_paths.Root}}; cd $top; ln -s /bin/true crun; mkdir removed container ab12
+            echo '{"io.kubernetes.cri.sandbox-id":"ab12"}' >container/config.json
+            cd removed; rmdir $top/removed
+            PATH=$top:$PATH {{GuardedRuntimes.FileOf(1, _paths, "crun")}} --log $top/container/log exec --process spec id 2>/dev/null
+            echo $? $(ls $top/ab12)
+            """]);
+        Assert.Equal("0 runtime.lock", result.Output.Trim());
+    }
+
+    [Fact]
     public async Task The_terminals_of_a_container_are_limited()
     {
         GuardedRuntimes.Write(1, _paths);

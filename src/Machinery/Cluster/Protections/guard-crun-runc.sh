@@ -14,7 +14,12 @@ PATH="@COPIES@:$PATH"
 ## Fails, and writes the reason to the log from which containerd reads it.
 refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }
 discard() { @RUNTIME@ --root "$root" delete --force "$last"; refuse "$1"; }
-lock() { exec 9>>runtime.lock && flock "$1" --wait 60 9 || refuse "another process of the pod has not finished starting"; }
+## On a busy node, containerd can start a second shim for a pod. Its folder is that of a container, and is removed with it.
+enter_sandbox() { cd "${log%/*}/../$(sed -n 's/.*[{,]"io\.kubernetes\.cri\.sandbox-id":"\([0-9a-f]*\)".*/\1/p' "${log%/*}/config.json")" || exit; }
+lock() {
+  true 2>/dev/null >>runtime.lock || enter_sandbox
+  exec 9>>runtime.lock && flock "$1" --wait 60 9 || refuse "another process of the pod has not finished starting"
+}
 arrange() { "@MK@" @COMMAND@ @RUNTIME@ "$bundle" || refuse "$1"; }
 option= bundle= terminal=
 for last; do
