@@ -15,7 +15,6 @@ internal sealed class MachineUpgrade(Member before, Member after, Progress progr
     public async Task<int> RunAsync(bool isNewPackage, CancellationToken cancellationToken)
     {
         await CheckAsync(isNewPackage, cancellationToken);
-        var outdated = Outdated(isNewPackage);
         foreach (var surplus in before.Cluster.Processes.ExceptBy(after.Cluster.Processes.Select(p => p.Name), p => p.Name))
             await surplus.StopAsync(cancellationToken);
         var starter = new MachineStarter(after.Cluster, progress, time);
@@ -23,6 +22,8 @@ internal sealed class MachineUpgrade(Member before, Member after, Progress progr
         // These two are not our programs. They have been stopped if their configuration has changed.
         foreach (var process in after.Cluster.Processes.Where(p => IsForeign(p.Spec))) await process.StartAsync(cancellationToken);
         await starter.ImportImagesAsync(cancellationToken);
+        // This includes a process that has just been stopped because its configuration has changed.
+        var outdated = Outdated(isNewPackage);
         foreach (var process in outdated)
             await progress.StepAsync("restart", () => RestartAsync(process, starter, cancellationToken), $"{process.Name} is healthy");
         await starter.WaitForNodeAsync(cancellationToken);
