@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Cluster.Images;
 /// <summary>The libraries of this machine that the .NET runtime loads.</summary>
 internal static partial class SystemLibraries
 {
+    /// <summary>Before 2.34, glibc loads these by name to resolve host names. The loader skips them where they are missing.</summary>
+    private const string Resolvers = "libnss_dns.so.2 libnss_files.so.2";
+
     /// <summary>The soname of the OpenSSL that the runtime has chosen. It loads that by name, so none of its files refers to it.</summary>
     private static string OpenSsl => SafeEvpPKeyHandle.OpenSslVersion >> 28 is >= 3 and var major ? $"libssl.so.{major}" : "libssl.so.1.1";
 
@@ -18,7 +21,8 @@ internal static partial class SystemLibraries
         IEnumerable<(string, string)> environment, CancellationToken cancellationToken)
     {
         var listed = await Tool.RunAsync("ldd", [.. Directory.GetFiles(runtime, "lib*.so"), .. programs],
-            environment: [("LD_PRELOAD", OpenSsl), .. environment], cancellationToken: cancellationToken).ConfigureAwait(false);
+            environment: [("LD_PRELOAD", $"{OpenSsl} {Resolvers}"), .. environment],
+            cancellationToken: cancellationToken).ConfigureAwait(false);
         List<string> files =
             [.. Parse(listed.Output).Where(l => !l.StartsWith(runtime, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal)];
         if (!files.Exists(file => IsCalled(file, OpenSsl)))

@@ -18,6 +18,7 @@ public sealed class OtherSystemsTests : IDisposable
     [InlineData("libssl.so")]
     [InlineData("libcrypto.so")]
     [InlineData("libstdc++.so")]
+    [InlineData("libnss_dns.so")]
     public async Task An_image_has_a_library_under_its_soname_whatever_its_file_and_folder_are_called(string library)
     {
         var runtime = RuntimeEnvironment.GetRuntimeDirectory();
