@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster;
@@ -41,7 +42,7 @@ internal static class StateFiles
         var real = Resolve(path);
         var mounts = MountTable.Read().Select(m => m.Point).Where(m => $"{m}/".StartsWith($"{real}/", StringComparison.Ordinal)).ToList();
         if (mounts.Count == 0) FolderRemoval.Remove(path);
-        else if (emptiesMounts || !mounts.Contains(real))
+        else if ((emptiesMounts && !IsOfPod(path)) || !mounts.Contains(real))
             foreach (var name in Names(path)) Remove(Path.Combine(path, name), emptiesMounts);
     }
 
@@ -57,4 +58,7 @@ internal static class StateFiles
             // It has files, is a mount point, or does not exist.
         }
     }
+
+    /// <summary>A mount there is never emptied, because it can have the files of an NFS server or a CSI volume.</summary>
+    private static bool IsOfPod(string path) => FileSystemName.MatchesSimpleExpression("*/nodes/*/kubelet/*", path, ignoreCase: false);
 }

@@ -53,6 +53,27 @@ public sealed class NodeFoldersTests : IDisposable
         Assert.Equal("a\nb\ninstalled", result.Require().Trim());
     }
 
+    [Theory]
+    [InlineData("kubelet/pods/1/volumes/kubernetes.io~nfs/share", true)]
+    [InlineData("kubelet/plugins/kubernetes.io/csi/driver/1/globalmount", true)]
+    [InlineData("kubelet", false)]
+    public async Task A_wipe_empties_a_disk_of_the_node_but_not_a_volume_that_is_still_mounted(string place, bool isKept)
+    {
+        var paths = new ClusterPaths($"{_folder}/state");
+        var mount = Directory.CreateDirectory(Path.Combine(paths.Node(1), place)).FullName;
+        (await Tool.RunAsync("mount", ["-t", "tmpfs", "none", mount])).Require();
+        try
+        {
+            await File.WriteAllTextAsync($"{mount}/data", "");
+            paths.Delete();
+            Assert.Equal(isKept, File.Exists($"{mount}/data"));
+        }
+        finally
+        {
+            await Tool.RunAsync("umount", ["--lazy", mount]);
+        }
+    }
+
     /// <returns>The lines of the output, joined by spaces.</returns>
     private async Task<string> RunAsync(string script)
     {
