@@ -31,6 +31,14 @@ public sealed class ExternalRuntimeTests
     }
 
     [Fact]
+    public async Task A_stopped_cluster_leaves_the_pods_of_the_runtime_alone()
+    {
+        var stopper = new ClusterStopper(_cluster, (_, _) => Task.FromResult(3), new Progress(TextWriter.Null, TimeProvider.System));
+
+        Assert.Equal(0, await stopper.RemovePodsAsync(CancellationToken.None));
+    }
+
+    [Fact]
     public void The_template_of_the_pod_network_is_plain_JSON()
     {
         var plugin = JsonNode.Parse(ExternalCni.Template(_cluster.Paths, 1400))!["plugins"]![0]!;

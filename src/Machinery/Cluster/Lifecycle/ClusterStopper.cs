@@ -50,10 +50,10 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
             return stopped.Count(wasRunning => wasRunning);
         }, n => $"{n} processes stopped");
 
-    private async Task<int> RemovePodsAsync(CancellationToken cancellationToken)
+    internal async Task<int> RemovePodsAsync(CancellationToken cancellationToken)
     {
-        // While this cluster is stopped, another one may use the same runtime.
-        if (cluster.Spec.ExternalRuntime is { } external && ClusterOwner.FindOther(cluster.Paths) is null)
+        // While this cluster is stopped, another one, or another Kubernetes, may use the same runtime.
+        if (cluster.Spec.ExternalRuntime is { } external && ClusterOwner.Is(cluster.Paths))
             return await removePods(external.Socket, cancellationToken).ConfigureAwait(false);
         var runtimes = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning);
         var removed =

@@ -27,12 +27,17 @@ internal static class ClusterOwner
     /// </summary>
     public static string? FindOther(ClusterPaths paths)
     {
-        var owner = File.Exists(OwnerFile) ? File.ReadAllText(OwnerFile).Trim() : "";
+        var owner = Read();
         return owner.Length > 0 && owner != paths.Root && File.Exists(new ClusterPaths(owner).SpecFile)
             && (BridgeNetwork.Namespaces().Count > 0 || ClusterSpec.Load(new ClusterPaths(owner))?.Machine is not null)
             ? owner
             : null;
     }
 
+    /// <summary>Whether this cluster has been started since the boot, and not stopped.</summary>
+    public static bool Is(ClusterPaths paths) => Read() == paths.Root;
+
     public static void Release() => File.Delete(OwnerFile);
+
+    private static string Read() => File.Exists(OwnerFile) ? File.ReadAllText(OwnerFile).Trim() : "";
 }
