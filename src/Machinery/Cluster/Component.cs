@@ -21,10 +21,9 @@ public sealed record Component(string Name, ProcessKind Kind, IReadOnlyList<stri
 
     public string Option => $"--{Name}-arg";
 
-    /// <summary>Whether the processes of a kind must be restarted for other flags, or for another size of the nodes. The console must
-    /// if any other must, because it starts processes with the flags that it knows.</summary>
+    /// <summary>Whether the processes of a kind must be restarted for other flags, or for another size of the nodes.</summary>
     public static bool Differs(ProcessKind kind, ClusterSpec one, ClusterSpec other) =>
-        All.Any(c => (c.Kind == kind || kind == ProcessKind.Console) && c.Differs(one, other));
+        All.Any(c => c.Kind == kind && c.Differs(one, other));
 
     public bool Differs(ClusterSpec one, ClusterSpec other) => !FlagsIn(one).SequenceEqual(FlagsIn(other))
         || (Kind == ProcessKind.Kubelet && (one.NodeCpu, one.NodeMemory) != (other.NodeCpu, other.NodeMemory));

@@ -25,6 +25,10 @@ public sealed class ComponentFlagTests : IDisposable
     }
 
     [Fact]
+    public void Only_the_component_with_new_flags_is_restarted() =>
+        Assert.Equal([ProcessKind.Kubelet], Enum.GetValues<ProcessKind>().Where(kind => Component.Differs(kind, new(), Saved)));
+
+    [Fact]
     public void Removed_flags_leave_no_trace() => Assert.Equal(new ClusterSpec(), Kubelet.WithFlags(Saved, []));
 
     [Theory]
