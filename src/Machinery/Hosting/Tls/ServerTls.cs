@@ -28,9 +28,6 @@ public static class ServerTls
     /// <summary>The most intermediates of one client that are used. Each costs a verification.</summary>
     private const int MostIntermediates = 4;
 
-    /// <summary>As in Kubernetes' API server. Kestrel's 10 seconds can pass on a busy machine, and the client then sees a reset.</summary>
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(32);
-
     /// <summary>For a port that untrusted clients can reach. It limits their handshakes, too.</summary>
     /// <inheritdoc cref="Configure"/>
     public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
@@ -57,7 +54,6 @@ public static class ServerTls
         https.SslProtocols = Platform.UsesLinuxCalls ? SslProtocols.Tls12 | SslProtocols.Tls13 : SslProtocols.Tls12;
         https.ServerCertificateSelector = (_, _) => certificate();
         https.CheckCertificateRevocation = false;
-        https.HandshakeTimeout = HandshakeTimeout;
         var served = new ServedCertificate(certificate);
         https.OnAuthenticate = (_, handshake) => Prepare(handshake, served);
         https.ClientCertificateMode = clients switch

@@ -18,12 +18,9 @@ public sealed class KubeletClient : IDisposable
 {
     private const int DefaultPort = 10250;
 
-    /// <summary>Includes the handshake, for which Kubernetes allows 10 seconds. Those of parallel requests take turns.</summary>
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
-
     /// <param name="allows">The addresses that connections are allowed to.</param>
     public KubeletClient(ApiServerOptions options, TimeProvider time, Func<IPAddress, bool> allows) =>
-        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), ConnectTimeout, new InputTurns()));
+        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), TimeSpan.FromSeconds(5), new InputTurns()));
 
     /// <summary>Requests must name the node in their Host header, against which the certificate is verified.</summary>
     public HttpMessageInvoker Invoker { get; }
