@@ -41,6 +41,7 @@ public sealed partial class PortabilityTests
     {
         ["ClusterPaths.cs"] = "Delete, which the host does not call",
         ["DrillProcess.cs"] = "scheduled backups, which the host switches off",
+        ["NodeCniPrograms.cs"] = "real nodes, which the host does not have",
         ["UploadProcess.cs"] = "scheduled backups, which the host switches off",
     };
 
