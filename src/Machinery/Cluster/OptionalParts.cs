@@ -20,7 +20,22 @@ public static class OptionalParts
         var names = list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (names is [] or ["none"]) return null;
         return names.Except(All).FirstOrDefault() is { } unknown
-            ? throw new ClusterException($"{source}: \"{unknown}\" is not a part; choose from {string.Join(", ", All)}, or none by itself")
+            ? throw new ClusterException($"{source}: \"{unknown}\" is not a part; {Advice(unknown)}")
             : [.. All.Intersect(names)];
     }
+
+    private static string Advice(string name) =>
+        (CounterpartOf(name) is { } part ? $"its counterpart here is \"{part}\"; " : "")
+        + $"choose from {string.Join(", ", All)}, or none by itself";
+
+    private static string? CounterpartOf(string nameInK3s) => nameInK3s switch
+    {
+        "coredns" => Dns,
+        "metrics-server" => Metrics,
+        "local-storage" => Storage,
+        "traefik" => Gateway,
+        "servicelb" => LoadBalancer,
+        "kube-proxy" => Proxy,
+        _ => null,
+    };
 }

@@ -63,6 +63,13 @@ public sealed class ClusterOptionTests : IDisposable
     }
 
     [Theory]
+    [InlineData("traefik,servicelb", "its counterpart here is \"gateway\"")]
+    [InlineData("dns,servicelb", "its counterpart here is \"load-balancer\"")]
+    [InlineData("other", "\"other\" is not a part; choose from dns")]
+    public void An_unknown_part_is_refused_with_advice(string list, string advice) => Assert.Contains(advice,
+        Assert.Throws<ClusterException>(() => OptionalParts.Parse("--disable", list)).Message, StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("nodes", true, 0)]
     [InlineData("none", false, 0)]
     [InlineData("192.0.2.128/28", false, 1)]
