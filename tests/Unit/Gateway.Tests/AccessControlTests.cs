@@ -22,7 +22,7 @@ public sealed class AccessControlTests(Backends backends) : GatewayWorld(backend
         await Api.ApplyAsync(With(Nginx + "whitelist-source-range: office", ingress));
         await EventuallyAsync("403", () => AskAsync("http://shop.test/"));
         await Api.UntilAsync(() => !HasAddress() && Warning() is not null, "a warning instead of the address");
-        Assert.Matches("^not served: .*/whitelist-source-range; .office. is not an IP .* Use the class of", Warning());
+        Assert.Matches("^not served: .*/whitelist-source-range; .office. is not an IP .* correct it.* use the class of", Warning());
 
         await Api.ApplyAsync(With(Nginx + "whitelist-source-range: ''", ingress));
         await EventuallyAsync("a /", () => AskAsync("http://shop.test/"));

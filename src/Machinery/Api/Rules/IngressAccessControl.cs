@@ -15,8 +15,8 @@ public static partial class IngressAccessControl
     /// <summary>The reason of the event about a refused object.</summary>
     public const string Reason = "AccessControlNotEnforced";
 
-    public const string Remedy = "Use the class of a controller that enforces it, or move the check into the backend and remove the "
-        + "annotation. Without the annotation, everyone can reach the backend";
+    public const string Remedy = "If its value is invalid, correct it. Otherwise, use the class of a controller that enforces it, "
+        + "or move the check into the backend and remove the annotation. Without the annotation, everyone can reach the backend";
 
     /// <summary>In <c>spec.controller</c> of the gateway's IngressClasses.</summary>
     public const string ControllerName = "mk.dev/gateway";
