@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Resources;
 
@@ -27,6 +28,7 @@ public static class NodeFlags
         {
             var at = item.IndexOf('=', StringComparison.Ordinal);
             if (at <= 0) throw new FlagException($"invalid argument \"{item}\" for \"--node-labels\" flag: must be key=value");
+            RequireLabel("--node-labels", item, item[..at], item[(at + 1)..]);
             labels[item[..at]] = item[(at + 1)..];
         }
         return labels;
@@ -40,6 +42,7 @@ public static class NodeFlags
         if (!Effects.Contains(effect))
             throw new FlagException($"invalid argument \"{item}\" for \"--register-with-taints\" flag: invalid taint effect: {effect}");
         var pair = item[..colon].Split('=', 2);
+        RequireLabel("--register-with-taints", item, pair[0], pair.Length > 1 ? pair[1] : "");
         return new Taint { Key = pair[0], Value = pair.Length > 1 ? pair[1] : null, Effect = effect };
     })];
 
@@ -61,4 +64,10 @@ public static class NodeFlags
         Quantity.TryParse(text, out var quantity)
             ? quantity.Value
             : throw new FlagException($"invalid argument \"{text}\" for \"--{flag}\" flag: must be a quantity");
+
+    private static void RequireLabel(string flag, string item, string key, string value)
+    {
+        if ((NameRules.QualifiedName(key) ?? NameRules.LabelValue(value)) is { } problem)
+            throw new FlagException($"invalid argument \"{item}\" for \"{flag}\" flag: {problem}");
+    }
 }

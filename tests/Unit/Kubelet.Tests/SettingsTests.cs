@@ -86,6 +86,15 @@ public sealed class SettingsTests
     [InlineData("cpu=x")]
     public void A_capacity_that_is_none_is_refused(string text) => Assert.Throws<FlagException>(() => NodeFlags.Capacity(text));
 
+    [Theory]
+    [InlineData("disk=fast ssd")]
+    [InlineData("my disk=ssd")]
+    public void A_label_or_taint_that_a_node_cannot_have_is_refused(string pair)
+    {
+        Assert.Throws<FlagException>(() => NodeFlags.Labels([pair]));
+        Assert.Throws<FlagException>(() => NodeFlags.Taints([pair + ":NoSchedule"]));
+    }
+
     [Fact]
     public void Taints_and_labels_are_read()
     {
