@@ -88,7 +88,7 @@ internal sealed class GatewayProcess : IAsyncDisposable
     private async Task ApplyAsync(GatewayPlan plan, bool hasAllSecrets, CancellationToken cancellationToken)
     {
         if (!_isReady && !hasAllSecrets) return;
-        await _settings.Synced.WaitAsync(cancellationToken);
+        await _settings.WaitForFirstReadAsync(cancellationToken);
         await Servers.ApplyAsync(plan.Ports, cancellationToken);
         _recorder.Keep(plan.Ports.Values.SelectMany(port => port.Sources));
         _isReady = true;
