@@ -37,7 +37,7 @@ public sealed record Component(string Name, ProcessKind Kind, IReadOnlyList<stri
     {
         foreach (var name in flags.Select(NameOf))
         {
-            if (name is "" or "help" or "version" || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+            if (name is "" or "help" or "version" or "check-flags" || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
                 throw new ClusterException($"{Option} needs FLAG=VALUE, and \"{name}\" is not the name of a setting");
             if (Reserved.Contains(name)) throw new ClusterException($"{Option}: --{name} cannot be set, because mk manages it");
         }

@@ -96,7 +96,16 @@ public sealed class FlagBinderTests : IDisposable
     [InlineData("--secure-port=1", 0)]
     [InlineData("--secure-port=many", 1)]
     [InlineData("--unknown=1", 1)]
-    public void Version_checks_the_other_flags(string flag, int exitCode) => Assert.Equal(exitCode, Bind("--version", flag).ExitCode);
+    public void Flags_can_be_checked_without_a_start(string flag, int exitCode)
+    {
+        var result = Bind("--check-flags", flag);
+
+        Assert.Null(result.Options);
+        Assert.Equal(exitCode, result.ExitCode);
+    }
+
+    [Fact]
+    public void Version_ignores_the_values_of_other_flags() => Assert.StartsWith("test v1.", Bind("--version", "--secure-port=many").Text);
 
     [Fact]
     public void A_value_may_begin_with_a_dash_after_equals_and_hold_equals_itself() =>

@@ -21,7 +21,7 @@ public sealed class FlagChange(LocalCluster wanted, ClusterSpec? saved, Progress
         {
             var process = wanted.Processes.FirstOrDefault(p => p.Spec.Kind == component.Kind)
                 ?? throw new ClusterException($"{component.Option} does not apply, because that component does not run on this machine");
-            var parsed = await Tool.RunAsync(process.Spec.FileName, ["--version", .. component.FlagsIn(wanted.Spec)],
+            var parsed = await Tool.RunAsync(process.Spec.FileName, ["--check-flags", .. component.FlagsIn(wanted.Spec)],
                 cancellationToken: cancellationToken).ConfigureAwait(false);
             if (parsed.ExitCode != 0)
                 throw new ClusterException($"{component.Option}: {parsed.Error.Split('\n')[0].Split("Error: ", 2)[^1]}\n"

@@ -33,11 +33,11 @@ public static class FlagBinder
         {
             var given = new FlagCommandLine(component, flags, ownConfig).Parse(args);
             if (Asked(given, "help")) return new FlagResult<T>(null, 0, FlagHelp.Render(component, flags, envPrefix, ownConfig));
-            if (Asked(given, "version"))
+            if (Asked(given, "version")) return new FlagResult<T>(null, 0, $"{component} v{Version}");
+            if (Asked(given, FlagCommandLine.CheckFlags))
             {
-                // As with pflag, the other flags must be valid. mk uses this to check them without starting the program.
                 foreach (var flag in flags.Where(f => given.ContainsKey(f.Name))) _ = FlagValue.Convert(flag, given[flag.Name]);
-                return new FlagResult<T>(null, 0, $"{component} v{Version}");
+                return new FlagResult<T>(null, 0, "The flags are well formed.");
             }
 
             var file = ownConfig ? null : Last(given, ConfigFlag) ?? environment(Variable(envPrefix, ConfigFlag));

@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Hosting.Options;
 /// </summary>
 internal sealed class FlagCommandLine
 {
+    /// <summary>The switch with which mk has a program parse its flags without starting.</summary>
+    public const string CheckFlags = "check-flags";
+
     private readonly RootCommand _root = new();
     private readonly Dictionary<string, Option> _options = [];
     private readonly string _component;
@@ -19,6 +22,7 @@ internal sealed class FlagCommandLine
         if (!ownConfig) Add(FlagBinder.ConfigFlag, null, isSwitch: false);
         Add("help", "h", isSwitch: true);
         Add("version", null, isSwitch: true);
+        Add(CheckFlags, null, isSwitch: true);
     }
 
     /// <summary>The texts given for each flag that was given.</summary>
