@@ -1,0 +1,46 @@
+namespace MiniKube.Testing;
+
+/// <summary>A program of this machine that takes the place of a workload's container. It gets the pod's service account, arguments,
+/// environment and files, and the Services of the pod lead to its ports.</summary>
+public sealed record LocalProgram
+{
+    /// <param name="program">The path of the program, or a name to look for in <c>PATH</c>.</param>
+    /// <param name="arguments">They come before the pod's arguments. A flag among them replaces the pod's flag of the same name.</param>
+    public LocalProgram(string program, params string[] arguments)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(program);
+        ArgumentNullException.ThrowIfNull(arguments);
+        (Program, Arguments) = (program, [.. arguments]);
+    }
+
+    /// <summary>The path of the program, or a name to look for in <c>PATH</c>. A relative path starts at the working folder.</summary>
+    public string Program { get; }
+
+    /// <summary>The arguments that come before the pod's.</summary>
+    public IReadOnlyList<string> Arguments { get; }
+
+    /// <summary>The workload, such as <c>deployment/manager</c>. It can be left out if there is only one.</summary>
+    public string? Workload { get; init; }
+
+    /// <summary>The namespace of the workload. By default, all namespaces are searched.</summary>
+    public string? Namespace { get; init; }
+
+    /// <summary>The container that the program replaces, if the pod has several.</summary>
+    public string? Container { get; init; }
+
+    /// <summary>The working folder. The default is that of this process.</summary>
+    public string? WorkingDirectory { get; init; }
+
+    /// <summary>Variables that take precedence over those of the pod and of this process.</summary>
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Whether the program gets the container's arguments. The default is true.</summary>
+    public bool UsePodArguments { get; init; } = true;
+
+    /// <summary>Whether the program uses the network of this machine. By default it has its own ports, and reaches only the API server.
+    /// </summary>
+    public bool HostNetwork { get; init; }
+
+    /// <summary>Receives each line of the program's standard output and standard error.</summary>
+    public Action<string>? Output { get; init; }
+}
