@@ -60,9 +60,15 @@ internal sealed class ApiConnection : IDisposable
     }
 
     /// <summary>The events of a watch. They end without an error if the connection breaks.</summary>
-    public async IAsyncEnumerable<JsonNode> WatchAsync(string path, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<JsonNode> WatchAsync(string path, CancellationToken cancellationToken) =>
+        StreamAsync(HttpMethod.Get, path, null, cancellationToken);
+
+    /// <summary>The lines of a response, each of which is JSON. They end without an error if the connection breaks.</summary>
+    public async IAsyncEnumerable<JsonNode> StreamAsync(HttpMethod method, string path, JsonNode? body,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Version = HttpVersion.Version20 };
+        using var request = new HttpRequestMessage(method, path) { Version = HttpVersion.Version20 };
+        if (body is not null) request.Content = new StringContent(Json.Write(body), new MediaTypeHeaderValue("application/json"));
         using var response = await SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
         using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false));
         while (await ReadEventAsync(reader, cancellationToken).ConfigureAwait(false) is { } change) yield return change;
