@@ -1,3 +1,5 @@
+using MiniKube.Testing.Exploring;
+
 namespace MiniKube.Testing;
 
 /// <summary>The options of <see cref="TestCluster.ExploreAsync"/>. On a busy machine, the quiet period and the patience are up to five
@@ -40,6 +42,14 @@ public sealed record ExploreOptions
 
     /// <summary>Gets a line for each run that has ended.</summary>
     public Action<string>? Log { get; init; }
+
+    /// <summary>Like <see cref="Notice"/> and <see cref="Log"/>, it is never called concurrently.</summary>
+    internal Action<SearchProgress>? Progress { get; init; }
+
+    /// <summary>Gets what the user should know at once, such as why only one operator runs at a time.</summary>
+    internal Action<string>? Notice { get; init; }
+
+    internal Wording Wording { get; init; } = Wording.CSharp;
 
     internal void Validate()
     {

@@ -29,6 +29,21 @@ public sealed class ExploreResult
     /// <summary>The fields that were not compared because they differ between runs without faults, such as a random password.</summary>
     public IReadOnlyList<string> Noise { get; internal init; } = [];
 
+    /// <summary>The kinds of fault that were not tried, each with the reason, as in <c>conflict: no write of the operator …</c>.</summary>
+    public IReadOnlyList<string> NotApplied { get; internal init; } = [];
+
+    /// <summary>What is not a finding but deserves a look: the operator has ended by itself, or has lacked a permission.</summary>
+    public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
+    /// <summary>One for each of <see cref="Faults"/>.</summary>
+    internal IReadOnlyList<FaultResult> Results { get; init; } = [];
+
+    /// <summary>The run without faults with which the others were compared.</summary>
+    internal RunRecord GoodRun { get; init; } = RunRecord.Empty;
+
+    /// <summary>For texts from elsewhere. Those of the result have been through it.</summary>
+    internal SecretValues Secrets { get; init; } = new();
+
     /// <summary>Fails the test if there are findings.</summary>
     /// <exception cref="TestClusterException">There are findings. The message is the report.</exception>
     public void ThrowIfFound()
@@ -43,6 +58,7 @@ public sealed class ExploreResult
             .Append(Report.Count(Faults.Count, "run")).Append(" with a fault.\n");
         for (var i = 0; i < Findings.Count; i++) text.Append("\nFinding ").Append(i + 1).Append(": ").Append(Findings[i]).Append('\n');
         return text.Append('\n').Section("Faults that never fired", NotFired).Section("Failures that did not happen again", Unconfirmed)
+            .Section("Kinds of fault that did not apply", NotApplied).Section("Warnings", Warnings)
             .Section("Later runs without faults went wrong too", [.. FailuresWithoutFaults.SelectMany(problem => problem.Split('\n'))])
             .Section("Not compared, because they differ even without faults", Noise).ToString().TrimEnd();
     }

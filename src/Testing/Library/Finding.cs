@@ -42,13 +42,17 @@ public sealed class Finding
     public IReadOnlyList<string> Output { get; }
 
     /// <summary>The line of C# that repeats the run, to be added to the <see cref="ExploreOptions"/>.</summary>
-    public string Repeat =>
-        $"Only = \"{Faults[0].Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\",";
+    public string Repeat => Wording.Repeat(Faults[0]);
+
+    /// <summary>The run with the first of <see cref="Faults"/>. Compare it with <see cref="ExploreResult.GoodRun"/>.</summary>
+    internal RunRecord BadRun { get; init; } = RunRecord.Empty;
+
+    internal Wording Wording { get; init; } = Wording.CSharp;
 
     /// <summary>Returns the finding as a part of the report.</summary>
     public override string ToString() => new StringBuilder(Faults[0]).Append('\n')
         .Section(Report.Title(Kind), Problem.Split('\n'), max: 60)
         .Section("The last writes", LastWrites).Section("The operator", Output)
         .Section("The same happens with", [.. Faults.Skip(1)])
-        .Section("To repeat it, add this to the ExploreOptions", [Repeat]).ToString().TrimEnd();
+        .Section(Wording.RepeatTitle, [Repeat]).ToString().TrimEnd();
 }

@@ -8,6 +8,15 @@ public sealed partial class TestCluster
     /// <summary>In a run of a search, this replaces the wait for rest. Events that a fault holds back must not look like rest.</summary>
     internal Func<TimeSpan, TimeSpan, CancellationToken, Task<Rest>>? RestInSearch { get; set; }
 
+    /// <summary>In a run of a search, this is <see cref="WaitBetweenStepsAsync"/>.</summary>
+    internal Func<CancellationToken, Task>? PauseInSearch { get; set; }
+
+    /// <summary>For a scenario that does not know what to wait for, and that calls this at the same places in each run. The search learns
+    /// how long the operator needs at each, and lets some faults last into the next step.</summary>
+    /// <exception cref="TimeoutException">The cluster does not come to rest.</exception>
+    internal Task WaitBetweenStepsAsync(CancellationToken cancellationToken) =>
+        PauseInSearch?.Invoke(cancellationToken) ?? WaitForRestAsync(cancellationToken: cancellationToken);
+
     /// <summary>Waits until nothing has happened for a while: no write has changed anything apart from Leases, Events and the status of
     /// nodes, no refused write is being retried, and no request is in flight. On a busy machine, both periods are up to five times as long.
     /// </summary>

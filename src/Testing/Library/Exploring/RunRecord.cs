@@ -1,0 +1,39 @@
+namespace MiniKube.Testing.Exploring;
+
+internal enum Author
+{
+    Operator,
+    Scenario,
+
+    /// <summary>A controller, the scheduler or a node.</summary>
+    Kubernetes,
+}
+
+/// <summary>Values are JSON, masked as in the comparison of states. Null if the field is absent.</summary>
+internal sealed record FieldChange(string Path, string? Before = null, string? After = null);
+
+/// <summary>A write that has changed something or was refused.</summary>
+/// <param name="Time">Since the operator was first started.</param>
+/// <param name="Text">As in <c>update widgets.example.com/status default/a</c>.</param>
+/// <param name="Key">Equal for like writes, in any run: the author, the request without generated names, and the refusal.</param>
+internal sealed record RecordedWrite(Author Author, string User, TimeSpan Time, string Text, string Key)
+{
+    /// <summary>As in <c>503 ServiceUnavailable: the server is …</c>. Null if the write has succeeded.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>Empty if the object was removed.</summary>
+    public IReadOnlyList<FieldChange> Changes { get; init; } = [];
+
+    /// <summary>Whether the fault hit this write, or began at it.</summary>
+    public bool IsHit { get; init; }
+
+    /// <summary>Whether it came before the scenario began.</summary>
+    public bool IsOfStart { get; init; }
+}
+
+/// <summary>A whole run, for reports. The values of its Secrets are hidden in all texts.</summary>
+/// <param name="Log">The operator's output, and lines in parentheses about its exits and restarts.</param>
+internal sealed record RunRecord(IReadOnlyList<RecordedWrite> Writes, IReadOnlyList<string> Log)
+{
+    public static RunRecord Empty { get; } = new([], []);
+}

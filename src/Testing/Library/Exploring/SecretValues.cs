@@ -1,0 +1,55 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>The values that Secrets have had in the runs of a search. Thread-safe.</summary>
+internal sealed class SecretValues
+{
+    /// <summary>Shorter values, such as <c>true</c> or a port, would occur in other texts by chance.</summary>
+    private const int MinLength = 5;
+
+    private const string Hidden = "<secret>";
+
+    /// <summary>By their first characters, the longest first.</summary>
+    private readonly Dictionary<string, List<string>> _texts = new(StringComparer.Ordinal);
+
+    /// <summary>Learns a value as it is stored, as text, line by line, and as it is quoted in JSON and URLs.</summary>
+    public void Add(string base64)
+    {
+        var plain = Encoding.UTF8.GetString(Convert.FromBase64String(base64));
+        var quoted = JsonEncodedText.Encode(plain, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
+        string[] forms = [base64, quoted, Uri.EscapeDataString(plain), .. plain.Split('\n', StringSplitOptions.TrimEntries)];
+        lock (_texts)
+        {
+            foreach (var form in forms.Where(form => form.Length >= MinLength))
+            {
+                if (!_texts.TryGetValue(form[..MinLength], out var alike)) _texts[form[..MinLength]] = alike = [];
+                if (!alike.Contains(form)) alike.Insert(alike.Count(other => other.Length > form.Length), form);
+            }
+        }
+    }
+
+    public string Hide(string text)
+    {
+        lock (_texts)
+        {
+            if (_texts.Count == 0) return text;
+            var result = new StringBuilder(text.Length);
+            for (var at = 0; at < text.Length;)
+            {
+                var length = LengthAt(text, at);
+                _ = length > 0 ? result.Append(Hidden) : result.Append(text[at]);
+                at += Math.Max(length, 1);
+            }
+
+            return result.ToString();
+        }
+    }
+
+    private int LengthAt(string text, int at) =>
+        at + MinLength <= text.Length && _texts.TryGetValue(text.Substring(at, MinLength), out var alike)
+            ? alike.Find(value => text.AsSpan(at).StartsWith(value, StringComparison.Ordinal))?.Length ?? 0
+            : 0;
+}
