@@ -17,10 +17,11 @@ public sealed class MkLayerTests() : LayerTests("src/Cli/Mk", Layers)
         ("Doctor", ["Printing", "StoreAccess"]),
         ("Drills", ["Printing", "Resources"]),
         ("Mysteries", ["Doctor", "Drills"]),
+        ("Exploring", ["Printing", "Parsing", "Resources"]),
         ("Commands",
         [
             "Printing", "Parsing", "Needs", "Help", "Images", "Resources", "StoreAccess", "Describing", "Traces", "Doctor", "Drills",
-            "Mysteries",
+            "Mysteries", "Exploring",
         ]),
         ("Kinds", ["StoreAccess", "Doctor", "Mysteries", "Commands"]),
     ];

@@ -47,7 +47,7 @@ public sealed class ReferenceTests
         ["MiniKube.Testing"] = [],
         ["MiniKube.Generator"] = [],
         ["mk-native"] = Programs(),
-        ["mk"] = ["Cluster", "Client", "Api", "Histories", "Protos", "Grpc", "Hosting", "Limits"],
+        ["mk"] = ["MiniKube.Testing", "Cluster", "Client", "Api", "Histories", "Protos", "Grpc", "Hosting", "Limits"],
     };
 
     public static TheoryData<string, string> Assemblies()

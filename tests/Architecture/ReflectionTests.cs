@@ -32,10 +32,10 @@ public sealed class ReflectionTests
     public void JSON_arrays_get_their_elements_as_nodes() => Assert.Empty(AssembliesWhere(module => module.GetMemberReferences()
         .Any(member => member is MethodReference { DeclaringType.Name: nameof(JsonArray), Name: "Add", HasGenericParameters: true })));
 
-    /// <summary>Leaves out the package for tests and the source generator, which are not in the native executable.</summary>
+    /// <summary>Leaves out the source generator, which is not in the native executable.</summary>
     private static List<string> AssembliesWhere(Func<ModuleDefinition, bool> matches) =>
     [
-        .. Repository.SourceProjects().Where(p => p.Name is not ("Library" or "Generator")).Select(p => p.File).Where(file =>
+        .. Repository.SourceProjects().Where(p => p.Name != "Generator").Select(p => p.File).Where(file =>
         {
             using var module = ModuleDefinition.ReadModule(file);
             return matches(module);

@@ -11,6 +11,7 @@ internal sealed class HostProcess
     private const int MaxErrorLines = 40, PermissionDenied = 13;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5), ExitDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
     private static readonly object Gate = new();
     private static Task<HostProcess>? _shared;
 
@@ -35,6 +36,21 @@ internal sealed class HostProcess
     public static Task<HostProcess> SharedAsync()
     {
         lock (Gate) return _shared = _shared is { IsCompleted: false } starting ? starting : KeepOrStartAsync(_shared);
+    }
+
+    /// <summary>Ends the shared host, and returns when it has deleted its files.</summary>
+    public static async Task StopSharedAsync()
+    {
+        Task<HostProcess>? last;
+        lock (Gate) (last, _shared) = (_shared, null);
+        if (last is null) return;
+        await ((Task)last).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!last.IsCompletedSuccessfully) return;
+        var process = (await last.ConfigureAwait(false))._process;
+        process.StandardInput.BaseStream.Close();
+        using var timeout = new CancellationTokenSource(StopTimeout);
+        await process.WaitForExitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        process.Kill();
     }
 
     /// <summary>Starts the portable host instead if this system cannot load the executable.</summary>
