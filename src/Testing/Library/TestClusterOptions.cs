@@ -19,6 +19,9 @@ public sealed record TestClusterOptions
     /// <summary>Whether the scheduler runs. Without it, only pods with a <c>nodeName</c> start.</summary>
     public bool Scheduler { get; init; } = true;
 
+    /// <summary>Whether the stand-in for cert-manager runs from the start. Otherwise it starts when a manifest needs it.</summary>
+    public bool CertManager { get; init; }
+
     /// <summary>Further flags of the API server, each as <c>--name=value</c>.</summary>
     public IReadOnlyList<string> ApiServerFlags { get; init; } = [];
 

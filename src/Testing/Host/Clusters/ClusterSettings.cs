@@ -20,6 +20,9 @@ internal sealed record ClusterSettings
     /// <summary>Whether the scheduler runs.</summary>
     public bool Scheduler { get; set; } = true;
 
+    /// <summary>Whether the stand-in for cert-manager runs from the start.</summary>
+    public bool CertManager { get; set; }
+
     /// <summary>Whether the files are deleted with the cluster. They are then not synced. Only the host sets this.</summary>
     [JsonIgnore]
     public bool IsTemporary { get; set; }

@@ -24,6 +24,7 @@ internal static class ClusterRequest
             ["quickEviction"] = options.QuickEviction,
             ["controllers"] = Texts(Controllers(options)),
             ["scheduler"] = options.Scheduler,
+            ["certManager"] = options.CertManager,
             ["apiServerFlags"] = Texts(options.ApiServerFlags),
             ["schedulerFlags"] = Texts(options.SchedulerFlags),
             ["controllerManagerFlags"] = Texts(options.ControllerManagerFlags),
