@@ -24,6 +24,10 @@ public sealed record SimulationSpec
 
     public bool DisableScheduler { get; init; }
 
+    /// <summary>Networks or ranges for Services of type LoadBalancer, separated by commas. If null, they get no addresses.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LoadBalancerPool { get; init; }
+
     /// <summary>Flags that are added to those of the plan, or replace them. So are the next two.</summary>
     public IReadOnlyList<string> ApiServerFlags { get; init => field = value ?? field; } = [];
 
@@ -36,7 +40,7 @@ public sealed record SimulationSpec
 
     public bool Equals(SimulationSpec? other) => other is not null
         && (ApiPort, StorePort, StorePeerPort) == (other.ApiPort, other.StorePort, other.StorePeerPort)
-        && DisableScheduler == other.DisableScheduler
+        && DisableScheduler == other.DisableScheduler && LoadBalancerPool == other.LoadBalancerPool
         && Controllers.SequenceEqual(other.Controllers) && ApiServerFlags.SequenceEqual(other.ApiServerFlags)
         && SchedulerFlags.SequenceEqual(other.SchedulerFlags) && ControllerManagerFlags.SequenceEqual(other.ControllerManagerFlags);
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 
 namespace MiniKube.Testing;
 
-/// <summary>What the containers of a simulated pod do instead of starting and becoming ready. It applies to all main containers, unless
-/// <see cref="In"/> names one.</summary>
+/// <summary>What the containers of a simulated pod do, apart from starting and becoming ready. It applies to all main containers,
+/// unless <see cref="In"/> names one.</summary>
 /// <seealso cref="TestCluster.SimulatePodsAsync"/>
 public sealed class PodBehavior
 {
@@ -50,6 +50,42 @@ public sealed class PodBehavior
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         return new(null, ("stop-delay", Text(delay)));
     }
+
+    /// <summary>Containers have this log. A client that follows it gets what a newer rule adds.</summary>
+    /// <param name="text">The whole log.</param>
+    /// <param name="previous">The log of the run before the last restart. By default, it is the same.</param>
+    public static PodBehavior Log(string text, string? previous = null)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return previous is null ? new(null, ("log", text)) : new(null, ("log", text), ("previous-log", previous));
+    }
+
+    /// <summary>Containers answer a command, as of <c>kubectl exec</c>. Rules for other commands stay in force.</summary>
+    /// <param name="command">The program and its arguments, joined by spaces. A <c>*</c> stands for any text: <c>pg_isready *</c>.</param>
+    /// <param name="stdout">What the command writes to its standard output.</param>
+    /// <param name="stderr">What it writes to its standard error.</param>
+    /// <param name="exitCode">From 0 to 255.</param>
+    public static PodBehavior Exec(string command, string stdout = "", string stderr = "", int exitCode = 0)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(command);
+        ArgumentNullException.ThrowIfNull(stdout);
+        ArgumentNullException.ThrowIfNull(stderr);
+        ArgumentOutOfRangeException.ThrowIfNegative(exitCode);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(exitCode, byte.MaxValue);
+        var answer = new JsonObject { ["command"] = command, ["stdout"] = stdout, ["stderr"] = stderr, ["exitCode"] = exitCode };
+        return new(null, ("exec", new JsonArray(answer).ToJsonString()));
+    }
+
+    /// <summary>Each container uses this much while it runs, as <c>kubectl top</c> and autoscalers see it.</summary>
+    /// <param name="cpu">A quantity, such as <c>100m</c>. Null leaves it as it is.</param>
+    /// <param name="memory">A quantity, such as <c>64Mi</c>. Null leaves it as it is.</param>
+    public static PodBehavior Usage(string? cpu = null, string? memory = null) => (cpu, memory) switch
+    {
+        (null, null) => throw new ArgumentException("Give the usage of CPU, of memory, or of both.", nameof(cpu)),
+        (_, null) => new(null, ("cpu", cpu)),
+        (null, _) => new(null, ("memory", memory)),
+        _ => new(null, ("cpu", cpu), ("memory", memory)),
+    };
 
     /// <summary>The same for one container, which may be an init container or a sidecar.</summary>
     public PodBehavior In(string container)

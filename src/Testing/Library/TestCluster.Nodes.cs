@@ -32,6 +32,11 @@ public sealed partial class TestCluster
         return new PodRule(this, $"/testing/pod-rules/{rule["id"]}");
     }
 
+    /// <summary>Adds all rules of a file, or none.</summary>
+    /// <param name="text">YAML or JSON, with one document for each rule.</param>
+    internal Task AddPodRulesAsync(string text, CancellationToken cancellationToken) =>
+        SendStepAsync(HttpMethod.Post, "/testing/pod-rules/file", new JsonObject { ["text"] = text }, cancellationToken);
+
     /// <summary>Adds a simulated node, and returns its Node when it is ready. To remove a node, delete its Node.</summary>
     /// <param name="name">The name of the node.</param>
     /// <param name="labels">Labels besides those of every node, such as its zone.</param>

@@ -22,6 +22,10 @@ public sealed record TestClusterOptions
     /// <summary>Whether the stand-in for cert-manager runs from the start. Otherwise it starts when a manifest needs it.</summary>
     public bool CertManager { get; init; }
 
+    /// <summary>The addresses for Services of type LoadBalancer, such as <c>192.0.2.0/24</c> or <c>192.0.2.10-192.0.2.20</c>. Nothing
+    /// listens on them. By default, such Services stay pending.</summary>
+    public string? LoadBalancerPool { get; init; }
+
     /// <summary>Further flags of the API server, each as <c>--name=value</c>.</summary>
     public IReadOnlyList<string> ApiServerFlags { get; init; } = [];
 

@@ -7,7 +7,7 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.Machinery.Cluster.Addons;
 
 /// <summary>Removes the addresses of our load balancers from the Services, once these are disabled.</summary>
-internal static class StaleAddresses
+public static class StaleAddresses
 {
     private const string Finalizer = "service.kubernetes.io/load-balancer-cleanup";
 

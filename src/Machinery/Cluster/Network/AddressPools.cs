@@ -33,6 +33,13 @@ public static class AddressPools
         return networks;
     }
 
+    /// <summary>The <see cref="Networks"/> of a simulated cluster.</summary>
+    /// <param name="list">Separated by commas.</param>
+    /// <exception cref="ClusterException">An item is not valid.</exception>
+    public static IReadOnlyList<string> OfSimulation(string list) => list == "nodes"
+        ? throw new ClusterException($"{Flag} nodes needs real nodes; give a network such as 192.0.2.0/24")
+        : [.. list.Split(',', StringSplitOptions.TrimEntries).SelectMany(Networks).Distinct()];
+
     private static (uint First, uint Last) OfHosts((uint First, uint Last) all) => all.First == all.Last ? all
         : (all.First % 256 == 0 ? all.First + 1 : all.First, all.Last % 256 == 255 ? all.Last - 1 : all.Last);
 

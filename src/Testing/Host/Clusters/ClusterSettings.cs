@@ -23,6 +23,9 @@ internal sealed record ClusterSettings
     /// <summary>Whether the stand-in for cert-manager runs from the start.</summary>
     public bool CertManager { get; set; }
 
+    /// <summary>Networks or ranges for Services of type LoadBalancer, separated by commas. If null, they get no addresses.</summary>
+    public string? LoadBalancerPool { get; set; }
+
     /// <summary>Whether the files are deleted with the cluster. They are then not synced. Only the host sets this.</summary>
     [JsonIgnore]
     public bool IsTemporary { get; set; }

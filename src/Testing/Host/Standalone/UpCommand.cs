@@ -37,6 +37,7 @@ internal static class UpCommand
         Nodes = nodes,
         Controllers = simulation.Controllers,
         Scheduler = !simulation.DisableScheduler,
+        LoadBalancerPool = simulation.LoadBalancerPool,
         ApiServerFlags = simulation.ApiServerFlags,
         SchedulerFlags = simulation.SchedulerFlags,
         ControllerManagerFlags = simulation.ControllerManagerFlags,

@@ -25,6 +25,7 @@ internal static class ClusterRequest
             ["controllers"] = Texts(Controllers(options)),
             ["scheduler"] = options.Scheduler,
             ["certManager"] = options.CertManager,
+            ["loadBalancerPool"] = options.LoadBalancerPool,
             ["apiServerFlags"] = Texts(options.ApiServerFlags),
             ["schedulerFlags"] = Texts(options.SchedulerFlags),
             ["controllerManagerFlags"] = Texts(options.ControllerManagerFlags),

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;
@@ -22,6 +23,11 @@ internal sealed class SimulatedOptions(ComponentOptions components)
         HelpName = "LIST",
     };
     private readonly Option<bool?> _noScheduler = new("--disable-scheduler") { Description = $"with {Flag}: run no scheduler" };
+    private readonly Option<string[]> _pool = new(AddressPools.Flag)
+    {
+        Description = $"with {Flag}: addresses for Services of type LoadBalancer, such as 192.0.2.0/24; or `{None}` (default)",
+        HelpName = "CIDR|RANGE",
+    };
 
     public IEnumerable<Option> All => [_simulated, .. Settings];
 
@@ -29,7 +35,7 @@ internal sealed class SimulatedOptions(ComponentOptions components)
     public IEnumerable<Option> OfComponents =>
         [components.Of(ProcessKind.ApiServer), components.Of(ProcessKind.Scheduler), components.Of(ProcessKind.ControllerManager)];
 
-    private Option[] Settings => [_controllers, _noScheduler];
+    private Option[] Settings => [_controllers, _noScheduler, _pool];
 
     /// <exception cref="CommandException">One of the settings is given.</exception>
     public void RequireUnused(ParseResult result)
@@ -42,6 +48,12 @@ internal sealed class SimulatedOptions(ComponentOptions components)
     {
         Controllers = ComponentOptions.Values(result, _controllers) is { } lists ? [.. CommaLists.Split(lists)] : spec.Controllers,
         DisableScheduler = result.GetValue(_noScheduler) ?? spec.DisableScheduler,
+        LoadBalancerPool = ComponentOptions.Values(result, _pool) switch
+        {
+            null => spec.LoadBalancerPool,
+            [] => null,
+            var pools => string.Join(',', pools),
+        },
         ApiServerFlags = components.Flags(result, ProcessKind.ApiServer) ?? spec.ApiServerFlags,
         SchedulerFlags = components.Flags(result, ProcessKind.Scheduler) ?? spec.SchedulerFlags,
         ControllerManagerFlags = components.Flags(result, ProcessKind.ControllerManager) ?? spec.ControllerManagerFlags,

@@ -97,7 +97,7 @@ internal sealed class TopCommand
         catch (StatusException e) when (e.IsNotFound || e.IsServiceUnavailable)
         {
             throw new CommandException("Metrics API not available" + (await HasSimulatedNodesAsync(session, cancellationToken)
-                ? ": simulated nodes run no containers to measure; `mk describe nodes` shows what pods request"
+                ? ": simulated pods use only what they are told to; try `mk annotate pod NAME simulator.mk.dev/cpu=100m`"
                 : ""));
         }
     }

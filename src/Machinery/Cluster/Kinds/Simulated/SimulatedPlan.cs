@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster.Kinds.Local;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Simulated;
@@ -14,6 +15,7 @@ internal sealed class SimulatedPlan(ClusterSpec spec, SimulationSpec simulation)
         SpecChecks.Stores(Spec.Stores);
         SpecChecks.Count("simulated nodes", Spec.Nodes, 0, SimulationSpec.MaxNodes);
         SpecChecks.Replicas(Spec, least: 1);
+        if (simulation.LoadBalancerPool is { } pool) _ = AddressPools.OfSimulation(pool);
     }
 
     public override IEnumerable<ProcessSpec> Processes(ClusterPaths paths) => SimulatedLayout.Processes(simulation, Spec, paths);
