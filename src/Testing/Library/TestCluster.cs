@@ -21,7 +21,7 @@ public sealed partial class TestCluster : IAsyncDisposable
 
     private TestCluster(HostProcess host, TestClusterOptions options, JsonNode access)
     {
-        (_host, Options) = (host, options);
+        (_host, Options, Id) = (host, options, $"{access["id"]}");
         (_controlPath, _folder, _authority) = ($"/clusters/{access["id"]}", $"{access["folder"]}", $"{access["certificateAuthority"]}");
         (Server, KubeconfigPath) = (new Uri($"{access["server"]}"), $"{access["kubeconfigPath"]}");
         var client = Own(Certificates.WithKey($"{access["clientCertificate"]}", $"{access["clientKey"]}"));
@@ -40,13 +40,21 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <summary>Calls the API server as the user <c>mk-testing</c>, who may do everything.</summary>
     internal ApiConnection Api { get; }
 
+    internal HostProcess Host => _host;
+
+    /// <summary>What the host calls this cluster.</summary>
+    internal string Id { get; }
+
     /// <summary>Starts an empty cluster, and returns when it can run pods. The first call starts the host, a child process that runs all
     /// clusters of this process, and ends with it.</summary>
     /// <exception cref="TestClusterException">An option is refused, or the host cannot be started.</exception>
-    public static async Task<TestCluster> StartAsync(TestClusterOptions? options = null, CancellationToken cancellationToken = default)
+    public static Task<TestCluster> StartAsync(TestClusterOptions? options = null, CancellationToken cancellationToken = default) =>
+        RequestAsync(options ?? new TestClusterOptions(), isCopy: false, cancellationToken);
+
+    private static async Task<TestCluster> RequestAsync(TestClusterOptions options, bool isCopy, CancellationToken cancellationToken)
     {
-        options ??= new TestClusterOptions();
         var settings = ClusterRequest.For(options);
+        if (isCopy) settings["isCopy"] = true;
         var host = await HostProcess.SharedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         var access = await host.Control.SendAsync(HttpMethod.Post, "/clusters", settings, cancellationToken).ConfigureAwait(false);
         return new TestCluster(host, options, access);

@@ -46,6 +46,7 @@ public static class ApiServerHost
         ServerHealth.AddMetrics(metrics, storage.Caches);
         var custom = new CustomResourceLoops(storage.Served, storage.Caches, storage.Reader, services.GetRequiredService<IObjectWriter>(),
             services.GetRequiredService<WebhookClients>(), time, log);
+        custom.UseSchemas(embedding.Schemas);
         custom.AddChecks(health);
         AggregationLoop aggregation = services.GetRequiredService<AggregationLoop>();
         aggregation.AddChecks(health);

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Hosting.Health;
 
@@ -18,6 +19,9 @@ public sealed record Embedding
 
     /// <summary>The server is not healthy or ready until this completes.</summary>
     public Task? Ready { get; init; }
+
+    /// <summary>Lets several servers share the schemas of custom resources.</summary>
+    internal SchemaSource? Schemas { get; init; }
 
     internal void AddChecks(HealthChecks health)
     {

@@ -19,8 +19,10 @@ internal static class CustomResourceDescriptors
     /// <param name="schemaOf">The schema of a version. It is read when the version is first used, so that it does not delay the start.
     /// </param>
     /// <param name="clients">For its conversion webhook.</param>
+    /// <param name="source">See <see cref="SchemaSource"/>.</param>
     public static IReadOnlyList<ResourceDescriptor> Of(
-        CustomResourceDefinition definition, Func<string, JSONSchemaProps> schemaOf, WebhookClients clients)
+        CustomResourceDefinition definition, Func<string, JSONSchemaProps> schemaOf, WebhookClients clients,
+        Func<string, Func<SchemaNode>, SchemaNode>? source = null)
     {
         CustomResourceDefinitionSpec spec = definition.Spec!;
         string storedVersion = $"{spec.Group}/{spec.Versions.First(v => v.Storage).Name}";
@@ -28,7 +30,7 @@ internal static class CustomResourceDescriptors
         if (spec.Conversion is { Strategy: ConversionRules.Webhook, Webhook: { ClientConfig: { } client } webhook })
             converter = new WebhookConverter(definition.Status!.AcceptedNames!.Kind, storedVersion, webhook.ConversionReviewVersions,
                 clients.For(client));
-        var types = spec.Versions.Select(v => TypeOf(definition, v, schemaOf))
+        var types = spec.Versions.Select(v => TypeOf(definition, v, schemaOf, source ?? ((_, read) => read())))
             .ToDictionary(t => t.ApiVersion, StringComparer.Ordinal);
         ResourceDescriptor[] unserved = [.. spec.Versions.Where(v => !v.Served).Select(v => Describe(v, []))];
         return [.. spec.Versions.Where(v => v.Served || v.Storage).Select(v => Describe(v, unserved))];
@@ -99,7 +101,8 @@ internal static class CustomResourceDescriptors
     }
 
     private static ResourceType TypeOf(
-        CustomResourceDefinition definition, CustomResourceDefinitionVersion version, Func<string, JSONSchemaProps> schemaOf)
+        CustomResourceDefinition definition, CustomResourceDefinitionVersion version, Func<string, JSONSchemaProps> schemaOf,
+        Func<string, Func<SchemaNode>, SchemaNode> source)
     {
         string group = definition.Spec!.Group;
         CustomResourceDefinitionNames names = definition.Status!.AcceptedNames!;
@@ -123,9 +126,9 @@ internal static class CustomResourceDescriptors
             SelectableFields = [.. (version.SelectableFields ?? []).Select(f => f.JsonPath[1..])],
             Verbs = version.Served ? ResourceVerbs.All : [],
             Subresources = [.. subresources.OfType<SubresourceType>()],
-            LazySchema = new(() => OpenApiSchemaReader.ReadKind(
+            LazySchema = new(() => source(version.Name, () => OpenApiSchemaReader.ReadKind(
                 ApiJson.ToElement(schemaOf(version.Name)),
-                new ApiKindAttribute(group, version.Name, names.Kind), $"{reversed}.{version.Name}.{names.Kind}")),
+                new ApiKindAttribute(group, version.Name, names.Kind), $"{reversed}.{version.Name}.{names.Kind}"))),
         };
     }
 

@@ -29,6 +29,8 @@ public sealed class CustomResourceLoops
         served.CatchUpAsync = CatchUpAsync;
     }
 
+    internal void UseSchemas(SchemaSource? source) => _serving.Schemas = source;
+
     public bool IsStarted => _serving.IsStarted;
 
     public void AddChecks(HealthChecks health) => health.Add("crd-informer-synced", HealthEndpoints.Readyz,

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -25,8 +26,12 @@ public sealed class CustomResourceStrategy(
     private static readonly FieldError Unchecked = FieldError.Invalid(FieldPath.Root, null,
         "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation");
 
+    /// <summary>Servers that share a schema also share its compiled rules.</summary>
+    private static readonly ConditionalWeakTable<SchemaNode, RuleTree?> Compiled = [];
+
     /// <summary>Null if there are none. What a definition may not contain was refused when it was written.</summary>
-    private readonly Lazy<RuleTree?> _rules = new(() => RuleTree.Build(type.Schema!, FieldPath.Root, []));
+    private readonly Lazy<RuleTree?> _rules =
+        new(() => Compiled.GetValue(type.Schema!, schema => RuleTree.Build(schema, FieldPath.Root, [])));
 
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = fields;
 

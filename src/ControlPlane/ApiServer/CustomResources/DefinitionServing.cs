@@ -5,8 +5,12 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
+
+/// <summary>Returns the schema of a version of a definition: the result of <paramref name="read"/>, or an equal one.</summary>
+internal delegate SchemaNode SchemaSource(KnownDefinition definition, string version, Func<SchemaNode> read);
 
 /// <summary>Keeps what this server serves in line with the established definitions. Thread-safe: requests that find nothing bring it up to
 /// date themselves.</summary>
@@ -19,6 +23,8 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
 
     /// <summary>Whether the definitions have been read since the server started.</summary>
     public bool IsStarted => Interlocked.Read(ref _applied) >= 0;
+
+    public SchemaSource? Schemas { get; set; }
 
     private sealed record Entry(KnownDefinition Definition, IReadOnlyList<ResourceDescriptor> Descriptors);
 
@@ -82,7 +88,8 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
     {
         try
         {
-            return IsBuiltIn(definition) ? [] : CustomResourceDescriptors.Of(definition.Object, definition.ReadSchema, clients);
+            return IsBuiltIn(definition) ? [] : CustomResourceDescriptors.Of(definition.Object, definition.ReadSchema, clients,
+                (version, read) => Schemas?.Invoke(definition, version, read) ?? read());
         }
         catch (Exception e)
         {

@@ -8,6 +8,7 @@ using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
 using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Simulation;
+using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Api;
 
@@ -19,6 +20,7 @@ internal sealed record ItemList<T>(IEnumerable<T> Items);
 [JsonSerializable(typeof(JsonObject))]
 [JsonSerializable(typeof(ClusterSettings))]
 [JsonSerializable(typeof(ClusterAccess))]
+[JsonSerializable(typeof(CopyRequest))]
 [JsonSerializable(typeof(LogLines))]
 [JsonSerializable(typeof(KubeconfigRequest))]
 [JsonSerializable(typeof(FaultSpec))]

@@ -34,6 +34,17 @@ internal sealed record ClusterSettings
     [JsonIgnore]
     public StandardObjectsCopy? StandardObjects { get; set; }
 
+    /// <summary>Whether this is a run of a search, which may have the keys of an earlier run.</summary>
+    public bool IsCopy { get; set; }
+
+    /// <summary>Provides the keys instead of generating them. Only the host sets this.</summary>
+    [JsonIgnore]
+    public CredentialPool? Credentials { get; set; }
+
+    /// <summary>Shared by the clusters of a host. Only the host sets this.</summary>
+    [JsonIgnore]
+    public SharedSchemas? Schemas { get; set; }
+
     /// <summary>Runs when only the store and the API server do. Gets the administrator's client. Only the host sets this.</summary>
     [JsonIgnore]
     public Func<KubeClient, SimulatorControl, CancellationToken, Task>? BeforeWorkers { get; set; }

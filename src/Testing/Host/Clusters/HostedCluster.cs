@@ -8,6 +8,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Clusters;
 
@@ -33,6 +34,8 @@ internal sealed class HostedCluster : IAsyncDisposable
 
     public KubeClient Admin { get; }
 
+    public StoredCopies Copies { get; private set; } = null!;
+
     /// <summary>Completes when a component has failed. <see cref="StopAsync"/> then throws the reason.</summary>
     public Task Ended => _components.Ended;
 
@@ -42,7 +45,8 @@ internal sealed class HostedCluster : IAsyncDisposable
     public static async Task<HostedCluster> StartAsync(ClusterSettings settings, ClusterPaths paths, ClusterPorts ports,
         ILoggerFactory logs, CancellationToken cancellationToken)
     {
-        if (settings.IsTemporary) PemFiles.WithoutSyncing(() => ClusterCredentials.Ensure(paths, ports.Server));
+        if (settings.Credentials is { } pool) PemFiles.WithoutSyncing(() => pool.Provide(paths, ports.Server));
+        else if (settings.IsTemporary) PemFiles.WithoutSyncing(() => ClusterCredentials.Ensure(paths, ports.Server));
         else ClusterCredentials.Ensure(paths, ports.Server);
         var cluster = new HostedCluster(paths, logs);
         try
@@ -82,7 +86,12 @@ internal sealed class HostedCluster : IAsyncDisposable
         StorageParts? storage = null;
         var embedding = parts.Embedding(started.SetResult) with
         {
-            Starting = (opened, stop) => settings.StandardObjects?.WriteAsync(storage = opened, stop) ?? Task.CompletedTask,
+            Schemas = settings.Schemas is { } schemas ? schemas.Get : null,
+            Starting = (opened, stop) =>
+            {
+                (storage, Copies) = (opened, new StoredCopies(opened));
+                return settings.StandardObjects?.WriteAsync(opened, stop) ?? Task.CompletedTask;
+            },
         };
         await _components.StartAsync(services => services.AddApiServer(apiServer, embedding));
         await _components.UntilAsync(started.Task.WaitAsync, cancellationToken);

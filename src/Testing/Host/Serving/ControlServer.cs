@@ -11,6 +11,7 @@ using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Serving;
 
@@ -23,6 +24,7 @@ internal sealed record LogLines(IReadOnlyList<string> Lines);
 
 /// <summary>The socket of a host: HTTP on loopback, with a bearer token. Errors are <c>{"message": …}</c>.
 /// <c>POST /clusters</c> takes <see cref="ClusterSettings"/>, and returns <see cref="ClusterAccess"/> when the cluster is ready.
+/// <c>POST /clusters/ID/objects</c> takes a <see cref="CopyRequest"/>.
 /// <c>GET /clusters/ID/log</c> returns its last lines, and <c>DELETE /clusters/ID</c> stops it.</summary>
 internal sealed class ControlServer : IAsyncDisposable
 {
@@ -83,6 +85,11 @@ internal sealed class ControlServer : IAsyncDisposable
                 return Access(await _clusters.StartAsync(await TestingApi.ReadAsync<ClusterSettings>(http), http.RequestAborted));
             case ("GET", ["", "clusters", var id, "log"]) when _clusters.Find(id) is { } served:
                 return new LogLines(served.Log.Lines());
+            case ("POST", ["", "clusters", var id, "objects"]) when _clusters.Find(id) is { } served:
+                var request = await TestingApi.ReadAsync<CopyRequest>(http);
+                var isCopied = _clusters.Find(request.From) is { } source
+                    && await served.Cluster.Copies.TryCopyAsync(source.Cluster.Copies, request, http.RequestAborted);
+                return new JsonObject { ["copied"] = isCopied };
             case ("DELETE", ["", "clusters", var id]):
                 await _clusters.StopAsync(id);
                 return new JsonObject();

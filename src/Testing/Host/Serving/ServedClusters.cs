@@ -26,6 +26,8 @@ internal sealed class ServedClusters : IAsyncDisposable
     /// <summary>A start mostly computes. With more at once, all would be late instead of the last.</summary>
     private readonly SemaphoreSlim _starts = new(MaxStarts);
     private readonly StandardObjectsCopy _standardObjects = new();
+    private readonly CredentialPool _credentials = new();
+    private readonly SharedSchemas _schemas = new();
     private readonly SpareCluster<ServedCluster> _spare;
     private readonly string _folder;
     private int _lastId;
@@ -40,7 +42,13 @@ internal sealed class ServedClusters : IAsyncDisposable
     public async Task<ServedCluster> StartAsync(ClusterSettings settings, CancellationToken cancellationToken)
     {
         var kind = JsonSerializer.Serialize(settings, TestingJson.Of<ClusterSettings>());
-        settings = settings with { IsTemporary = true, StandardObjects = settings.ApiServerFlags.Count == 0 ? _standardObjects : null };
+        settings = settings with
+        {
+            IsTemporary = true,
+            StandardObjects = settings.ApiServerFlags.Count == 0 ? _standardObjects : null,
+            Credentials = settings.IsCopy ? _credentials : null,
+            Schemas = _schemas,
+        };
         // A flag may name a file, which the test can change before it starts the next cluster.
         var served = settings is { ApiServerFlags: [], SchedulerFlags: [], ControllerManagerFlags: [] }
             ? await _spare.TakeAsync(kind, stop => StartInTurnAsync(settings, stop), cancellationToken)
@@ -61,6 +69,7 @@ internal sealed class ServedClusters : IAsyncDisposable
         finally
         {
             await served.Cluster.DisposeAsync();
+            _credentials.Release(served.Cluster.Paths);
             HostFolder.Delete(served.Cluster.Paths.Root);
         }
     }
@@ -110,6 +119,7 @@ internal sealed class ServedClusters : IAsyncDisposable
         }
         catch (Exception e)
         {
+            _credentials.Release(paths);
             HostFolder.Delete(paths.Root);
             if (!deadline.IsCancellationRequested || cancellationToken.IsCancellationRequested) throw;
             throw new TimeoutException(string.Create(CultureInfo.InvariantCulture,
