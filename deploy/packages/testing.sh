@@ -10,8 +10,9 @@ host_build=$root/artifacts/bin/Host/release
 unused_framework='^(Microsoft\.(AspNetCore\.(Mvc|Razor|Components|SignalR|Http\.Connections|DataProtection|Server\.(IIS|HttpSys))|JSInterop|CSharp)'
 unused_framework+='|System\.(Data|Transactions|Xml|Private\.(Xml|DataContractSerialization)|Linq\.Parallel|Net\.(Mail|HttpListener|WebClient)))'
 
-# The host takes no backups, so it never loads the AWS SDK.
-host_assemblies() { basename -a "$host_build"/*.dll | grep -v '^AWSSDK\.'; }
+# The host takes no backups and has no images or container runtime, so it never loads the libraries for these.
+unused_libraries='^(AWSSDK|Tomlyn|ZstdSharp)\b'
+host_assemblies() { basename -a "$host_build"/*.dll | grep -vE "$unused_libraries"; }
 
 # Needs an installed ASP.NET Core runtime, and runs wherever there is one.
 stage_portable_host() { # folder
@@ -81,7 +82,8 @@ precompile_host() { # runtime, folder
     options=()
     [[ " $across " != *" ${assembly%.dll} "* ]] || options=(--opt-cross-module '*' --non-local-generics-module "${assembly%.dll}")
     quietly "$(cat "$work/packs.compiler")/tools/crossgen2" "$2/$assembly" -O --targetos "${system/#win/windows}" --targetarch "${1#*-}" \
-      -r "$2/*.dll" -r "$host_build/AWSSDK*.dll" -o "$work/$1/$assembly" "${options[@]}"
+      -r "$2/*.dll" -r "$host_build/AWSSDK*.dll" -r "$host_build/Tomlyn.dll" -r "$host_build/ZstdSharp.dll" \
+      -o "$work/$1/$assembly" "${options[@]}"
   done
   mv -f "$work/$1"/*.dll "$2"
 }
@@ -101,7 +103,7 @@ build_testing() {
   if [ -n "$native" ]; then
     add_native_notices "$native" "$tree/licenses"
   else
-    libraries_of "$host_build/$host.deps.json" | grep -v '^awssdk\.' | add_notices "$tree/licenses"
+    libraries_of "$host_build/$host.deps.json" | grep -viE "$unused_libraries" | add_notices "$tree/licenses"
   fi
   cp -r "$root/docs" "$library/Package/README.md" "$tree"
   install -Dm644 -t "$tree/buildTransitive/net8.0" "$library/Package/MiniKube.Testing.targets"

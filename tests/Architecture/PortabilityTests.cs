@@ -36,6 +36,12 @@ public sealed partial class PortabilityTests
         "Kinds/Local/LocalTopology", "Kinds/Simulated/SimulatedPlan", "Kinds/Simulated/SimulatedTopology",
     ];
 
+    /// <summary>Of the kubelet, the host takes only the protocols of logs and commands.</summary>
+    private static readonly string[] UsedOfKubelet =
+    [
+        "Server/Channel", "Server/IClientChannels", "Server/LogOptions", "Server/RequestException", "Server/SessionRequest", "Server/Spdy",
+    ];
+
     /// <summary>The files whose calls the host does not reach when it serves the library, and what the calls are for.</summary>
     private static readonly Dictionary<string, string> NotReached = new()
     {
@@ -70,8 +76,11 @@ public sealed partial class PortabilityTests
             .Where(file => !OnlyOnLinux.Contains(Path.GetFileNameWithoutExtension(file)) && IsUsed(Repository.Relative(file)))
             .Select(file => (Path.GetFileName(file), Comment().Replace(File.ReadAllText(file), "")));
 
-    private static bool IsUsed(string file) => file.Split("src/Machinery/Cluster/") is not [_, var inCluster]
-        || UsedOfCluster.Any(used => inCluster.StartsWith(used, StringComparison.Ordinal));
+    private static bool IsUsed(string file) => IsUsed(file, "src/Machinery/Cluster/", UsedOfCluster)
+        && IsUsed(file, "src/Node/Kubelet/", UsedOfKubelet);
+
+    private static bool IsUsed(string file, string project, string[] parts) =>
+        file.Split(project) is not [_, var inProject] || parts.Any(used => inProject.StartsWith(used, StringComparison.Ordinal));
 
     private static IEnumerable<string> WithReferences(string project) => XDocument.Load(project).Descendants("ProjectReference")
         .SelectMany(reference => WithReferences(Path.GetFullPath(reference.Attribute("Include")!.Value, Path.GetDirectoryName(project)!)))

@@ -10,6 +10,11 @@ public sealed class SimulatorControl
     private readonly ConcurrentDictionary<string, bool> _isAlive = new(StringComparer.Ordinal);
     private TaskCompletionSource _changed = NewSignal();
 
+    public SimulatorControl() => Rules.Changed += rule => NoteUsage(rule.Settings);
+
+    /// <summary>Is raised whenever the simulator sees a rule or a pod that declares a usage of CPU or memory.</summary>
+    public event EventHandler? UsageDeclared;
+
     public PodRules Rules { get; } = new();
 
     /// <summary>Completes when the default StorageClass exists, and all nodes that are not dead are ready.</summary>
@@ -19,6 +24,15 @@ public sealed class SimulatorControl
     public int Nodes => _isAlive.Count;
 
     public bool Simulates(string node) => _isAlive.ContainsKey(node);
+
+    public bool IsAlive(string node) => _isAlive.GetValueOrDefault(node);
+
+    /// <summary>What the annotations of a pod and the current rules say that one of its containers shows.</summary>
+    public ContainerOutput OutputOf(Pod pod, string container) =>
+        PodBehavior.Of(pod, Rules.All).For(container, pod.Spec?.Containers.Any(c => c.Name == container) == true).Output;
+
+    /// <summary>Why some annotations or rules have no effect on a pod.</summary>
+    public IReadOnlyList<string> ProblemsOf(Pod pod) => PodBehavior.Of(pod, Rules.All).Problems;
 
     /// <summary>Waits until the simulator has acted on a new node, or on a change of its annotation.</summary>
     /// <param name="isAlive">Null accepts either state.</param>
@@ -30,6 +44,11 @@ public sealed class SimulatorControl
             if (_isAlive.TryGetValue(node, out var actual) && actual == (isAlive ?? actual)) return;
             await changed.WaitAsync(cancellationToken);
         }
+    }
+
+    internal void NoteUsage(IReadOnlyList<BehaviorSetting> settings)
+    {
+        if (settings.Any(setting => setting.IsUsage)) UsageDeclared?.Invoke(this, EventArgs.Empty);
     }
 
     internal void SetReady() => _ready.TrySetResult();

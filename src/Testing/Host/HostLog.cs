@@ -10,4 +10,7 @@ internal static partial class HostLog
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "A component did not stop cleanly: {Reason}")]
     public static partial void UncleanStop(ILogger log, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Services keep the addresses of the removed pool until the next start: {Reason}")]
+    public static partial void AddressesNotReleased(ILogger log, string reason);
 }

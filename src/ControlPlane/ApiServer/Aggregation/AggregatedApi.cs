@@ -57,6 +57,10 @@ public sealed class AggregatedApis
         }
     }
 
+    /// <summary>Resources that a program which embeds the server serves itself, for discovery. An APIService or a custom resource of
+    /// the same group and version takes their place.</summary>
+    internal IReadOnlyList<ResourceType> Embedded { get; set; } = [];
+
     /// <summary>Called for the counted names that an API no longer offers. For a resource, the second name is empty.</summary>
     internal Action<AggregatedApi, string, string>? OnRemoved { get; set; }
 

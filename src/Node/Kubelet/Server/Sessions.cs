@@ -88,10 +88,7 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
 
     private async Task ServeSpdyAsync(HttpContext http, SessionRequest request, SessionKind kind, CancellationToken cancellationToken)
     {
-        var offers = SpdyUpgrade.Offers(http);
-        if (!offers.Contains(SpdyClient.StreamProtocol))
-            throw new RequestException(403,
-                $"unable to negotiate protocol: client supports [{string.Join(' ', offers)}], server accepts [{SpdyClient.StreamProtocol}]");
+        SpdyUpgrade.Require(http, SpdyClient.StreamProtocol);
         try
         {
             // What the runtime refuses is the answer to the request; it is only connected to once the client has shown that it speaks the

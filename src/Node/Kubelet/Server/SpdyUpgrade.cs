@@ -20,6 +20,15 @@ public static class SpdyUpgrade
         [.. http.Request.Headers[ProtocolHeader].SelectMany(
             v => (v ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))];
 
+    /// <exception cref="RequestException">The client does not offer this stream protocol.</exception>
+    public static void Require(HttpContext http, string protocol)
+    {
+        var offers = Offers(http);
+        if (!offers.Contains(protocol))
+            throw new RequestException(403,
+                $"unable to negotiate protocol: client supports [{string.Join(' ', offers)}], server accepts [{protocol}]");
+    }
+
     /// <summary>Answers 101 with the protocol chosen; from then on the connection is the stream returned.</summary>
     public static Task<Stream> AcceptAsync(HttpContext http, string protocol)
     {

@@ -6,7 +6,10 @@ namespace MiniKube.Node.Simulator.Behaviors;
 /// <summary>One annotation.</summary>
 /// <param name="Container">Null for all main containers.</param>
 /// <param name="Rank">Settings are applied in this order.</param>
-internal sealed record BehaviorSetting(string Key, string? Container, int Rank, Func<ContainerBehavior, ContainerBehavior> Apply);
+internal sealed record BehaviorSetting(string Key, string? Container, int Rank, Func<ContainerBehavior, ContainerBehavior> Apply)
+{
+    public bool IsUsage => Apply(ContainerBehavior.Default).Output is not { Cpu: null, Memory: null };
+}
 
 /// <summary>Reads the annotations <c>simulator.mk.dev/NAME</c> and <c>simulator.mk.dev/NAME.CONTAINER</c>.</summary>
 internal static class BehaviorSettings
@@ -15,8 +18,9 @@ internal static class BehaviorSettings
     private static readonly Row[] Rows =
     [
         Switch("crash", (b, on) => b with { Crashes = on }),
-        new("exit-code", "a number from 0 to 255", text =>
-            byte.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? b => b with { ExitCode = code } : null),
+        new("exit-code", text => byte.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var code)
+            ? b => b with { ExitCode = code }
+            : throw MustBe(text, "a number from 0 to 255")),
         Duration("run-time", (b, time) => b with { RunTime = time }),
         Switch("keep-running", (b, on) =>
             on ? b with { KeepsRunning = true, Crashes = false, ExitCode = null, RunTime = null } : b with { KeepsRunning = false }),
@@ -24,6 +28,11 @@ internal static class BehaviorSettings
         Switch("image-pull-error", (b, on) => b with { FailsToPull = on }),
         Duration("start-delay", (b, time) => b with { StartDelay = time }),
         Duration("stop-delay", (b, time) => b with { StopDelay = time }),
+        Output("log", text => text, (o, log) => o with { Log = log }),
+        Output("previous-log", text => text, (o, log) => o with { PreviousLog = log }),
+        Output("exec", CommandAnswer.ReadAll, (o, answers) => o with { Commands = [.. answers, .. o.Commands] }),
+        Output("cpu", text => Amount(text, "100m"), (o, cpu) => o with { Cpu = cpu }),
+        Output("memory", text => Amount(text, "64Mi"), (o, memory) => o with { Memory = memory }),
     ];
 
     /// <summary>The valid settings, in the order in which they apply. Annotations of other domains are skipped.</summary>
@@ -36,21 +45,47 @@ internal static class BehaviorSettings
             var parts = key[SimulatorKeys.Prefix.Length..].Split('.', 2);
             var (index, container) = (Array.FindIndex(Rows, row => row.Name == parts[0]), parts.ElementAtOrDefault(1));
             if (index < 0) problems.Add($"{key} is unknown; the annotations of a pod are {string.Join(", ", Rows.Select(r => r.Name))}");
-            else if (Rows[index].Parse(value) is not { } apply) problems.Add($"{key}: \"{value}\" must be {Rows[index].Expected}");
-            else settings.Add(new BehaviorSetting(key, container, container is null ? index : Rows.Length + index, apply));
+            else if (Parse(Rows[index], key, value, problems) is { } apply)
+                settings.Add(new BehaviorSetting(key, container, container is null ? index : Rows.Length + index, apply));
         }
 
         settings.Sort((a, b) => a.Rank.CompareTo(b.Rank));
         return settings;
     }
 
+    private static Func<ContainerBehavior, ContainerBehavior>? Parse(Row row, string key, string value, List<string> problems)
+    {
+        try
+        {
+            return row.Parse(value);
+        }
+        catch (FormatException e)
+        {
+            problems.Add($"{key}: {e.Message}");
+            return null;
+        }
+    }
+
     private static Row Switch(string name, Func<ContainerBehavior, bool, ContainerBehavior> set) =>
-        new(name, "\"true\" or \"false\"", text => text is "true" or "false" ? b => set(b, text == "true") : null);
+        new(name, text => text is "true" or "false" ? b => set(b, text == "true") : throw MustBe(text, "\"true\" or \"false\""));
 
     private static Row Duration(string name, Func<ContainerBehavior, TimeSpan, ContainerBehavior> set) =>
-        new(name, "a duration, such as 500ms or 2m",
-            text => GoDuration.TryParse(text, out var time) && time >= TimeSpan.Zero ? b => set(b, time) : null);
+        new(name, text => GoDuration.TryParse(text, out var time) && time >= TimeSpan.Zero
+            ? b => set(b, time)
+            : throw MustBe(text, "a duration, such as 500ms or 2m"));
 
-    /// <param name="Parse">Returns null for a value that is not valid.</param>
-    private sealed record Row(string Name, string Expected, Func<string, Func<ContainerBehavior, ContainerBehavior>?> Parse);
+    private static Row Output<T>(string name, Func<string, T> parse, Func<ContainerOutput, T, ContainerOutput> set) => new(name, text =>
+    {
+        var value = parse(text);
+        return b => b with { Output = set(b.Output, value) };
+    });
+
+    private static Quantity Amount(string text, string example) => Quantity.TryParse(text, out var amount) && amount.Sign >= 0
+        ? amount.Canonical()
+        : throw MustBe(text, $"a quantity that is not negative, such as {example}");
+
+    private static FormatException MustBe(string text, string expected) => new($"\"{text}\" must be {expected}");
+
+    /// <param name="Parse">Throws a <see cref="FormatException"/> for a value that is not valid.</param>
+    private sealed record Row(string Name, Func<string, Func<ContainerBehavior, ContainerBehavior>> Parse);
 }

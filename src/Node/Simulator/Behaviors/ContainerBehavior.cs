@@ -21,6 +21,8 @@ internal sealed record ContainerBehavior
 
     public TimeSpan StopDelay { get; init; }
 
+    public ContainerOutput Output { get; init; } = ContainerOutput.None;
+
     /// <summary>The code with which the container exits by itself, or null if it does not.</summary>
     /// <param name="completes">Whether a container like this one ends by default.</param>
     public int? ExitsWith(bool completes) =>

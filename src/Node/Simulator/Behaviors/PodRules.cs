@@ -8,7 +8,11 @@ namespace MiniKube.Node.Simulator.Behaviors;
 /// <summary>Makes pods behave as if they had certain annotations. A criterion that is null selects all pods.</summary>
 /// <param name="Name">A <c>*</c> stands for any text.</param>
 public sealed record PodRuleSpec(IReadOnlyDictionary<string, string> Annotations, string? Namespace = null, string? Name = null,
-    string? LabelSelector = null);
+    string? LabelSelector = null)
+{
+    /// <exception cref="FormatException">The rule is not valid.</exception>
+    public void Validate() => _ = new PodRule("", this);
+}
 
 /// <summary>A rule that is in force.</summary>
 public sealed class PodRule

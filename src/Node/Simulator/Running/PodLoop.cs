@@ -12,7 +12,7 @@ namespace MiniKube.Node.Simulator.Running;
 internal sealed class PodLoop
 {
     private readonly Connections _connections;
-    private readonly PodRules _rules;
+    private readonly SimulatorControl _control;
     private readonly ConcurrentDictionary<string, SimulatedNode> _nodes;
     private readonly ReferencedObjects _objects;
     private readonly WorkQueue<PodKey> _queue;
@@ -23,9 +23,9 @@ internal sealed class PodLoop
     /// <summary>The pods that may be waiting for an object, with their namespaces.</summary>
     private readonly ConcurrentDictionary<PodKey, string> _waiting = new();
 
-    public PodLoop(Connections connections, PodRules rules, ConcurrentDictionary<string, SimulatedNode> nodes)
+    public PodLoop(Connections connections, SimulatorControl control, ConcurrentDictionary<string, SimulatedNode> nodes)
     {
-        (_connections, _rules, _nodes) = (connections, rules, nodes);
+        (_connections, _control, _nodes) = (connections, control, nodes);
         _queue = new WorkQueue<PodKey>(connections.Time, RetryBackoff.Default with { Longest = TimeSpan.FromSeconds(10) });
         _objects = new ReferencedObjects(connections.Informers, ObjectChanged);
         if (connections.AllPods is { } shared) Follow(shared);
@@ -33,14 +33,14 @@ internal sealed class PodLoop
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        _rules.Changed += RuleChanged;
+        _control.Rules.Changed += RuleChanged;
         try
         {
             await ReconcileLoop.RunAsync(_queue, _connections.Workers, ReconcileAsync, _connections.Log, cancellationToken);
         }
         finally
         {
-            _rules.Changed -= RuleChanged;
+            _control.Rules.Changed -= RuleChanged;
         }
     }
 
@@ -91,10 +91,11 @@ internal sealed class PodLoop
         }
 
         var memory = _memories.GetValueOrDefault(key) is { } known && known.Uid == pod.Uid ? known : null;
-        var facts = new PodFacts(pod, PodBehavior.Of(pod, _rules.All), _objects, node.Address, _connections.Time.GetUtcNow())
+        var facts = new PodFacts(pod, PodBehavior.Of(pod, _control.Rules.All), _objects, node.Address, _connections.Time.GetUtcNow())
         {
             Addresses = PodPlan.NeedsAddresses(pod) ? node.PodAddresses.Reserve(pod, reported, node.Pods) : [],
         };
+        _control.NoteUsage(facts.Behavior.Settings);
         var step = PodPlan.Next(memory is null ? facts : facts with { Timers = memory.Timers });
         Record(node, pod, step.Notices.Except(memory?.Notices ?? []));
         Remember(key, pod, step);

@@ -14,7 +14,7 @@ internal static class SimulatorProcess
     {
         await using var connections = new Connections(options, logs, TimeProvider.System);
         var simulated = new ConcurrentDictionary<string, SimulatedNode>(StringComparer.Ordinal);
-        var pods = new PodLoop(connections, control.Rules, simulated);
+        var pods = new PodLoop(connections, control, simulated);
         var nodes = new NodeLoop(options, connections, control, pods, simulated);
         var events = new EventRecorder(connections.Own, VolumePlan.Provisioner, null, connections.Time, connections.Log);
         var volumes = new Provisioner(connections.Own, connections.Informers, events, connections.Time, connections.Log);

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.CloudControllerManager;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Store;
@@ -62,6 +63,9 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
             $"--controllers={string.Join(',', settings.Controllers.Append("-gateway-addon-controller"))}",
         ],
         settings.ControllerManagerFlags);
+
+    public CloudControllerManagerOptions CloudControllerManager(string config) => Bind<CloudControllerManagerOptions>(
+        CloudControllerManagerProcess.Of(1, paths), ["--leader-elect=false", "--secure-port=0", $"--cloud-config={config}"], []);
 
     public static ApiServerOptions WithPatience(ApiServerOptions options) => options with
     {

@@ -20,11 +20,13 @@ internal sealed class ClusterWorkers
     private readonly SchedulerOptions? _scheduler;
     private readonly ControllerManagerOptions? _controllers;
     private readonly SimulatorOptions? _simulator;
+    private readonly LoadBalancers _loadBalancers;
 
     /// <exception cref="FlagException">The settings are not valid.</exception>
     public ClusterWorkers(ClusterSettings settings, ClusterFlags flags, ClusterParts parts)
     {
         _parts = parts;
+        _loadBalancers = new(settings.LoadBalancerPool, flags, parts);
         _scheduler = settings.Scheduler ? flags.Scheduler() : null;
         _controllers = settings.Controllers.Count > 0 ? flags.ControllerManager() : null;
         if (_controllers?.Validate() is { } problem) throw new FlagException(problem);
@@ -44,6 +46,7 @@ internal sealed class ClusterWorkers
             if (_controllers is not null) services.AddControllerManager(_controllers);
             if (_scheduler is not null) services.AddScheduler(_scheduler);
         });
+        await _loadBalancers.StartAsync(components, cancellationToken);
         await components.UntilAsync(ReadyAsync, cancellationToken);
     }
 

@@ -59,7 +59,8 @@ internal sealed class ClusterSimulation
         var authorization = api.Server.Services.GetRequiredService<ApiServerOptions>().Authorization;
         _hasNodeAuthorizer = authorization.ConfigFile.Length == 0 && authorization.Modes.Contains(AuthorizationOptions.Node);
         new SimulationRoutes(this, admin).AddTo(api);
-        new ContainerRequests(this, admin).AddTo(api);
+        new ContainerRequests(Control, api.Server.Storage.Reader).AddTo(api);
+        new MetricsRequests(Control, api.Server).AddTo(api);
     }
 
     /// <summary>Call it after the API server has started. Without the Node authorizer, as in envtest, nodes have no rights of their own.

@@ -25,7 +25,7 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
 
     public void AddTo(TestingApi api)
     {
-        api.Map("POST", "pod-rules", AddRuleAsync);
+        api.Map("POST", "pod-rules", AddRulesAsync);
         api.Map("GET", "pod-rules", (_, id) => id.Length > 0
             ? throw ApiErrors.MethodNotAllowed()
             : Task.FromResult<object>(new ItemList<PodRule>(Control.Rules.All)));
@@ -35,17 +35,14 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
         api.Map("PUT", "nodes", SetStateAsync);
     }
 
-    private async Task<object> AddRuleAsync(Exchange exchange, string rest)
+    /// <summary>Adds all rules or none. Returns the rule, or a list if there are several.</summary>
+    private async Task<object> AddRulesAsync(Exchange exchange, string rest)
     {
-        var spec = await TestingApi.ReadAsync<PodRuleSpec>(exchange.Http);
-        try
-        {
-            return Control.Rules.Add(spec);
-        }
-        catch (FormatException e)
-        {
-            throw ApiErrors.BadRequest(e.Message, e);
-        }
+        var http = exchange.Http;
+        using var body = new StreamReader(http.Request.Body, leaveOpen: true);
+        var text = rest == "file" ? (await TestingApi.ReadAsync<PodRuleFile>(http)).Text : await body.ReadToEndAsync(http.RequestAborted);
+        var rules = PodRuleFiles.Read(text).ConvertAll(Control.Rules.Add);
+        return rules is [var only] ? only : new ItemList<PodRule>(rules);
     }
 
     private async Task<object> AddNodeAsync(Exchange exchange, string rest)

@@ -8,6 +8,10 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 
+/// <summary>Answers in the place of a kubelet, once a request for a pod is admitted and valid. A program that embeds the server sets it
+/// as a feature of the HTTP request.</summary>
+internal delegate Task KubeletStandIn(SubresourceRequest request, CancellationToken cancellationToken);
+
 /// <summary>The pod of a request and the address of its kubelet. It contains only names, because sessions last for hours and
 /// could each retain a different version of a large pod.</summary>
 public sealed record PodTarget(string Namespace, string Name, string Node, string Kubelet)
@@ -64,6 +68,11 @@ public sealed record PodTarget(string Namespace, string Name, string Node, strin
     /// <exception cref="StatusException">500: the kubelet cannot be reached; or the error of the kubelet.</exception>
     internal async Task ForwardAsync(SubresourceRequest request, KubeletRequest forwarded, CancellationToken cancellationToken)
     {
+        if (request.Http.Features.Get<KubeletStandIn>() is { } standIn)
+        {
+            await standIn(request, cancellationToken);
+            return;
+        }
         HttpMessageInvoker client = request.Context.Services.GetRequiredService<KubeletClient>().Invoker;
         await ReverseProxy.SendUntilDrainingAsync(request.Context, request.Http, Kubelet, client, forwarded, cancellationToken);
         if (forwarded.Error is { } error)

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Http.Discovery;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -29,17 +30,22 @@ public sealed class PublishedDocuments(ServedResources served, AggregatedApis ag
 
     private Documents Current()
     {
-        if (_documents is { } known && known.Map == served.Current && known.Aggregated == aggregated.Current) return known;
+        if (_documents is { } known && known.Describe(served.Current, aggregated.Current, aggregated.Embedded)) return known;
         lock (_lock) // so that older documents cannot replace newer ones
         {
-            var (map, added, last) = (served.Current, aggregated.Current, _documents);
-            if (last?.Map == map && last.Aggregated == added) return last;
-            var discovery = new DiscoveryDocuments(map.Types, added) { StorageVersionOf = map.StorageVersionOf };
+            var (map, added, embedded, last) = (served.Current, aggregated.Current, aggregated.Embedded, _documents);
+            if (last?.Describe(map, added, embedded) == true) return last;
+            var unclaimed = embedded.Where(e => map.Types.All(type => type.ApiVersion != e.ApiVersion));
+            var discovery = new DiscoveryDocuments([.. map.Types, .. unclaimed], added) { StorageVersionOf = map.StorageVersionOf };
             var openApi = new OpenApiEndpoints(map.Types, version, last?.OpenApi, added);
-            return _documents = new Documents(map, added, new DiscoveryEndpoints(discovery, serverAddress), openApi);
+            return _documents = new Documents(map, added, embedded, new DiscoveryEndpoints(discovery, serverAddress), openApi);
         }
     }
 
-    private sealed record Documents(ResourceMap Map, IReadOnlyList<AggregatedApi> Aggregated, DiscoveryEndpoints Discovery,
-        OpenApiEndpoints OpenApi);
+    private sealed record Documents(ResourceMap Map, IReadOnlyList<AggregatedApi> Aggregated, IReadOnlyList<ResourceType> Embedded,
+        DiscoveryEndpoints Discovery, OpenApiEndpoints OpenApi)
+    {
+        public bool Describe(ResourceMap map, IReadOnlyList<AggregatedApi> added, IReadOnlyList<ResourceType> embedded) =>
+            Map == map && Aggregated == added && Embedded == embedded;
+    }
 }
