@@ -35,6 +35,7 @@ internal sealed record ItemList<T>(IEnumerable<T> Items);
 [JsonSerializable(typeof(StateRequest))]
 [JsonSerializable(typeof(ItemList<ObjectState>))]
 [JsonSerializable(typeof(PodRuleSpec))]
+[JsonSerializable(typeof(PodRuleFile))]
 [JsonSerializable(typeof(ItemList<PodRule>))]
 [JsonSerializable(typeof(NewNodeRequest))]
 [JsonSerializable(typeof(NodeStateRequest))]

@@ -8,13 +8,21 @@ public sealed class TwoNodes : IAsyncLifetime
 {
     public TestCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Cluster = await TestCluster.StartAsync(Clusters.Whole with { Nodes = 2 });
+    public async Task InitializeAsync() => Cluster = await TestCluster.StartAsync(Clusters.Whole with
+    {
+        Nodes = 2,
+        LoadBalancerPool = "192.0.2.10-192.0.2.20",
+        ControllerManagerFlags = ["--horizontal-pod-autoscaler-sync-period=1s"],
+    });
 
     public async Task DisposeAsync() => await Cluster.DisposeAsync();
 }
 
-public sealed class SimulatedPodTests(TwoNodes fixture) : IClassFixture<TwoNodes>
+public sealed partial class SimulatedPodTests(TwoNodes fixture) : IClassFixture<TwoNodes>
 {
+    private const string Pods = "/api/v1/namespaces/default/pods";
+    private const StringComparison Exactly = StringComparison.Ordinal;
+
     private readonly TestCluster _cluster = fixture.Cluster;
 
     [Fact]
@@ -99,26 +107,48 @@ public sealed class SimulatedPodTests(TwoNodes fixture) : IClassFixture<TwoNodes
     }
 
     [Fact]
-    public async Task A_pod_waits_for_its_secret_and_its_logs_are_refused_with_a_reason()
+    public async Task A_pod_waits_for_its_secret_and_has_no_log_until_it_is_told()
     {
         await _cluster.ApplyAsync(Workloads.Pod("needy", "envFrom: [{secretRef: {name: password}}]"));
         await _cluster.WaitForAsync("pod/needy", pod => pod.WaitingReason() == "CreateContainerConfigError");
         await _cluster.WaitForListAsync("events", events => events.Any(e => $"{e["message"]}" == "Error: secret \"password\" not found"));
+        Assert.EndsWith("is waiting to start: CreateContainerConfigError", await RefusalAsync($"{Pods}/needy/log"), Exactly);
 
         await _cluster.ApplyAsync("apiVersion: v1\nkind: Secret\nmetadata: {name: password}");
         await _cluster.WaitForAsync("pod/needy", "Ready");
 
-        foreach (var target in (string[])["needy/log", "needy/exec?command=ls&stdout=true", "http:needy:80/proxy/metrics"])
-        {
-            var refusal = await Assert.ThrowsAsync<TestClusterException>(() =>
-                _cluster.Api.SendAsync(HttpMethod.Get, $"/api/v1/namespaces/default/pods/{target}", null, default));
-            Assert.Contains("is a simulated node, which runs no containers", refusal.Message, StringComparison.Ordinal);
-        }
+        Assert.EndsWith("the annotation simulator.mk.dev/log=TEXT", await RefusalAsync($"{Pods}/needy/log"), Exactly);
+        Assert.EndsWith("is a simulated node, which runs no containers", await RefusalAsync("/api/v1/nodes/node-1/proxy/pods"), Exactly);
+    }
+
+    [Fact]
+    public async Task A_load_balancer_gets_an_address_of_the_pool()
+    {
+        await _cluster.ApplyAsync(
+            "apiVersion: v1\nkind: Service\nmetadata: {name: front}\nspec: {type: LoadBalancer, ports: [{port: 80}]}");
+        var front = await _cluster.WaitForAsync("service/front", s => s["status"]?["loadBalancer"]?["ingress"] is not null);
+        Assert.Equal("192.0.2.10", $"{front["status"]!["loadBalancer"]!["ingress"]![0]!["ip"]}");
+        await _cluster.DeleteAsync("service/front");
+        await _cluster.WaitForDeletionAsync("service/front");
+    }
+
+    [Fact]
+    public async Task A_file_with_a_wrong_rule_adds_none()
+    {
+        var refusal = await Assert.ThrowsAsync<TestClusterException>(() => _cluster.AddPodRulesAsync(
+            "name: unused\nannotations: {simulator.mk.dev/crash: true}\n---\nannotations: {simulator.mk.dev/cpu: -1}", default));
+        Assert.StartsWith("rule 2: simulator.mk.dev/cpu: \"-1\" must be a quantity", refusal.Message, Exactly);
+        Assert.DoesNotContain("unused", $"{await ReadAsync("/testing/pod-rules")}", Exactly);
     }
 
     [Theory]
     [InlineData("""{"annotations": {"simulator.mk.dev/exit-code": "many"}}""", "\"many\" must be a number from 0 to 255")]
     [InlineData("""{"annotations": {"crash": "true"}}""", "crash must start with simulator.mk.dev/")]
+    [InlineData("""{"annotations": {"simulator.mk.dev/exec": {"command": true}}}""", "command must be a string")]
+    [InlineData("""{"annotations": {"simulator.mk.dev/exec": {"stdout": "x"}}}""", "command is required")]
+    [InlineData("""{"annotations": {"simulator.mk.dev/exec": {"command": "x", "code": 1}}}""", "unknown field \"code\"")]
+    [InlineData("""{"annotations": {"simulator.mk.dev/exec": {"command": "x", "exitCode": 256}}}""", "exitCode must be a number")]
+    [InlineData("""{"annotations": {"simulator.mk.dev/exec": "[{"}}""", "error converting YAML")]
     [InlineData("""{"annotations": {}}""", "a rule needs at least one annotation")]
     [InlineData("""{"annotations": {"simulator.mk.dev/crash": "true"}, "name": "pod/web"}""", "\"pod/web\" is not the name of a pod")]
     public async Task A_wrong_rule_is_refused(string rule, string message)
@@ -128,4 +158,14 @@ public sealed class SimulatedPodTests(TwoNodes fixture) : IClassFixture<TwoNodes
         Assert.Equal(HttpStatusCode.BadRequest, refusal.StatusCode);
         Assert.Contains(message, refusal.Message, StringComparison.Ordinal);
     }
+
+    private async Task RunPodAsync(string name, string spec = "")
+    {
+        await _cluster.ApplyAsync(Workloads.Pod(name, spec: spec));
+        await _cluster.WaitForAsync($"pod/{name}", "Ready");
+    }
+
+    private Task<JsonNode> ReadAsync(string path) => _cluster.Api.SendAsync(HttpMethod.Get, path, null, default);
+
+    private async Task<string> RefusalAsync(string path) => (await Assert.ThrowsAsync<TestClusterException>(() => ReadAsync(path))).Message;
 }
