@@ -61,6 +61,8 @@ public sealed class SimulatedCommandTests : IDisposable
     [InlineData("--simulated=false", "has a simulated cluster")]
     [InlineData("--nodes=10001", "between 0 and 10000")]
     [InlineData("--controllers=none --controllers=job-controller", "--controllers needs values")]
+    [InlineData("--load-balancer-pool nodes", "--load-balancer-pool nodes needs real nodes")]
+    [InlineData("--load-balancer-pool 192.0.2.9/24", "--load-balancer-pool must be a network")]
     public async Task Up_refuses_by_name_and_changes_nothing(string flags, string message)
     {
         var before = await File.ReadAllTextAsync(_simulated.SpecFile);
