@@ -5,6 +5,7 @@ global using Microsoft.Extensions.Logging;
 global using MiniKube.Machinery.Api.Meta;
 global using MiniKube.Machinery.Api.Quantities;
 global using MiniKube.Machinery.Api.Rules;
+global using MiniKube.Machinery.Api.Rules.ContainerInputs;
 global using MiniKube.Machinery.Api.Types.Core;
 global using MiniKube.Machinery.Hosting.Files;
 global using MiniKube.Node.Kubelet.Files;

@@ -5,6 +5,7 @@ using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Kubelet.Containers;

@@ -1,5 +1,6 @@
 using System.Text;
 using MiniKube.Fuzzing.Tests.Engine;
+using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Types.Projected;

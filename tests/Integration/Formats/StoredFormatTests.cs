@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;

@@ -71,11 +71,7 @@ public static class ContainerMounts
     private static string HostPath(MountedVolume volume, VolumeMount mount, IReadOnlyDictionary<string, string> environment,
         SubPathMounts subPaths)
     {
-        var subPath = mount.SubPath ?? "";
-        if (mount.SubPathExpr is { Length: > 0 } expression)
-            subPath = VariableExpansion.Expand(expression, name => environment.TryGetValue(name, out var value)
-                ? value
-                : throw new ContainerConfigException($"missing value for \"{name}\""));
+        var subPath = VariableExpansion.SubPath(mount, environment);
         return subPath.Length == 0 ? volume.HostPath : subPaths.Mount(mount, volume, subPath);
     }
 }

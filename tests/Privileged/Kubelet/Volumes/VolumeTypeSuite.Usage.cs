@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MiniKube.CsiDriver;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Node.Kubelet.Stats;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Types.Nfs;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.CsiDriver;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Kubelet.Composition;
 using MiniKube.Node.Kubelet.Files;

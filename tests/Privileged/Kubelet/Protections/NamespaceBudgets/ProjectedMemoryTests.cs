@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;

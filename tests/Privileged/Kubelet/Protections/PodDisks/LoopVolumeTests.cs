@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Protections.PodDisks;

@@ -32,7 +32,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
 
     public string Name => "kubernetes.io/projected";
 
-    public bool Handles(ResolvedVolume volume) => Projection(volume.Volume) is not null;
+    public bool Handles(ResolvedVolume volume) => ProjectedSources.Projection(volume.Volume) is not null;
 
     public async Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
@@ -54,12 +54,16 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
 
     private async Task<MountedVolume> UpdateAsync(VolumeContext context, MountedVolume mounted, CancellationToken cancellationToken)
     {
-        var projection = Projection(context.Source.Volume)!;
+        var projection = ProjectedSources.Projection(context.Source.Volume)!;
         try
         {
             var content = new Content(storage) { RefreshAt = context.Now + RepairInterval };
             foreach (var source in projection.Sources ?? [])
-                await ProjectAsync(context, source, projection.DefaultMode, content, cancellationToken);
+            {
+                var refresh =
+                    await sources.ProjectAsync(context.Pod, source, projection.DefaultMode, context.Facts, content.Add, cancellationToken);
+                if (refresh < content.RefreshAt) content.RefreshAt = refresh;
+            }
             storage.MakeRoom(context, mounted.HostPath, content.Bytes);
             writer.Write(mounted.HostPath, content.Files, context.FsGroup);
             return mounted with { RefreshAt = content.RefreshAt };
@@ -114,43 +118,6 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
                 Files[path] = file;
             }
         }
-    }
-
-    private static ProjectedVolumeSource? Projection(Volume volume)
-    {
-        static ProjectedVolumeSource Of(int? mode, VolumeProjection source) => new() { DefaultMode = mode, Sources = [source] };
-        if (volume.ConfigMap is { } map)
-            return Of(map.DefaultMode, new VolumeProjection
-            {
-                ConfigMap = new ConfigMapProjection { Name = map.Name, Items = map.Items, Optional = map.Optional },
-            });
-        if (volume.Secret is { } secret)
-            return Of(secret.DefaultMode, new VolumeProjection
-            {
-                Secret = new SecretProjection { Name = secret.SecretName, Items = secret.Items, Optional = secret.Optional },
-            });
-        if (volume.DownwardAPI is { } downward)
-            return Of(downward.DefaultMode, new VolumeProjection { DownwardAPI = new DownwardAPIProjection { Items = downward.Items } });
-        return volume.Projected;
-    }
-
-    private async Task ProjectAsync(VolumeContext context, VolumeProjection source, int? mode, Content content,
-        CancellationToken cancellationToken)
-    {
-        var pod = context.Pod;
-        if (source.ConfigMap is { } map)
-            content.Add(await sources.ConfigMapAsync(pod, map.Name ?? "", map.Items, mode, map.Optional, cancellationToken));
-        if (source.Secret is { } secret)
-            content.Add(await sources.SecretAsync(pod, secret.Name ?? "", secret.Items, mode, secret.Optional, cancellationToken));
-        if (source.DownwardAPI is { } downward) content.Add(ProjectedSources.Downward(pod, downward.Items, mode, context.Facts));
-        if (source.ServiceAccountToken is { } wanted)
-        {
-            var (file, refresh) = await sources.TokenAsync(pod, wanted, mode, cancellationToken);
-            content.Add([KeyValuePair.Create(wanted.Path, file)]);
-            if (refresh < content.RefreshAt) content.RefreshAt = refresh;
-        }
-        if (source.ClusterTrustBundle is not null) throw new VolumeException("ClusterTrustBundle projection is not supported on this node");
-        if (source.PodCertificate is not null) throw new VolumeException("PodCertificate projection is not supported on this node");
     }
 
     // Where the volume is if the pod has no tmpfs of its own. Secrets and tokens stay in memory; the rest may touch the disk.

@@ -1,4 +1,4 @@
-namespace MiniKube.Node.Kubelet.Volumes;
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>A volume cannot be set up or removed; the message is what the event or the log says.</summary>
 public sealed class VolumeException(string message, Exception? inner = null) : Exception(message, inner)

@@ -1,6 +1,8 @@
-namespace MiniKube.Node.Kubelet.Model;
+using MiniKube.Machinery.Api.Types.Core;
 
-/// <summary>ConfigMaps and Secrets that pods of this node refer to. Each object is watched, or polled if its namespace has used
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
+
+/// <summary>ConfigMaps and Secrets that pods refer to. The kubelet watches each object, or polls it if its namespace has used
 /// its share of watches, from the first request until the last pod that asked is forgotten.</summary>
 public interface IReferencedObjects
 {

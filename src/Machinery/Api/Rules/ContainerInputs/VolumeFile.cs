@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>One file to appear in a volume.</summary>
 /// <param name="Mode">Unix permission bits.</param>

@@ -1,12 +1,21 @@
 using System.Text;
+using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.Node.Kubelet.Model;
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>Expands <c>$(NAME)</c>; <c>$$</c> is a dollar sign, and a reference that cannot be resolved stays as it is.</summary>
 public static class VariableExpansion
 {
     /// <summary>Linux takes no longer argument or variable. References to references could otherwise double a text without end.</summary>
     public const int MaxLength = 128 * 1024;
+
+    /// <summary>The <c>subPath</c> or expanded <c>subPathExpr</c> of a mount; empty if it has neither.</summary>
+    /// <exception cref="ContainerConfigException">The expression refers to a variable that is not set.</exception>
+    public static string SubPath(VolumeMount mount, IReadOnlyDictionary<string, string> environment) =>
+        mount.SubPathExpr is { Length: > 0 } expression
+            ? Expand(expression, name => environment.GetValueOrDefault(name)
+                ?? throw new ContainerConfigException($"missing value for \"{name}\""))
+            : mount.SubPath ?? "";
 
     /// <exception cref="ContainerConfigException">The result is longer than a process can be given.</exception>
     public static string Expand(string input, Func<string, string?> lookup)

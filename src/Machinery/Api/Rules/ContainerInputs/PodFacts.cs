@@ -1,4 +1,6 @@
-namespace MiniKube.Node.Kubelet.Model;
+using MiniKube.Machinery.Api.Quantities;
+
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>The facts of the node and pod that environment variables and volumes may ask for.</summary>
 public sealed record PodFacts(

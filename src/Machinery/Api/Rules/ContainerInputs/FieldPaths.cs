@@ -1,7 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.Node.Kubelet.Model;
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>The downward API: values of a pod's own fields and resources.</summary>
 public static class FieldPaths
@@ -50,23 +53,26 @@ public static class FieldPaths
         var dot = selector.Resource.IndexOf('.', StringComparison.Ordinal);
         if (container is null || dot < 0) return null;
         var (side, name) = (selector.Resource[..dot], selector.Resource[(dot + 1)..]);
-        var divisor = selector.Divisor is { } d && Amount.Of(d) > 0 ? Amount.Of(d) : 1m;
+        var divisor = selector.Divisor is { } d && Number(d) > 0 ? Number(d) : 1m;
         decimal value;
         switch (side)
         {
             case "limits":
                 value = new[] { container.Resources?.Limits, pod.Spec?.Resources?.Limits, allocatable }
-                    .Select(limits => limits?.TryGetValue(name, out var limit) == true ? Amount.Of(limit) : 0).FirstOrDefault(v => v > 0);
+                    .Select(limits => limits?.TryGetValue(name, out var limit) == true ? Number(limit) : 0).FirstOrDefault(v => v > 0);
                 break;
             case "requests":
-                value = container.Resources?.Requests?.TryGetValue(name, out var request) == true ? Amount.Of(request)
-                    : container.Resources?.Limits?.TryGetValue(name, out var fallback) == true ? Amount.Of(fallback) : 0;
+                value = container.Resources?.Requests?.TryGetValue(name, out var request) == true ? Number(request)
+                    : container.Resources?.Limits?.TryGetValue(name, out var fallback) == true ? Number(fallback) : 0;
                 break;
             default:
                 return null;
         }
         return ((long)Math.Ceiling(value / divisor)).ToString(System.Globalization.CultureInfo.InvariantCulture);
     }
+
+    private static decimal Number(Quantity quantity) =>
+        Quantity.TryParse(quantity.ToString(), out var parsed) ? parsed.MilliValue / 1000m : 0m;
 
     /// <summary>Labels or annotations as the lines <c>key="value"</c>, sorted by key, values escaped.</summary>
     private static string Map(IReadOnlyDictionary<string, string> map)

@@ -1,14 +1,52 @@
-using MiniKube.Node.Kubelet.Model;
+using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>Collects the files of every source that a volume can project.</summary>
 public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource tokens)
 {
+    /// <summary>A configMap, secret or downwardAPI volume is a projection of one source. Null for volumes of other types.</summary>
+    public static ProjectedVolumeSource? Projection(Volume volume)
+    {
+        static ProjectedVolumeSource Of(int? mode, VolumeProjection source) => new() { DefaultMode = mode, Sources = [source] };
+        if (volume.ConfigMap is { } map)
+            return Of(map.DefaultMode, new VolumeProjection
+            {
+                ConfigMap = new ConfigMapProjection { Name = map.Name, Items = map.Items, Optional = map.Optional },
+            });
+        if (volume.Secret is { } secret)
+            return Of(secret.DefaultMode, new VolumeProjection
+            {
+                Secret = new SecretProjection { Name = secret.SecretName, Items = secret.Items, Optional = secret.Optional },
+            });
+        if (volume.DownwardAPI is { } downward)
+            return Of(downward.DefaultMode, new VolumeProjection { DownwardAPI = new DownwardAPIProjection { Items = downward.Items } });
+        return volume.Projected;
+    }
+
+    /// <summary>Passes the files of one source to <paramref name="add"/>.</summary>
+    /// <returns>When they should be read again although no object has changed.</returns>
+    /// <exception cref="VolumeException">An object or a key is missing, or the source is not supported.</exception>
+    public async Task<DateTimeOffset> ProjectAsync(Pod pod, VolumeProjection source, int? mode, PodFacts facts,
+        Action<IEnumerable<KeyValuePair<string, VolumeFile>>> add, CancellationToken cancellationToken)
+    {
+        if (source.ClusterTrustBundle is not null) throw new VolumeException("ClusterTrustBundle projection is not supported on this node");
+        if (source.PodCertificate is not null) throw new VolumeException("PodCertificate projection is not supported on this node");
+        if (source.ConfigMap is { } map)
+            add(await ConfigMapAsync(pod, map.Name ?? "", map.Items, mode, map.Optional, cancellationToken).ConfigureAwait(false));
+        if (source.Secret is { } secret)
+            add(await SecretAsync(pod, secret.Name ?? "", secret.Items, mode, secret.Optional, cancellationToken).ConfigureAwait(false));
+        if (source.DownwardAPI is { } downward) add(Downward(pod, downward.Items, mode, facts));
+        if (source.ServiceAccountToken is not { } wanted) return DateTimeOffset.MaxValue;
+        var (file, refresh) = await TokenAsync(pod, wanted, mode, cancellationToken).ConfigureAwait(false);
+        add([KeyValuePair.Create(wanted.Path, file)]);
+        return refresh;
+    }
+
     public async Task<IReadOnlyDictionary<string, VolumeFile>> ConfigMapAsync(
         Pod pod, string name, IReadOnlyList<KeyToPath>? items, int? mode, bool? optional, CancellationToken cancellationToken)
     {
-        var map = await objects.ConfigMapAsync(pod, name, cancellationToken);
+        var map = await objects.ConfigMapAsync(pod, name, cancellationToken).ConfigureAwait(false);
         if (map is not null) return VolumeFiles.From(map, items, mode, optional == true);
         return optional == true ? Empty : throw new VolumeException($"configmap \"{name}\" not found");
     }
@@ -16,7 +54,7 @@ public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource to
     public async Task<IReadOnlyDictionary<string, VolumeFile>> SecretAsync(
         Pod pod, string name, IReadOnlyList<KeyToPath>? items, int? mode, bool? optional, CancellationToken cancellationToken)
     {
-        var secret = await objects.SecretAsync(pod, name, cancellationToken);
+        var secret = await objects.SecretAsync(pod, name, cancellationToken).ConfigureAwait(false);
         if (secret is not null) return VolumeFiles.From(secret, items, mode, optional == true);
         return optional == true ? Empty : throw new VolumeException($"secret \"{name}\" not found");
     }
@@ -41,7 +79,7 @@ public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource to
     public async Task<(VolumeFile File, DateTimeOffset RefreshAt)> TokenAsync(Pod pod, ServiceAccountTokenProjection source, int? mode,
         CancellationToken cancellationToken)
     {
-        var token = await tokens.GetAsync(pod, source.Audience, source.ExpirationSeconds ?? 3600, cancellationToken);
+        var token = await tokens.GetAsync(pod, source.Audience, source.ExpirationSeconds ?? 3600, cancellationToken).ConfigureAwait(false);
         var user = CommonUser(pod);
         var restricted = user is not null || pod.Spec?.SecurityContext?.FsGroup is not null;
         var file = VolumeFile.Text(token.Token, restricted ? 0b110_000_000 : mode ?? VolumeFiles.DefaultMode) with { Owner = user };

@@ -1,4 +1,7 @@
-namespace MiniKube.Node.Kubelet.Containers;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>The host name a pod's processes see: at most 63 characters, never ending in a dash or dot.</summary>
 public static class PodHostname
