@@ -67,8 +67,16 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
             return;
         }
 
-        var name = new[] { spec.ServiceAccountName, spec.ServiceAccount }.FirstOrDefault(n => !string.IsNullOrEmpty(n)) ?? DefaultAccount;
-        var account = await GetAsync(attributes, name, cancellationToken);
+        attributes.Object.Set(pod with { Spec = WithAccount(spec, await GetAsync(attributes, AccountOf(spec), cancellationToken)) });
+    }
+
+    internal static string AccountOf(PodSpec spec) =>
+        new[] { spec.ServiceAccountName, spec.ServiceAccount }.FirstOrDefault(n => !string.IsNullOrEmpty(n)) ?? DefaultAccount;
+
+    /// <summary>Adds the name of the account, its pull secrets and its token.</summary>
+    internal static PodSpec WithAccount(PodSpec spec, ServiceAccount account)
+    {
+        var name = AccountOf(spec);
         spec = spec with
         {
             ServiceAccountName = name,
@@ -78,7 +86,7 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
                 : spec.ImagePullSecrets,
         };
         var mounts = spec.AutomountServiceAccountToken ?? account.AutomountServiceAccountToken ?? true;
-        attributes.Object.Set(pod with { Spec = mounts ? WithToken(spec) : spec });
+        return mounts ? WithToken(spec) : spec;
     }
 
     /// <summary>Checks the account again if a webhook or a policy has changed the pod.</summary>

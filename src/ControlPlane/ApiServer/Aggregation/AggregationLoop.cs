@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Backends;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -27,6 +28,9 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>No object changes when a server in an <see cref="IPodNetwork"/> starts to listen.</summary>
+    private static readonly TimeSpan EmbeddedRetryInterval = TimeSpan.FromSeconds(1);
+
     private readonly AvailabilityCheck _check = new(time);
     private readonly LocalApiServices _local = new(reader, writer);
     private readonly ChangeSignal _changes = new(caches,
@@ -39,6 +43,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
 
     /// <summary>Whether servers are reached at the cluster IP of their Service instead of its endpoints.</summary>
     public bool UsesClusterIps { get; init; }
+
+    public IPodNetwork? Network { get; init; }
 
     /// <summary>The built-in resources that are enabled.</summary>
     public IReadOnlyList<ResourceDescriptor> BuiltIn { get; init; } = ResourceTable.All;
@@ -64,7 +70,7 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             try
             {
                 bool isSettled = apis.Current.All(a => a.Availability.IsAvailable && !a.Server.HasMoved);
-                TimeSpan interval = isSettled ? CheckInterval : RetryInterval;
+                TimeSpan interval = isSettled ? CheckInterval : Network is null ? RetryInterval : EmbeddedRetryInterval;
                 await _changes.WaitAsync(_isStarted ? interval : TimeSpan.Zero, cancellationToken);
                 bool isDue = time.GetSteadyNow() - checkedAt >= interval;
                 if (isDue)
@@ -99,7 +105,7 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         _isStarted = true;
         IReadOnlyList<AggregatedApi> before = apis.Current;
         Task<AggregatedApi>[] checks = [.. remote.Select(s =>
-            UpdateAsync(s, ServiceLocation.Of(s.Spec!.Service!, services, slices, UsesClusterIps), all, cancellationToken))];
+            UpdateAsync(s, ServiceLocation.Of(s.Spec!.Service!, services, slices, UsesClusterIps, Network), all, cancellationToken))];
         // Each result counts at once, so that a server that hangs does not hold up the others.
         await foreach (Task<AggregatedApi> check in Task.WhenEach(checks))
         {
@@ -148,7 +154,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
     }
 
     private AggregatedApi Unchecked(APIService service) =>
-        new(service.Metadata!.Uid ?? "", service.Name, service.Spec!, new ServerConnection(service.Spec!, identity, allows));
+        new(service.Metadata!.Uid ?? "", service.Name, service.Spec!,
+            new ServerConnection(service.Spec!, identity, allows) { Network = Network });
 
     private async ValueTask ReportAsync(APIService service, Availability availability, CancellationToken cancellationToken)
     {

@@ -45,6 +45,8 @@ public sealed class ServerConnection
 
     public HttpMessageInvoker Invoker => _invoker;
 
+    public IPodNetwork? Network { get; init; }
+
     /// <summary>When an endpoint is removed, new requests get new connections: it may hang, or its node may be gone.</summary>
     public IReadOnlyList<DnsEndPoint> Endpoints
     {
@@ -94,7 +96,7 @@ public sealed class ServerConnection
     };
 
     private async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellationToken) =>
-        Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, cancellationToken), host, isPooled: true);
+        Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, Network, cancellationToken), host, isPooled: true);
 
     private static SslClientAuthenticationOptions Tls(APIServiceSpec spec, Func<X509Certificate2>? identity)
     {

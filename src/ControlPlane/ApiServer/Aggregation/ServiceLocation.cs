@@ -11,11 +11,12 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// <param name="Problem">Null if there are endpoints.</param>
 internal sealed record ServiceLocation(IReadOnlyList<DnsEndPoint> Endpoints, Availability? Problem)
 {
-    public static ServiceLocation Of(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices, bool usesClusterIp)
+    public static ServiceLocation Of(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices, bool usesClusterIp,
+        IPodNetwork? network)
     {
         try
         {
-            return Find(reference, services, slices, usesClusterIp);
+            return Find(reference, services, slices, usesClusterIp, network);
         }
         catch (Exception e)
         {
@@ -24,16 +25,19 @@ internal sealed record ServiceLocation(IReadOnlyList<DnsEndPoint> Endpoints, Ava
         }
     }
 
-    private static ServiceLocation Find(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices, bool usesClusterIp)
+    private static ServiceLocation Find(ApiServiceReference reference, ObjectSnapshot services, ObjectSnapshot slices, bool usesClusterIp,
+        IPodNetwork? network)
     {
         (string ns, string name) = (reference.Namespace ?? "", reference.Name ?? "");
         int number = reference.Port ?? 0;
-        if (services.Find(ns, name)?.As<Service>().Spec is not { } service)
+        if (services.Find(ns, name)?.As<Service>() is not { Spec: { } service } found)
             return None("ServiceNotFound", $"service/{name} in \"{ns}\" is not present");
         if (service is { Type: "ExternalName", ExternalName: { Length: > 0 } host })
             return new ServiceLocation([new DnsEndPoint(host, number)], null);
         if (service.Ports?.FirstOrDefault(p => p.Port == number) is not { } port)
             return None("ServicePortError", $"service/{name} in \"{ns}\" is not listening on port {number}");
+        if (network?.Locate(found, port) is { } located)
+            return new ServiceLocation([located], null);
         if (!ReadyEndpoints.SlicesOf(slices, ns, name).Any())
             return None("EndpointsNotFound", $"cannot find endpointslices for service/{name} in \"{ns}\"");
         IReadOnlyList<DnsEndPoint> ready = ReadyEndpoints.Of(slices, ns, name, port.Name ?? "");

@@ -17,14 +17,15 @@ public static class ProxyableAddress
     /// <param name="service">All its host names share one limit for lookups.</param>
     /// <inheritdoc cref="ConnectAsync"/>
     public static async ValueTask<Stream> ConnectToAnyAsync(IReadOnlyList<DnsEndPoint> endpoints, string service,
-        Func<IPAddress, bool> allows, CancellationToken cancellationToken)
+        Func<IPAddress, bool> allows, IPodNetwork? network, CancellationToken cancellationToken)
     {
         DnsEndPoint[] chosen = [.. endpoints.Shuffle().Take(Attempts)];
         for (int i = 0; i < chosen.Length; i++)
         {
             try
             {
-                return await RemoteAddress.ConnectAsync(chosen[i], service, allows, cancellationToken) ?? throw NotAllowed();
+                return await ConnectInsideAsync(network, chosen[i], cancellationToken)
+                    ?? await RemoteAddress.ConnectAsync(chosen[i], service, allows, cancellationToken) ?? throw NotAllowed();
             }
             catch (SocketException) when (i < chosen.Length - 1)
             {
@@ -36,9 +37,13 @@ public static class ProxyableAddress
 
     /// <exception cref="StatusException">400: the host has an address that is not allowed.</exception>
     /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>
-    public static async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, Func<IPAddress, bool> allows,
+    public static async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, Func<IPAddress, bool> allows, IPodNetwork? network,
         CancellationToken cancellationToken) =>
-        await RemoteAddress.ConnectAsync(endpoint, allows, cancellationToken) ?? throw NotAllowed();
+        await ConnectInsideAsync(network, endpoint, cancellationToken)
+        ?? await RemoteAddress.ConnectAsync(endpoint, allows, cancellationToken) ?? throw NotAllowed();
+
+    private static ValueTask<Stream?> ConnectInsideAsync(IPodNetwork? network, DnsEndPoint endpoint, CancellationToken cancellationToken) =>
+        network?.ConnectAsync(endpoint, cancellationToken) ?? default;
 
     private static StatusException NotAllowed() => ApiErrors.BadRequest("address not allowed");
 }

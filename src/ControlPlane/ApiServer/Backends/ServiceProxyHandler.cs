@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
@@ -18,6 +19,8 @@ public sealed class ServiceProxyHandler : BackendProxyHandler
             await context.Objects.FindAsync(context.Objects.Resource("", "services"), context.Namespace, target.Name, cancellationToken)
                 ?? throw ApiErrors.NotFound(new GroupResource("", "services"), target.Name);
         ServicePort port = Port(found.As<Service>(), target.Port);
+        if (context.Services.GetService<IPodNetwork>()?.Locate(found.As<Service>(), port) is { } located)
+            return Url(target.Scheme, located.Host, located.Port);
         var ready = await ReadyEndpoints.FindAsync(context.Objects, context.Namespace, target.Name, port.Name, cancellationToken);
         DnsEndPoint chosen = ready[Random.Shared.Next(ready.Count)];
         return Url(target.Scheme, chosen.Host, chosen.Port);

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Backends;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Hosting.Tls;
 using Yarp.ReverseProxy.Forwarder;
@@ -30,6 +31,7 @@ internal static class AggregationServices
         {
             BuiltIn = storage.BuiltIn,
             UsesClusterIps = !options.RoutesToEndpoints,
+            Network = s.GetService<IPodNetwork>(),
         });
     }
 }

@@ -38,7 +38,8 @@ public static class ApiServerHost
         var health = new HealthChecks();
         MetricRegistry metrics = storage.Metrics;
         using var lifetime = new ServerLifetime();
-        await using ServiceProvider services = ServerServices.Build(options, storage, lifetime, time, logs);
+        await using ServiceProvider services =
+            ServerServices.Build(options, storage, lifetime, time, logs, embedding.Network?.Invoke(storage));
         SlowReaders? readers = options.Protections ? new(time) : null;
         ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, readers, logs, embedding);
         ServerHealth.AddChecks(health, storage.Caches, lifetime);

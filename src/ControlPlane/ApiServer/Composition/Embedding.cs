@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Backends;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Hosting.Health;
@@ -10,6 +11,9 @@ public sealed record Embedding
 {
     /// <summary>Gets the stages of <see cref="RequestStages"/>, and returns those to use. Called once, before the server listens.</summary>
     public Func<IReadOnlyList<Stage>, ServerParts, IReadOnlyList<Stage>>? Stages { get; init; }
+
+    /// <summary>Returns the network through which the server reaches pods and Services. Called once.</summary>
+    public Func<StorageParts, IPodNetwork>? Network { get; init; }
 
     /// <summary>Called before the server first reads the store.</summary>
     public Func<StorageParts, CancellationToken, Task>? Starting { get; init; }

@@ -19,7 +19,7 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 public static class ServerServices
 {
     public static ServiceProvider Build(ApiServerOptions options, StorageParts storage, ServerLifetime lifetime, TimeProvider time,
-        ILoggerFactory logs)
+        ILoggerFactory logs, IPodNetwork? network = null)
     {
         Func<IPAddress, bool> allows = options.Protections ? RemoteAddress.IsRemote : _ => true;
         var services = new ServiceCollection();
@@ -34,12 +34,15 @@ public static class ServerServices
         });
         services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
         services.AddSingleton(_ => new KubeletClient(options, time, allows));
-        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns())); // as in Kubernetes
+        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns(), network)); // as in Kubernetes
         services.AddSingleton(new WebhookClients(storage.Reader, time, allows)
         {
             UsesClusterIps = !options.Aggregation.RoutesToEndpoints,
+            Network = network,
             Calls = storage.Metrics.Counter("rest_client_requests_total", "HTTP requests to webhooks.", "code", "method", "host"),
         });
+        if (network is not null)
+            services.AddSingleton(network);
         services.AddHttpForwarder();
         services.AddAggregation(options.Aggregation, storage, allows);
         services.AddSingleton(logs);

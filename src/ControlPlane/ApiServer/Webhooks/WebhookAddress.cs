@@ -26,10 +26,12 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
 
     public bool UsesClusterIp { get; init; }
 
+    public IPodNetwork? Network { get; init; }
+
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         if (config.Service is not { } reference)
-            return await ProxyableAddress.ConnectAsync(context.DnsEndPoint, Url.IsLoopback ? IPAddress.IsLoopback : allows,
+            return await ProxyableAddress.ConnectAsync(context.DnsEndPoint, Url.IsLoopback ? IPAddress.IsLoopback : allows, Network,
                 cancellationToken);
         StoredObject? found = HostOf(reference) is null
             ? null
@@ -39,16 +41,21 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
         int wanted = reference.Port ?? DefaultPort;
         Service service = found.As<Service>();
         if (service.Spec is { Type: "ExternalName", ExternalName: { } name })
-            return await ProxyableAddress.ConnectToAnyAsync([new DnsEndPoint(name, wanted)], Url.Host, allows, cancellationToken);
+            return await ConnectToAnyAsync([new DnsEndPoint(name, wanted)], cancellationToken);
         ServicePort port = service.Spec?.Ports?.FirstOrDefault(p => p.Port == wanted)
             ?? throw ApiErrors.ServiceUnavailable($"no service port {wanted} found for service \"{reference.Name}\"");
+        if (Network?.Locate(service, port) is { } located)
+            return await ConnectToAnyAsync([located], cancellationToken);
         if (UsesClusterIp)
             return service.Spec?.ClusterIP is { Length: > 0 } address and not "None"
-                ? await ProxyableAddress.ConnectToAnyAsync([new DnsEndPoint(address, wanted)], Url.Host, allows, cancellationToken)
+                ? await ConnectToAnyAsync([new DnsEndPoint(address, wanted)], cancellationToken)
                 : throw ApiErrors.ServiceUnavailable("cannot route to service with ClusterIP \"None\"");
         var ready = await ReadyEndpoints.FindAsync(objects, reference.Namespace, reference.Name, port.Name, cancellationToken);
-        return await ProxyableAddress.ConnectToAnyAsync(ready, Url.Host, allows, cancellationToken);
+        return await ConnectToAnyAsync(ready, cancellationToken);
     }
+
+    private ValueTask<Stream> ConnectToAnyAsync(IReadOnlyList<DnsEndPoint> endpoints, CancellationToken cancellationToken) =>
+        ProxyableAddress.ConnectToAnyAsync(endpoints, Url.Host, allows, Network, cancellationToken);
 
     /// <summary>As in Kubernetes, empty segments are dropped. envtest relies on this: its URLs have two slashes after the port.</summary>
     private static Uri WithCleanPath(Uri url) => new(

@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using MiniKube.ControlPlane.ApiServer.Backends;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Requests;
@@ -26,15 +27,17 @@ public sealed class WebhookClients(
     /// <summary>Whether webhooks are reached at the cluster IP of their Service instead of its endpoints.</summary>
     public bool UsesClusterIps { get; init; }
 
+    public IPodNetwork? Network { get; init; }
+
     /// <summary>Counts the calls by code, method and host.</summary>
     internal Counter? Calls { get; init; }
 
     public WebhookClients With(WebhookCredentials users) =>
-        new(objects, time, allows, users) { UsesClusterIps = UsesClusterIps, Calls = Calls };
+        new(objects, time, allows, users) { UsesClusterIps = UsesClusterIps, Network = Network, Calls = Calls };
 
     public WebhookClient For(IWebhookClientConfig config)
     {
-        var address = new WebhookAddress(config, objects, allows) { UsesClusterIp = UsesClusterIps };
+        var address = new WebhookAddress(config, objects, allows) { UsesClusterIp = UsesClusterIps, Network = Network };
         return new(config, address, (credentials ?? WebhookCredentials.None).For(address.Url), time) { Calls = Calls };
     }
 }

@@ -14,7 +14,7 @@ internal sealed class UnsharedConnections : DelegatingHandler
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
     public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout,
-        InputTurns turns)
+        InputTurns turns, IPodNetwork? network = null)
         : this(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -23,7 +23,8 @@ internal sealed class UnsharedConnections : DelegatingHandler
             ActivityHeadersPropagator = null,
             ConnectTimeout = connectTimeout,
             ConnectCallback = async (context, cancellationToken) =>
-                turns.Limit(await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, cancellationToken), TenantOf(context)),
+                turns.Limit(await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, network, cancellationToken),
+                    TenantOf(context)),
             SslOptions = tls,
         }, TenantOf)
     {
