@@ -1,0 +1,130 @@
+using System.Runtime.InteropServices;
+using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Waiting;
+
+namespace MiniKube.Testing.Local;
+
+/// <summary>What differs between the users of a <see cref="LocalPod"/>.</summary>
+internal sealed record PodSettings
+{
+    public Namespaces? Namespaces { get; init; }
+
+    /// <summary>Gets messages for the user. By default, they become the first lines of the program's output.</summary>
+    public Action<string>? Notice { get; init; }
+
+    /// <summary>The program gets the standard streams of this process.</summary>
+    public bool UsesTerminal { get; init; }
+
+    /// <summary>The program uses the machine's network if its ports are free there.</summary>
+    public bool PrefersHostNetwork { get; init; }
+
+    /// <summary>How long to wait for the Secrets and ConfigMaps that the pod needs.</summary>
+    public TimeSpan MaxWait { get; init; } = Timeout.InfiniteTimeSpan;
+}
+
+internal sealed partial class LocalPod
+{
+    private const int MaxHostName = 63;
+
+    /// <exception cref="TestClusterException">The program or the container is not found, or what it needs does not appear.</exception>
+    public static Task<LocalPod> OpenAsync(TestCluster cluster, LocalProgram program, CancellationToken cancellationToken) =>
+        OpenAsync(cluster.Api, program, new PodSettings { MaxWait = cluster.Options.WaitTimeout.OrInfinite() }, cancellationToken);
+
+    public static async Task<LocalPod> OpenAsync(ApiConnection api, LocalProgram program, PodSettings settings,
+        CancellationToken cancellationToken)
+    {
+        var path = ProgramFile.Find(program);
+        var pod = new LocalPod(program, settings, settings.Namespaces ?? Namespaces.OfThisSystem);
+        try
+        {
+            await pod.OpenSessionAsync(api, path, cancellationToken).ConfigureAwait(false);
+            pod._folder.Write(pod.Container, isStart: true);
+            await pod.OpenSandboxAsync(path, cancellationToken).ConfigureAwait(false);
+            pod._following = pod.FollowAsync();
+            return pod;
+        }
+        catch
+        {
+            await pod.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <returns>Null if instances cannot collide; otherwise the reason, and what to set.</returns>
+    public static string? WhyOneAtATime(LocalProgram program) =>
+        Namespaces.OfThisSystem.WhyNot ?? (program.HostNetwork ? "The program uses the ports of this machine." : null);
+
+    private async Task OpenSessionAsync(ApiConnection api, string path, CancellationToken cancellationToken)
+    {
+        var request = new PodRequest(_program.Workload, _program.Namespace, _program.Container, path, HasOwnPaths ? _folder.Socket : null);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(_settings.MaxWait);
+        try
+        {
+            _session = await PodSession.OpenAsync(api, request, Notice, timeout.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new TestClusterException(string.Join("\n  ", _notices.Prepend("The program's pod could not be started in time.")));
+        }
+
+        if (PodArguments.For(_program, Container.Command, Container.Arguments) is null)
+            Notice("The container runs a shell script, so the program gets only the arguments that you give it.");
+    }
+
+    private async Task OpenSandboxAsync(string path, CancellationToken cancellationToken)
+    {
+        if (!HasOwnPaths)
+        {
+            Notice(_namespaces.WhyNot!);
+            Notice($"The pod's files are below {_folder.PathOf("/")}. TMPDIR, and the paths in the pod's arguments and variables, lead "
+                + "there, but paths in code or in files do not. The program must use KUBECONFIG. If it cannot find its namespace, "
+                + $"set that to {Container.Namespace} with its own flag or variable, or turn off its leader election.");
+            _sandbox = new PlainSandbox(_folder.Root);
+            return;
+        }
+
+        var conflict = _settings.PrefersHostNetwork ? Ports.WhyNotFree(Ports.All(Container)) : null;
+        if (conflict is not null) Notice($"The program gets a network of its own, because {conflict}.");
+        HasOwnNetwork = _settings.PrefersHostNetwork ? conflict is not null : !_program.HostNetwork;
+        _sandbox = await NamespaceSandbox.StartAsync(_namespaces, _folder, [.. Setup(path)], !_settings.UsesTerminal, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private IEnumerable<string[]> Setup(string program)
+    {
+        foreach (var path in NeededPaths(program)) yield return ["keep", path];
+        var hostName = PodName[..Math.Min(PodName.Length, MaxHostName)];
+        if (File.Exists("/etc/hosts"))
+        {
+            var hosts = Path.Combine(_folder.Root, "hosts");
+            File.WriteAllText(hosts, $"{File.ReadAllText("/etc/hosts")}\n127.0.0.1 {hostName}\n");
+            yield return ["mount", hosts, "/etc/hosts"];
+        }
+
+        if (_command.HomeWithKubeconfig is { } home) yield return ["mount", Path.GetDirectoryName(_folder.Kubeconfig)!, $"{home}/.kube"];
+        foreach (var mount in Container.Mounts)
+            yield return [mount.IsScratch ? "scratch" : "mount", _folder.PathOf(mount.Path), Path.GetFullPath(mount.Path, "/")];
+        if (HasOwnNetwork) yield return ["isolate", Container.Environment["KUBERNETES_SERVICE_PORT"]];
+        yield return ["enter", hostName, _folder.Socket];
+    }
+
+    /// <summary>The paths of the machine that an empty volume must not hide.</summary>
+    private IEnumerable<string> NeededPaths(string program)
+    {
+        string[] required = [program, ProgramFile.WorkingFolder(_program), _folder.Root, _namespaces.Host];
+        foreach (var mount in Container.Mounts.Where(mount => !mount.IsScratch))
+        {
+            if (Array.Find(required, path => PodCommand.IsInside(path, mount.Path)) is { } hidden)
+                throw new TestClusterException($"The pod's volume at {mount.Path} would hide {hidden}. Move that to another folder.");
+        }
+
+        string?[] texts =
+        [
+            .. _program.Arguments, .. _program.Environment.Values, RuntimeEnvironment.GetRuntimeDirectory(),
+            Environment.GetEnvironmentVariable("HOME"), Environment.GetEnvironmentVariable("PATH"),
+        ];
+        return texts.SelectMany(PodCommand.PathsIn).Where(Path.Exists).Concat(required)
+            .Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))).Distinct();
+    }
+}
