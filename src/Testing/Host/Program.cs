@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Portability;
 using MiniKube.Testing.Host.Envtest;
+using MiniKube.Testing.Host.Sandbox;
 using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Standalone;
 
@@ -10,6 +11,8 @@ public static class Program
 {
     public static Task<int> Main(string[] args)
     {
+        if (args is ["sandbox", var folder]) return Task.FromResult(SandboxCommand.Run(folder));
+        if (args is ["sandbox", "--try", var scratch]) return Task.FromResult(SandboxCommand.Try(scratch));
         SystemAuthorities.Defer();
         return RunAsync(args);
     }

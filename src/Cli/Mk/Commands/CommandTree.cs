@@ -23,6 +23,7 @@ public static class CommandTree
         { CommandGroup.Machines, UpgradeCommand.Build(time) },
         UpgradeCommand.Prepare(time),
         { CommandGroup.Cluster, EnvtestCommand.Build() },
+        { CommandGroup.Cluster, LocalCommand.Build() },
         { CommandGroup.Cluster, StatusCommand.Build(time) },
         { CommandGroup.Troubleshooting, DoctorCommand.Build(time) },
         { CommandGroup.Practice, DrillCommand.Build(time) },

@@ -72,7 +72,7 @@ internal static class LocalCommand
         catch (TestClusterException e)
         {
             var lacksRoute = e.StatusCode == HttpStatusCode.NotFound
-                && e.Message is "the server could not find the requested resource" or "NotFound: 404 page not found\n";
+                && (e.Reason is null || e.Message == "the server could not find the requested resource");
             throw new CommandException(lacksRoute ? notSimulated : e.Message);
         }
     }

@@ -94,7 +94,7 @@ internal sealed partial class LocalPod
     private IEnumerable<string[]> Setup(string program)
     {
         foreach (var path in NeededPaths(program)) yield return ["keep", path];
-        var hostName = PodName[..Math.Min(PodName.Length, MaxHostName)];
+        var hostName = string.Concat(Container.Environment["HOSTNAME"].Take(MaxHostName));
         if (File.Exists("/etc/hosts"))
         {
             var hosts = Path.Combine(_folder.Root, "hosts");

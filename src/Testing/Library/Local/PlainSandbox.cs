@@ -54,7 +54,11 @@ internal sealed class PlainSandbox(string folder = "") : ISandbox
             ? await Ports.ConnectAsync(new IPEndPoint(IPAddress.IPv6Loopback, port), cancellationToken).ConfigureAwait(false)
             : null);
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        _running?.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     private Tether Start(Process process)
     {

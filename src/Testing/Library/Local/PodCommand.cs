@@ -21,7 +21,8 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
         };
         var variables = command.Environment;
         foreach (var name in variables.Keys.Where(name => NotInherited().IsMatch(name)).ToList()) variables.Remove(name);
-        if (!hasOwnPaths) RedirectFolders(variables);
+        // controller-runtime looks for its certificate in the temporary folder.
+        if (!hasOwnPaths) variables["TMPDIR"] = variables["TMP"] = Directory.CreateDirectory(folder.PathOf("/tmp")).FullName;
         // The pod's PATH is that of its image.
         foreach (var (name, value) in container.Environment.Where(variable => variable.Key != "PATH")) variables[name] = Locate(value);
         if (!hasOwnPaths)
@@ -33,6 +34,7 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
 
         variables["KUBECONFIG"] = folder.Kubeconfig;
         foreach (var (name, value) in program.Environment) variables[name] = value;
+        if (!hasOwnPaths) ReplaceHome(variables);
         var exempt = variables.Where(variable => variable.Key is "NO_PROXY" or "no_proxy").Select(variable => variable.Value);
         if (variables.Keys.Any(name => name.ToUpperInvariant() is "HTTPS_PROXY" or "HTTP_PROXY" or "ALL_PROXY"))
             variables["NO_PROXY"] = variables["no_proxy"] = string.Join(',', exempt.Distinct().Append("127.0.0.1"));
@@ -47,12 +49,10 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
     /// <summary>The paths in a text such as <c>--config=/etc/app.yaml</c> or <c>/bin:/usr/bin</c>.</summary>
     public static IEnumerable<string> PathsIn(string? text) => AbsolutePath().Matches(text ?? "").Select(path => path.Value);
 
-    /// <summary>controller-runtime looks for its certificate in the temporary folder. The home folder is replaced by one that links to
-    /// all its entries except <c>.kube</c>.</summary>
-    private void RedirectFolders(IDictionary<string, string?> variables)
+    /// <summary>Replaces the home folder by one that links to all its entries except <c>.kube</c>.</summary>
+    private void ReplaceHome(IDictionary<string, string?> variables)
     {
-        variables["TMPDIR"] = variables["TMP"] = variables["TEMP"] = Directory.CreateDirectory(folder.PathOf("/tmp")).FullName;
-        if (OperatingSystem.IsWindows() || HomeWithKubeconfig is not { } home) return;
+        if (OperatingSystem.IsWindows() || HomeWithKubeconfig is not { } home || variables["HOME"] != home) return;
         foreach (var entry in Directory.EnumerateFileSystemEntries(home))
         {
             if (Path.Combine(folder.Home, Path.GetFileName(entry)) is var link && !Path.Exists(link)) File.CreateSymbolicLink(link, entry);
