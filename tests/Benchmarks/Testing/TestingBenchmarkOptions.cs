@@ -5,13 +5,16 @@ namespace MiniKube.Benchmarks.Testing;
 /// <summary>The options of <c>mk bench testing</c>.</summary>
 internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
 {
-    private static readonly string[] AllParts = ["first", "further", "search", "up", "get", "large"];
+    private static readonly string[] AllParts = ["first", "further", "search", "explore", "up", "get", "large"];
 
     [Flag("only", "What to measure.")]
     public IReadOnlyList<string> Parts { get; init; } = AllParts;
 
     [Flag("rounds", "How often the parts first, up and get are measured. The median counts.")]
     public int Rounds { get; init; } = 5;
+
+    [Flag("explore", "What follows `mk explore` in the part explore, as one line for a shell.")]
+    public string Explore { get; init; } = ExploreMeasurement.Example;
 
     [Flag("nodes", "The number of nodes in the part large.")]
     public int Nodes { get; init; } = 5000;
@@ -31,7 +34,7 @@ internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
     [Flag("bundle", ProgramForm.BundleHelp)]
     public string Bundle { get; init; } = ProgramForm.DefaultBundle;
 
-    [Flag("host", "The path of mk-testing-host. The parts up, get and large run the mk in the same folder.")]
+    [Flag("host", "The path of mk-testing-host. The parts explore, up, get and large run the mk in the same folder.")]
     public string Host { get => field ?? $"{Bundle}/mk-testing-host"; init; }
 
     public string? Validate() => this switch
