@@ -26,6 +26,7 @@ plan_part() { # name of a part, in lower case
       plan_part packages
       echo "4 Compose EndToEnd FullyQualifiedName~Compose"
       ;;
+    search) echo "1 EndToEnd-Search EndToEnd FullyQualifiedName~.OperatorSearchTests." ;;
     machines) echo "2 Machines EndToEnd FullyQualifiedName~.MachinesTests." ;;
     packages) echo "3 Packages EndToEnd FullyQualifiedName~StockMachine|FullyQualifiedName~PackageTests." ;;
     surfaces)

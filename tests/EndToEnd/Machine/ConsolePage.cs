@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace MiniKube.EndToEnd.Tests.Machine;
 
-/// <summary>The console of the shared cluster in Debian's chromium.</summary>
+/// <summary>The console of the shared cluster, or another page, in Debian's chromium.</summary>
 public sealed class ConsolePage(IPlaywright playwright, IBrowser browser, IPage page) : IAsyncDisposable
 {
     public IPage Page => page;
@@ -11,9 +11,12 @@ public sealed class ConsolePage(IPlaywright playwright, IBrowser browser, IPage 
     /// <summary>The exceptions of the page, and the errors that the browser has logged.</summary>
     public ConcurrentQueue<string> Errors { get; } = new();
 
-    public static async Task<ConsolePage> OpenAsync(LocalClusterFixture cluster)
+    public static async Task<ConsolePage> OpenAsync(LocalClusterFixture cluster) =>
+        await OpenAsync((await cluster.MkAsync("console")).MustSucceed().Output.Trim());
+
+    public static async Task<ConsolePage> OpenAsync(string address)
     {
-        var (address, timeout) = ((await cluster.MkAsync("console")).MustSucceed().Output.Trim(), (float)Shell.Timeout.TotalMilliseconds);
+        var timeout = (float)Shell.Timeout.TotalMilliseconds;
         var playwright = await Playwright.CreateAsync();
         // Without these two settings, an emulated graphics card would draw the moving lines ten times a second.
         var browser = await playwright.Chromium.LaunchAsync(

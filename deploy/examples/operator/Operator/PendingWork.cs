@@ -18,6 +18,7 @@ public sealed class PendingWork
             try
             {
                 await reconcile(name, cancellationToken);
+                Trace.WriteLine($"reconciled {name}");
                 _failures.Remove(name);
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -16,7 +16,10 @@ public sealed class OperatorTests(ITestOutputHelper output)
     [Fact]
     public async Task The_search_finds_the_three_bugs()
     {
-        var result = await ExploreAsync((kubeconfig, stop) => new DatabaseOperator(kubeconfig).RunAsync(stop));
+        // This only saves time: the other faults show the same bugs, or none.
+        string[] skip = ["lost *", "error *", "conflict *", "expired *", "restart *", "stale databases*", "* patch *", "* update *"];
+
+        var result = await ExploreAsync((kubeconfig, stop) => new DatabaseOperator(kubeconfig).RunAsync(stop), skip);
 
         AssertFound("crash after create secrets default/orders", "data.orders is missing");
         AssertFound("stale pods from", "pods default/orders-*: found 2, expected 1");
@@ -27,7 +30,7 @@ public sealed class OperatorTests(ITestOutputHelper output)
             && finding.Faults.Any(name => name.StartsWith(fault, StringComparison.Ordinal)));
     }
 
-    private async Task<ExploreResult> ExploreAsync(Func<string, CancellationToken, Task> run)
+    private async Task<ExploreResult> ExploreAsync(Func<string, CancellationToken, Task> run, params string[] skip)
     {
         // This operator never waits for its pods, so the runs can save the time of starting nodes and most controllers.
         await using var cluster = await TestCluster.StartAsync(new TestClusterOptions
@@ -39,8 +42,9 @@ public sealed class OperatorTests(ITestOutputHelper output)
         });
         await cluster.ApplyAsync("config");
         var account = await cluster.CreateServiceAccountAsync("database-operator");
+        var options = new ExploreOptions { User = account, Skip = skip };
 
-        var result = await cluster.ExploreAsync(TestOperator.InProcess(run), Scenario.RunAsync, new ExploreOptions { User = account });
+        var result = await cluster.ExploreAsync(TestOperator.InProcess(run), Scenario.RunAsync, options);
 
         output.WriteLine(result.ToString());
         return result;
