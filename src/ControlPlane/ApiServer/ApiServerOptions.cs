@@ -67,7 +67,8 @@ public sealed record ApiServerOptions
     public bool AllowPrivileged { get; init; } = true;
 
     [Flag("feature-gates",
-        "A set of key=value pairs of the feature gates of Kubernetes. A gate can only be set to the state that this server has.")]
+        "A set of key=value pairs of the feature gates of Kubernetes. MaxUnavailableStatefulSet and VolumeLimitScaling can be switched. "
+        + "Other gates can only be set to the state that this server has.")]
     public string[] FeatureGates { get; init; } = [];
 
     [Flag("runtime-config",
@@ -142,7 +143,7 @@ public sealed record ApiServerOptions
         if (ControlPlaneEndpoint.Length > 0 && !(IPEndPoint.TryParse(ControlPlaneEndpoint, out IPEndPoint? endpoint)
             && endpoint is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }))
             throw new FlagException("--control-plane-endpoint must be an IPv4 address and a port, such as 10.0.0.1:6443");
-        GateSettings.Check(FeatureGates);
+        GateSettings.Read(FeatureGates);
         ApiEnablement.Parse(RuntimeConfig);
         Fixed.Check();
     }

@@ -37,7 +37,12 @@ public sealed class StorageParts : IDisposable
         Served = new ServedResources(Caches, BuiltIn);
         Leases = new LeasePool(Client, time);
         Space = options.Protections ? new StoreSpace(Client, Caches, time) : null;
-        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time) { Extend = ExtendWrites, Guard = Space };
+        var gated = new GatedFields(GateSettings.Read(options.FeatureGates));
+        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time)
+        {
+            Extend = steps => ExtendWrites(gated.Extend(steps)),
+            Guard = Space,
+        };
         Reader = new CacheReader(Caches, Registry);
         Compactor = new Compactor(Client, options.Store.CompactionInterval, options.Store.HistoryRetention, time, log);
     }

@@ -2,7 +2,7 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Configuration;
 
-/// <summary><c>--feature-gates</c>. Unlike Kubernetes, this server cannot switch features, so it only checks that each gate is set to the
+/// <summary><c>--feature-gates</c>. Unlike Kubernetes, this server can switch only two features. Every other gate must be set to the
 /// state that it has.</summary>
 internal static class GateSettings
 {
@@ -10,13 +10,14 @@ internal static class GateSettings
 
     /// <param name="settings">Each is <c>NAME=true</c> or <c>kube:NAME=false</c>. Of several for one gate, the last counts.</param>
     /// <exception cref="FlagException">Names every gate that cannot be set.</exception>
-    public static void Check(IEnumerable<string> settings)
+    public static IReadOnlyDictionary<string, bool> Read(IEnumerable<string> settings)
     {
         var wanted = new SortedDictionary<string, bool>(StringComparer.Ordinal);
         foreach (var (name, isEnabled) in settings.Select(Parse))
             wanted[name] = isEnabled;
         if (wanted.Select(gate => Problem(gate.Key, gate.Value)).OfType<string>().ToList() is { Count: > 0 } problems)
             throw Invalid(string.Join("; ", problems));
+        return wanted;
     }
 
     /// <summary>Reads a boolean as Go does. Null if the text is not one.</summary>
@@ -42,6 +43,7 @@ internal static class GateSettings
         string refusal = $"cannot set feature gate {name} to {(isEnabled ? "true" : "false")}";
         return name switch
         {
+            KnownGates.MaxUnavailableStatefulSet or KnownGates.VolumeLimitScaling => null,
             _ when KnownGates.LockedOn.Contains(name) => isEnabled ? null : $"{refusal}, feature is locked to true",
             _ when KnownGates.LockedOff.Contains(name) => isEnabled ? $"{refusal}, feature is locked to false" : null,
             _ when KnownGates.On.Contains(name) => isEnabled ? null : $"{refusal}, feature is always enabled in MiniKube",

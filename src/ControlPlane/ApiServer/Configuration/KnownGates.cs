@@ -5,6 +5,9 @@ namespace MiniKube.ControlPlane.ApiServer.Configuration;
 /// <summary>The feature gates of Kubernetes 1.36, by the values that this server accepts for them.</summary>
 internal static class KnownGates
 {
+    /// <summary>The gates that can have either value. Kubernetes disables both by default.</summary>
+    public const string MaxUnavailableStatefulSet = "MaxUnavailableStatefulSet", VolumeLimitScaling = "VolumeLimitScaling";
+
     /// <summary>Kubernetes does not allow these to be disabled.</summary>
     public static FrozenSet<string> LockedOn { get; } = Names("""
         APIServerTracing AggregatedDiscoveryRemoveBetaType AnonymousAuthConfigurableEndpoints AnyVolumeDataSource
@@ -30,7 +33,7 @@ internal static class KnownGates
         AllowOverwriteTerminationGracePeriodSeconds GitRepoVolumeDriver SeparateCacheWatchRPC
         """);
 
-    /// <summary>Features that are always enabled here. All but MaxUnavailableStatefulSet are enabled by default in Kubernetes.</summary>
+    /// <summary>Features that are always enabled here, and by default in Kubernetes.</summary>
     public static FrozenSet<string> On { get; } = Names("""
         APIResponseCompression AllowParsingUserUIDFromCertAuth AuthorizePodWebsocketUpgradeCreatePermission CRDObservedGenerationTracking
         ClearingNominatedNodeNameAfterBinding ContainerRestartRules DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints
@@ -38,7 +41,7 @@ internal static class KnownGates
         DRAResourceClaimGranularStatusAuthorization DeclarativeValidationBeta DeploymentReplicaSetTerminatingReplicas EnvFiles
         ExtendWebSocketsToKubelet HPAConfigurableTolerance HostnameOverride InPlacePodLevelResourcesVerticalScaling
         InPlacePodVerticalScalingInitContainers KubeletServiceAccountTokenForCredentialProviders ListFromCacheSnapshot
-        MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge MaxUnavailableStatefulSet
+        MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge
         MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NodeDeclaredFeatures
         OpenAPIEnums PodDeletionCost PodLevelResources PodTopologyLabelsAdmission PortForwardWebsockets PreventStaticPodAPIReferences
         RelaxedServiceNameValidation RemoteRequestHeaderUID ResourceHealthStatus ResourceHealthStatusMessage
@@ -56,7 +59,7 @@ internal static class KnownGates
         DRAResourcePoolStatus DRAWorkloadResourceClaims GenericWorkload HPAScaleToZero ImageVolumeWithDigest KMSv1 LoggingAlphaOptions
         ManifestBasedAdmissionControlConfig MutablePVNodeAffinity NativeHistograms PodCertificateRequest PodLogsQuerySplitStreams
         SELinuxMount ShardedListAndWatch StorageVersionAPI StorageVersionMigrator TaintTolerationComparisonOperators
-        TopologyAwareWorkloadScheduling UserNamespacesHostNetworkSupport VolumeLimitScaling WorkloadAwarePreemption WorkloadWithJob
+        TopologyAwareWorkloadScheduling UserNamespacesHostNetworkSupport WorkloadAwarePreemption WorkloadWithJob
         """);
 
     /// <summary>Features that are enabled by default in Kubernetes, but that this server lacks.</summary>

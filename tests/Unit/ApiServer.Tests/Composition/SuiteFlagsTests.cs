@@ -18,6 +18,7 @@ public sealed class SuiteFlagsTests : IDisposable
     [Theory]
     [InlineData("--feature-gates=WatchList=true,kube:SidecarContainers=true, HPAScaleToZero=false,AllAlpha=false")]
     [InlineData("--feature-gates=MaxUnavailableStatefulSet=true,MemoryQoS=true,APIServerIdentity=false")]
+    [InlineData("--feature-gates=MaxUnavailableStatefulSet=false,VolumeLimitScaling=true")]
     [InlineData("--feature-gates=WatchList=false,WatchList=true")]
     [InlineData("--runtime-config=api/all=true,api/alpha=false,api/legacy=true,resource.k8s.io/v1,resource.k8s.io/v1beta1=false")]
     [InlineData("--emulated-version=1.36")]
