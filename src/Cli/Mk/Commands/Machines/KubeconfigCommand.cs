@@ -23,10 +23,12 @@ internal static class KubeconfigCommand
             HelpName = "HOST[:PORT]",
         };
         var state = StateOption.Create();
-        var command = new Command("kubeconfig", "Print an administrator's kubeconfig for another computer, or that of a simulated cluster")
+        var command = new Command("kubeconfig", "Print a kubeconfig for the administrator or a service account")
         {
             server, state,
         };
+        var account = new AccountKubeconfig();
+        foreach (var option in account.Options) command.Add(option);
         command.Requires(new Need(ClusterFeatures.KubeconfigExport,
             "it is not meant to be reached from other computers; use the kubeconfig in its state folder")
         {
@@ -34,22 +36,25 @@ internal static class KubeconfigCommand
         });
         command.SetAction(async (result, cancellationToken) =>
         {
-            if (ClusterPaths.From(result.GetValue(state)) is var paths && SimulatedFolder.HasCluster(paths))
+            var paths = ClusterPaths.From(result.GetValue(state));
+            var admin = (SimulatedFolder.HasCluster(paths), result.GetValue(server)) switch
             {
-                if (result.GetValue(server) is not null)
-                    throw new CommandException("--server does not apply to a simulated cluster, which listens on 127.0.0.1 only");
-                await Console.Out.WriteAsync(await File.ReadAllTextAsync(paths.AdminKubeconfig, cancellationToken));
-                return;
-            }
-
-            var member = Member.Open(result, state, time).RequireControlPlane();
-            var url = ClusterDiscovery.ParseServer(result.GetValue(server) ?? member.Machine.ApiAddress ?? member.Machine.Address);
-            var pem = await File.ReadAllTextAsync(member.Paths.PkiFile("apiserver.crt"), cancellationToken);
-            using var certificate = X509Certificate2.CreateFromPem(pem);
-            await Console.Out.WriteAsync(Text(await File.ReadAllTextAsync(member.Paths.AdminKubeconfig, cancellationToken), url,
-                certificate.MatchesHostname(url.Host, allowCommonName: false), ControlPlaneList.Load(member.Paths).Machines));
+                (false, var host) => await OfMachineAsync(Member.Open(result, state, time).RequireControlPlane(), host, cancellationToken),
+                (true, null) => await File.ReadAllTextAsync(paths.AdminKubeconfig, cancellationToken),
+                _ => throw new CommandException("--server does not apply to a simulated cluster, which listens on 127.0.0.1 only"),
+            };
+            await Console.Out.WriteAsync(await account.ApplyAsync(result, admin, paths, cancellationToken));
         });
         return command;
+    }
+
+    private static async Task<string> OfMachineAsync(Member member, string? server, CancellationToken cancellationToken)
+    {
+        var url = ClusterDiscovery.ParseServer(server ?? member.Machine.ApiAddress ?? member.Machine.Address);
+        var pem = await File.ReadAllTextAsync(member.Paths.PkiFile("apiserver.crt"), cancellationToken);
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        return Text(await File.ReadAllTextAsync(member.Paths.AdminKubeconfig, cancellationToken), url,
+            certificate.MatchesHostname(url.Host, allowCommonName: false), ControlPlaneList.Load(member.Paths).Machines);
     }
 
     /// <summary>Besides the context <c>mk</c>, there is <c>mk-NAME</c> for each machine of the control plane, for when one is down.
