@@ -36,6 +36,8 @@ public sealed class SimulatedTests : IAsyncLifetime
         await KillNodeInConsoleAsync();
         (await RunAsync("mk status")).MustFail().MustSay("dead; start it with `mk start node-2`");
         await InjectFaultAsync();
+        await UseServiceAccountAsync();
+        await ExpectCertManagerAsync();
 
         await MustAsync("mk down");
         await StartOnAnotherPortAsync();
@@ -72,6 +74,18 @@ public sealed class SimulatedTests : IAsyncLifetime
         await UntilAsync("node-2 was killed");
     }
 
+    private async Task ExpectCertManagerAsync() => (await RunAsync("""
+        kubectl create --validate=false -f - <<END
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingWebhookConfiguration
+        metadata: {name: hook, annotations: {cert-manager.io/inject-ca-from: default/hook}}
+        END
+        """)).MustSucceed().MustSay("mk up --simulated --cert-manager");
+
+    private async Task UseServiceAccountAsync() =>
+        (await RunAsync("trap 'rm sa' EXIT; mk kubeconfig --service-account default/default >sa; kubectl --kubeconfig sa get pods"))
+            .MustFail().MustSay("system:serviceaccount:default:default");
+
     private async Task InjectFaultAsync()
     {
         await MustAsync("mk fault add unavailable --user=kubernetes-admin --resource=configmaps");
@@ -84,8 +98,9 @@ public sealed class SimulatedTests : IAsyncLifetime
     {
         using var other = new TcpListener(IPAddress.Loopback, ClusterSpec.Load(Paths)!.Simulation!.ApiPort);
         other.Start();
-        (await RunAsync("mk up --nodes 2 --console-port 0 & mk up --nodes 2 --console-port 0; wait $!")).MustSucceed()
-            .MustSay("so the API moves to").MustSay("already running");
+        (await RunAsync("mk up --nodes 2 --console-port 0 --cert-manager & mk up --nodes 2 --console-port 0 --cert-manager; wait $!"))
+            .MustSucceed().MustSay("so the API moves to").MustSay("already running");
+        await MustAsync("kubectl get certificates.cert-manager.io");
     }
 
     private async Task<string> MustAsync(string script) => (await RunAsync(script)).MustSucceed().Output;

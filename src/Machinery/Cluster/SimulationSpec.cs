@@ -22,6 +22,10 @@ public sealed record SimulationSpec
     /// <summary>As <c>--controllers</c> of the controller manager. If the list is empty, no controller manager runs.</summary>
     public IReadOnlyList<string> Controllers { get; init => field = value ?? field; } = ["*"];
 
+    /// <summary>Whether the stand-in for cert-manager runs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CertManager { get; init; }
+
     public bool DisableScheduler { get; init; }
 
     /// <summary>Networks or ranges for Services of type LoadBalancer, separated by commas. If null, they get no addresses.</summary>
@@ -40,7 +44,7 @@ public sealed record SimulationSpec
 
     public bool Equals(SimulationSpec? other) => other is not null
         && (ApiPort, StorePort, StorePeerPort) == (other.ApiPort, other.StorePort, other.StorePeerPort)
-        && DisableScheduler == other.DisableScheduler && LoadBalancerPool == other.LoadBalancerPool
+        && DisableScheduler == other.DisableScheduler && CertManager == other.CertManager && LoadBalancerPool == other.LoadBalancerPool
         && Controllers.SequenceEqual(other.Controllers) && ApiServerFlags.SequenceEqual(other.ApiServerFlags)
         && SchedulerFlags.SequenceEqual(other.SchedulerFlags) && ControllerManagerFlags.SequenceEqual(other.ControllerManagerFlags);
 

@@ -45,7 +45,7 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
         };
     }
 
-    public ApiServerOptions ApiServer() => WithPatience(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),
+    public ApiServerOptions ApiServer() => ForTests(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),
         [
             "--bind-address=127.0.0.1", $"--secure-port={ports.Api}", $"--etcd-servers={StoreUrl}", "--protections=false",
             .. SimulationFlags.OfApiServer(settings),
@@ -67,8 +67,10 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     public CloudControllerManagerOptions CloudControllerManager(string config) => Bind<CloudControllerManagerOptions>(
         CloudControllerManagerProcess.Of(1, paths), ["--leader-elect=false", "--secure-port=0", $"--cloud-config={config}"], []);
 
-    public static ApiServerOptions WithPatience(ApiServerOptions options) => options with
+    /// <summary>Waits for a slow store, and has the default gates of Kubernetes unless the user sets them.</summary>
+    public static ApiServerOptions ForTests(ApiServerOptions options) => options with
     {
+        FeatureGates = ["MaxUnavailableStatefulSet=false", "VolumeLimitScaling=false", .. options.FeatureGates],
         Store = options.Store with { AttemptTimeout = StorePatience, WriteBudget = StorePatience, ReadBudget = StorePatience },
     };
 

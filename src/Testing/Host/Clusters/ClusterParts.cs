@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Certificates;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Manifests;
@@ -16,6 +17,8 @@ namespace MiniKube.Testing.Host.Clusters;
 /// <param name="Admin">The administrator's client.</param>
 internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILoggerFactory Logs)
 {
+    public CertManagerStandIn CertManager { get; } = new(Admin, Logs);
+
     public ClusterSimulation Simulation { get; } = new();
 
     public Embedding Embedding(Action started) => new()
@@ -31,12 +34,14 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
 
     private void AddTo(TestingApi api)
     {
-        ObservationRoutes.AddTo(api, JournalRoutes.AddTo(api));
+        var journal = JournalRoutes.AddTo(api);
+        ObservationRoutes.AddTo(api, journal);
         FaultRoutes.AddTo(api);
         KubeconfigRoute.AddTo(api, Paths, Admin);
         ServerCertificateRoute.AddTo(api, Paths);
         ManifestRoute.AddTo(api);
-        ResourceRoutes.AddTo(api, Admin);
+        CertManager.AddTo(api, journal);
+        ResourceRoutes.AddTo(api, Admin, CertManager.SettleAsync);
         Simulation.AddTo(api, Admin);
     }
 }

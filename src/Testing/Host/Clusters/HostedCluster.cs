@@ -76,7 +76,7 @@ internal sealed class HostedCluster : IAsyncDisposable
         CancellationToken cancellationToken)
     {
         var flags = new ClusterFlags(settings, Paths, ports);
-        var parts = new ClusterParts(Paths, Admin, logs);
+        var parts = new ClusterParts(Paths, Admin, logs) { CertManager = { IsStandalone = !settings.IsTemporary } };
         var (store, apiServer, workers) = (flags.Store(), flags.ApiServer(), new ClusterWorkers(settings, flags, parts));
 
         await _components.StartAsync(services => services.AddStore(store));
@@ -100,6 +100,7 @@ internal sealed class HostedCluster : IAsyncDisposable
             await _components.UntilAsync(stop => prepare(Admin, parts.Simulation.Control, stop), cancellationToken);
         await workers.StartAsync(_components, cancellationToken);
         if (settings.StandardObjects is { } copy) await copy.ReadAsync(storage!, cancellationToken);
+        if (settings.CertManager) await _components.UntilAsync(parts.CertManager.EnableAsync, cancellationToken);
     }
 
     private static async Task ListensAsync(int port, CancellationToken cancellationToken)

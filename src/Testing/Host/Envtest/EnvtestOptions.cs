@@ -8,11 +8,14 @@ using MiniKube.Testing.Host.Clusters;
 namespace MiniKube.Testing.Host.Envtest;
 
 /// <summary>The flags of <c>kube-apiserver</c> in a folder for envtest: those of <c>mk-apiserver</c> with the defaults of the original, and
-/// one more.</summary>
+/// those of the host.</summary>
 internal sealed record EnvtestOptions
 {
     [Flag("nodes", "Also run the controllers, the scheduler and this number of simulated nodes, which may be 0.")]
     public int? Nodes { get; init; }
+
+    [Flag("cert-manager", "Also run a stand-in for cert-manager.")]
+    public bool CertManager { get; init; }
 
     [FlagGroup]
     public ApiServerOptions Server { get; init; } = new()
@@ -36,7 +39,7 @@ internal sealed record EnvtestOptions
         {
             null => bound with { Text = bound.Text.Replace("\"--nodes\" flag", "--nodes (MK_ENVTEST_NODES)", StringComparison.Ordinal) },
             { Nodes: < 0 } => new(null, 1, "Error: --nodes (MK_ENVTEST_NODES) must not be negative"),
-            var options => bound with { Options = options with { Server = ClusterFlags.WithPatience(AsOriginal(options.Server)) } },
+            var options => bound with { Options = options with { Server = ClusterFlags.ForTests(AsOriginal(options.Server)) } },
         };
     }
 

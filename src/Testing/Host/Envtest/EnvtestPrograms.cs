@@ -43,6 +43,7 @@ internal static class EnvtestPrograms
         await components.UntilAsync(started.Task.WaitAsync, cancellationToken);
         await components.UntilAsync(stop => WatchWarmup.RunAsync(admin, stop), cancellationToken);
         if (workers is not null) await workers.StartAsync(components, cancellationToken);
+        if (options.CertManager) await components.UntilAsync(parts.CertManager.EnableAsync, cancellationToken);
 
         ready.SetResult();
         await components.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -14,13 +14,15 @@ internal sealed record FoundResource(string Root, string Group, string ApiVersio
 /// <c>POST /testing/sync</c> returns when all earlier writes are in effect: definitions, webhooks, roles and their bindings.</summary>
 internal static class ResourceRoutes
 {
-    public static void AddTo(TestingApi api, KubeClient admin)
+    /// <param name="settle">Waits for the certificates of webhooks.</param>
+    public static void AddTo(TestingApi api, KubeClient admin, Func<CancellationToken, Task> settle)
     {
         var served = api.Server.Storage.Served;
         api.Map("POST", "sync", async (exchange, _) =>
         {
             // All caches follow one watch of the store, so this brings the others up to date as well.
             await served.CatchUpAsync(exchange.Http.RequestAborted);
+            await settle(exchange.Http.RequestAborted);
             return new JsonObject();
         });
         api.Map("GET", "resources", async (exchange, _) =>

@@ -37,7 +37,8 @@ public sealed class EnvtestTests : IDisposable
         await PostAsync(suite.Admin, "testing/kubeconfigs", """{"user":"alice"}""");
         Assert.Equal(0, await EnvtestSuite.StopAsync(alone));
 
-        var whole = await suite.StartApiServerAsync(Assets, nodes: "2");
+        var whole = await suite.StartApiServerAsync(Assets, nodes: "2", "--cert-manager");
+        Assert.Empty(await NamesAsync(suite.Admin, "apis/cert-manager.io/v1/certificates"));
         Assert.Equal(2, (await NamesAsync(suite.Admin, "api/v1/nodes")).Length);
         Assert.Contains("default", await NamesAsync(suite.Admin, "api/v1/namespaces/default/serviceaccounts"));
         await UntilEventAsync(suite.Admin, $"{Pods}?watch=true&fieldSelector=status.phase=Running");

@@ -22,6 +22,10 @@ internal sealed class SimulatedOptions(ComponentOptions components)
         Description = $"with {Flag}: controllers to run, as in kube-controller-manager: '*,-job-controller'; or `{None}` (default *)",
         HelpName = "LIST",
     };
+    private readonly Option<bool?> _certManager = new("--cert-manager")
+    {
+        Description = $"with {Flag}: run a stand-in for cert-manager, for manifests that have Certificates and Issuers",
+    };
     private readonly Option<bool?> _noScheduler = new("--disable-scheduler") { Description = $"with {Flag}: run no scheduler" };
     private readonly Option<string[]> _pool = new(AddressPools.Flag)
     {
@@ -35,7 +39,7 @@ internal sealed class SimulatedOptions(ComponentOptions components)
     public IEnumerable<Option> OfComponents =>
         [components.Of(ProcessKind.ApiServer), components.Of(ProcessKind.Scheduler), components.Of(ProcessKind.ControllerManager)];
 
-    private Option[] Settings => [_controllers, _noScheduler, _pool];
+    private Option[] Settings => [_controllers, _noScheduler, _certManager, _pool];
 
     /// <exception cref="CommandException">One of the settings is given.</exception>
     public void RequireUnused(ParseResult result)
@@ -47,6 +51,7 @@ internal sealed class SimulatedOptions(ComponentOptions components)
     public SimulationSpec Apply(ParseResult result, SimulationSpec spec) => spec with
     {
         Controllers = ComponentOptions.Values(result, _controllers) is { } lists ? [.. CommaLists.Split(lists)] : spec.Controllers,
+        CertManager = result.GetValue(_certManager) ?? spec.CertManager,
         DisableScheduler = result.GetValue(_noScheduler) ?? spec.DisableScheduler,
         LoadBalancerPool = ComponentOptions.Values(result, _pool) switch
         {
