@@ -24,15 +24,20 @@ internal static class KubeconfigRoute
     });
 
     /// <summary>As JSON, which clients read like YAML, and in which any name is safe.</summary>
-    public static JsonObject Kubeconfig(Uri server, string authorityPem, string user, IssuedCertificate client) => new()
+    public static JsonObject Kubeconfig(Uri server, string authorityPem, string user, IssuedCertificate client) =>
+        Kubeconfig(server, authorityPem, user,
+            new() { ["client-certificate-data"] = Base64(client.CertificatePem), ["client-key-data"] = Base64(client.PrivateKeyPem) },
+            ns: null);
+
+    public static JsonObject Kubeconfig(Uri server, string authorityPem, string user, JsonObject credentials, string? ns) => new()
     {
         ["apiVersion"] = "v1",
         ["kind"] = "Config",
         ["clusters"] = Named("mk", "cluster",
             new() { ["server"] = server.GetLeftPart(UriPartial.Authority), ["certificate-authority-data"] = Base64(authorityPem) }),
-        ["users"] = Named(user, "user",
-            new() { ["client-certificate-data"] = Base64(client.CertificatePem), ["client-key-data"] = Base64(client.PrivateKeyPem) }),
-        ["contexts"] = Named("mk", "context", new() { ["cluster"] = "mk", ["user"] = user }),
+        ["users"] = Named(user, "user", credentials),
+        ["contexts"] = Named("mk", "context",
+            ns is null ? new() { ["cluster"] = "mk", ["user"] = user } : new() { ["cluster"] = "mk", ["user"] = user, ["namespace"] = ns }),
         ["current-context"] = "mk",
     };
 

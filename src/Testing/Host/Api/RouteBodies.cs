@@ -4,6 +4,7 @@ using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Testing.Host.Clusters;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Host.Local;
 using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
 using MiniKube.Testing.Host.Serving;
@@ -39,4 +40,7 @@ internal sealed record ItemList<T>(IEnumerable<T> Items);
 [JsonSerializable(typeof(ItemList<PodRule>))]
 [JsonSerializable(typeof(NewNodeRequest))]
 [JsonSerializable(typeof(NodeStateRequest))]
+[JsonSerializable(typeof(LocalRequest))]
+[JsonSerializable(typeof(ReadinessRequest))]
+[JsonSerializable(typeof(SessionLine))]
 internal sealed partial class RouteBodies : JsonSerializerContext;

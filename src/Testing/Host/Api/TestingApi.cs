@@ -9,7 +9,7 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.Testing.Host.Api;
 
 /// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON, and its type must be one of
-/// <see cref="RouteBodies"/>. Throw a <see cref="StatusException"/> to refuse.</summary>
+/// <see cref="RouteBodies"/>. Throw a <see cref="StatusException"/> to refuse. The result of a handler that streams is ignored.</summary>
 /// <param name="rest">What follows the route in the path: <c>7</c> in <c>/testing/faults/7</c>, or empty.</param>
 internal delegate Task<object> TestingHandler(Exchange exchange, string rest);
 
@@ -69,6 +69,7 @@ internal sealed class TestingApi(ServerParts server)
         if (!_routes.TryGetValue((http.Request.Method, segments[0]), out var handler))
             throw _routes.Keys.Any(key => key.Route == segments[0]) ? ApiErrors.MethodNotAllowed() : ApiErrors.PathNotFound();
         if (http.Request.Query.ContainsKey("dryRun")) throw ApiErrors.BadRequest($"dryRun is not supported below {Prefix}");
-        await TestingJson.WriteAsync(http, await handler(exchange, segments.ElementAtOrDefault(1) ?? ""));
+        var result = await handler(exchange, segments.ElementAtOrDefault(1) ?? "");
+        if (!http.Response.HasStarted) await TestingJson.WriteAsync(http, result);
     }
 }

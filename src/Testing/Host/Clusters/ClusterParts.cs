@@ -6,6 +6,7 @@ using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Certificates;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Host.Local;
 using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
 using MiniKube.Testing.Host.Simulation;
@@ -21,9 +22,12 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
 
     public ClusterSimulation Simulation { get; } = new();
 
+    public LocalPrograms Local => field ??= new(this);
+
     public Embedding Embedding(Action started) => new()
     {
         Started = started,
+        Network = Local.Network,
         Stages = (stages, server) =>
         {
             var api = new TestingApi(server);
@@ -42,6 +46,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
         ManifestRoute.AddTo(api);
         CertManager.AddTo(api, journal);
         ResourceRoutes.AddTo(api, Admin, CertManager.SettleAsync);
+        Local.AddTo(api);
         Simulation.AddTo(api, Admin);
     }
 }

@@ -26,6 +26,7 @@ internal sealed class ClusterWorkers
     public ClusterWorkers(ClusterSettings settings, ClusterFlags flags, ClusterParts parts)
     {
         _parts = parts;
+        parts.Local.RunsController = IsEnabled;
         _loadBalancers = new(settings.LoadBalancerPool, flags, parts);
         _scheduler = settings.Scheduler ? flags.Scheduler() : null;
         _controllers = settings.Controllers.Count > 0 ? flags.ControllerManager() : null;

@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
+using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
+using MiniKube.ControlPlane.ApiServer.Backends;
+using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Clusters;
+
+namespace MiniKube.Testing.Host.Local;
+
+internal sealed record ReadinessRequest(bool Ready);
+
+/// <summary>Lets programs on this machine take the place of pods. <c>POST /testing/local</c> opens a session, which lasts as long as the
+/// request. <c>PUT /testing/local/ID</c> says whether the program is ready, and <c>DELETE</c> returns when the place is free.</summary>
+internal sealed class LocalPrograms(ClusterParts parts)
+{
+    private const string DefaultAccount = "default";
+
+    private readonly LocalSessions _sessions = new(parts.Simulation.Control.Rules);
+
+    /// <summary>Whether the cluster runs the controller with a given name.</summary>
+    public Func<string, bool> RunsController { get; set; } = _ => false;
+
+    public IPodNetwork Network(StorageParts storage) =>
+        new SimulatedNetwork(new CachedObjects(storage.Reader), _sessions, parts.Simulation.Control);
+
+    public void AddTo(TestingApi api)
+    {
+        api.Map("POST", "local", async (exchange, _) =>
+        {
+            await ServeAsync(exchange.Http, api.Server);
+            return new JsonObject();
+        });
+        api.Map("PUT", "local", async (exchange, id) =>
+        {
+            var readiness = await TestingApi.ReadAsync<ReadinessRequest>(exchange.Http);
+            _sessions.SetReady(id, readiness.Ready);
+            return readiness;
+        });
+        api.Map("DELETE", "local", (_, id) =>
+        {
+            _sessions.Remove(id);
+            return Task.FromResult<object>(new JsonObject());
+        });
+    }
+
+    private async Task ServeAsync(HttpContext http, ServerParts server)
+    {
+        var request = await TestingApi.ReadAsync<LocalRequest>(http);
+        var issuer = server.Services.GetService<TokenIssuer>()
+            ?? throw ApiErrors.BadRequest("this server has no key to sign service account tokens with");
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(RequestDeadline.Disconnected(http),
+            server.Services.GetRequiredService<ServerLifetime>().Draining);
+        await server.Storage.Served.CatchUpAsync(end.Token);
+        var objects = new CachedObjects(server.Storage.Reader);
+        var workload = WorkloadChoice.Choose(await objects.WorkloadsAsync(WorkloadKind.All, end.Token), request);
+        var session = new LocalSession(workload, WorkloadChoice.ContainerOf(workload, request).Name, request.Socket, end.Token);
+        var sources = new PodSources(objects, issuer, await File.ReadAllTextAsync(parts.Paths.PkiFile("ca.crt"), end.Token));
+        var stream = new SessionStream(session, server.Storage, http.Response)
+        {
+            ExpectsPod = workload.WantsPods && workload.Kind.Controllers.All(RunsController)
+                && (workload.Kind != WorkloadKind.DaemonSet || parts.Simulation.Control.Nodes > 0),
+            ProvideSecrets = ProvideSecretsAsync,
+        };
+        _sessions.Add(session, end);
+        try
+        {
+            await EnsureDefaultAccountAsync(workload.Template, server, end.Token);
+            await stream.RunAsync(sources, parts.Admin.Server, end.Token);
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        {
+            // This is how every session ends.
+        }
+        finally
+        {
+            _sessions.Remove(session.Id);
+        }
+    }
+
+    private Task<string?> ProvideSecretsAsync(Pod pod, CancellationToken cancellationToken) => parts.CertManager.ProvideAsync(pod.Namespace,
+        [.. PodReferences.Of(pod).Where(r => r.Resource == "secrets").Select(r => r.Name)], cancellationToken);
+
+    /// <summary>A token is valid only while its account exists, and no manifest brings the default one.</summary>
+    private async Task EnsureDefaultAccountAsync(Pod pod, ServerParts server, CancellationToken cancellationToken)
+    {
+        if (ServiceAccountPlugin.AccountOf(pod.Spec!) != DefaultAccount || RunsController("serviceaccount-controller")) return;
+        var metadata = new ObjectMeta { Namespace = pod.Namespace, Name = DefaultAccount };
+        var account = ApiObject.Of(new ServiceAccount { ApiVersion = "v1", Kind = "ServiceAccount", Metadata = metadata });
+        try
+        {
+            await server.Services.GetRequiredService<IObjectWriter>()
+                .CreateAsync(null, server.Storage.Reader.Resource("", "serviceaccounts"), account, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsAlreadyExists)
+        {
+            // The user or an earlier session has created it.
+        }
+    }
+}
