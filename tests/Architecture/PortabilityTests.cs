@@ -21,6 +21,7 @@ public sealed partial class PortabilityTests
         ["PemFiles.cs"] = "does not keep the owner of a file",
         ["ProcessMetrics.cs"] = "leaves out three metrics",
         ["RegularFiles.cs"] = "opens the file through .NET",
+        ["SandboxCalls.cs"] = "is not used, because the library then runs programs without namespaces",
         ["WakeSignal.cs"] = "waits on a monitor",
         ["WindowsTimeZones.cs"] = "is not needed",
     };
@@ -48,6 +49,7 @@ public sealed partial class PortabilityTests
         ["ClusterPaths.cs"] = "Delete, which the host does not call",
         ["DrillProcess.cs"] = "scheduled backups, which the host switches off",
         ["NodeCniPrograms.cs"] = "real nodes, which the host does not have",
+        ["SandboxCommand.cs"] = "namespaces, which the library uses only on Linux",
         ["UploadProcess.cs"] = "scheduled backups, which the host switches off",
     };
 

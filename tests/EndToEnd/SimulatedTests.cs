@@ -36,6 +36,7 @@ public sealed class SimulatedTests : IAsyncLifetime
         await KillNodeInConsoleAsync();
         (await RunAsync("mk status")).MustFail().MustSay("dead; start it with `mk start node-2`");
         await InjectFaultAsync();
+        await RunLocalProgramAsync();
         await UseServiceAccountAsync();
         await ExpectCertManagerAsync();
 
@@ -85,6 +86,16 @@ public sealed class SimulatedTests : IAsyncLifetime
     private async Task UseServiceAccountAsync() =>
         (await RunAsync("trap 'rm sa' EXIT; mk kubeconfig --service-account default/default >sa; kubectl --kubeconfig sa get pods"))
             .MustFail().MustSay("system:serviceaccount:default:default");
+
+    /// <summary>The first program stops gracefully. The second holds a lock, which shows that it ends when mk is killed.</summary>
+    private async Task RunLocalProgramAsync() => Assert.Equal("65534 default\n5\n", await MustAsync("""
+        mkfifo started
+        mk local deployment/web -- sh -c 'trap "exit 5" TERM
+          echo $(id -u) $(cat /var/run/secrets/kubernetes.io/serviceaccount/namespace) >started; while :; do sleep 0.1; done' &
+        cat started; kill $!; wait $! || echo $?
+        mk local -- flock lock sh -c ': >started; sleep 600' &
+        cat started; kill -9 $!; flock lock rm lock started
+        """));
 
     private async Task InjectFaultAsync()
     {

@@ -19,10 +19,11 @@ internal static class LocalRun
         await pod.SetReadyAsync(false, cancellationToken);
         using var kill = new CancellationTokenSource();
         var interrupts = 0;
-        var running = pod.RunAsync(_ => { }, kill.Token);
         using var interrupt = Forward(PosixSignal.SIGINT, StopSignal.Interrupt);
         using var terminate = Forward(PosixSignal.SIGTERM, StopSignal.Terminate);
         using var grace = cancellationToken.Register(() => kill.CancelAfter(GracePeriod));
+        cancellationToken.ThrowIfCancellationRequested();
+        var running = pod.RunAsync(_ => { }, kill.Token);
         var reporting = ReportReadinessAsync(pod, kill.Token);
         try
         {

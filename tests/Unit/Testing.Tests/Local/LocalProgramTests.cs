@@ -76,7 +76,8 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
     {
         await using var pod = await OpenAsync(await InstallAsync("""
             uname -n; cd /var/run/secrets/kubernetes.io/serviceaccount
-            curl -sS --cacert ca.crt -H "Authorization: Bearer $(cat token)" "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/api/v1/nodes"
+            curl -sS --cacert ca.crt -H "Authorization: Bearer $(cat token)" \
+              "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/api/v1/nodes"
             """), hasNamespaces: true);
 
         var output = await OutputAsync(pod);
