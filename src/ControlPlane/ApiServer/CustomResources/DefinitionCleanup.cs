@@ -13,6 +13,8 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
 {
     private const int Parallel = 8;
     private const string Failed = "InstanceDeletionFailed";
+    private const string InProgress = "InstanceDeletionInProgress";
+    private const string InProgressMessage = "CustomResource deletion is in progress";
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>By the uid of the definition.</summary>
@@ -70,6 +72,8 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
 
     private async Task<bool> CleanAsync(KnownDefinition definition, bool replacesError, CancellationToken cancellationToken)
     {
+        if (IsPending(definition.Object))
+            await UpdateStatusAsync(definition, ReportStart, cancellationToken);
         int left = 0;
         string? failure = null;
         if (definition.Object.Status.IsServed() && !DefinitionServing.IsBuiltIn(definition))
@@ -86,16 +90,30 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
             }
             left = (await reader.FreshSnapshotAsync(resource, cancellationToken)).Items.Count;
         }
+        await UpdateStatusAsync(definition, obj => Report(obj, definition, left, failure, replacesError), cancellationToken);
+        return left == 0;
+    }
+
+    private static bool IsPending(CustomResourceDefinition definition) =>
+        definition.Status?.Conditions?.Any(c => c.Reason == DefinitionStatus.DeletionPending) == true;
+
+    private void ReportStart(ApiObject obj)
+    {
+        if (obj.As<CustomResourceDefinition>() is var current && IsPending(current))
+            obj.Set(current.With(DefinitionStatus.Terminating, true, InProgress, InProgressMessage, time.GetUtcNow()));
+    }
+
+    private async Task UpdateStatusAsync(KnownDefinition definition, Action<ApiObject> change, CancellationToken cancellationToken)
+    {
         try
         {
-            await writer.UpdateAsync(null, CustomResourceDefinitionResource.Descriptor, "", definition.Name,
-                obj => Report(obj, definition, left, failure, replacesError), cancellationToken, "status");
+            await writer.UpdateAsync(null, CustomResourceDefinitionResource.Descriptor, "", definition.Name, change, cancellationToken,
+                "status");
         }
         catch (StatusException e) when (e.IsNotFound)
         {
             // Another server has released it.
         }
-        return left == 0;
     }
 
     private async Task DeleteAllAsync(KnownDefinition definition, ResourceDescriptor resource, CancellationToken cancellationToken)
@@ -132,8 +150,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
         var (reason, message) = (left, failure) switch
         {
             (0, _) => ("InstanceDeletionCompleted", "removed all instances"),
-            (_, null) => ("InstanceDeletionInProgress",
-                $"CustomResource deletion is in progress: {left} objects wait for their finalizers"),
+            (_, null) => (InProgress, InProgressMessage),
             _ => (Failed, reported ?? $"could not issue all deletes: {failure}"),
         };
         obj.Set(current.With(DefinitionStatus.Terminating, left > 0, reason, message, time.GetUtcNow()));

@@ -77,11 +77,9 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
             ? before with { Definition = definition }
             : new Entry(definition, Describe(definition));
 
-    /// <summary>A deletion counts as a new generation, but watches have to see the objects go. Any other generation may change the
-    /// schema, or repair the conversion without which the objects cannot be deleted.</summary>
+    /// <summary>A new generation may change the schema, or repair the conversion without which the objects cannot be deleted.</summary>
     private static bool IsServedAlike(KnownDefinition a, KnownDefinition b) => a.Object.Metadata!.Uid == b.Object.Metadata!.Uid
         && b.Object.Metadata.Generation == a.Object.Metadata.Generation
-            + (a.Object.Metadata.DeletionTimestamp is null && b.Object.Metadata.DeletionTimestamp is not null ? 1 : 0)
         && JsonEquality.Same(a.Object.Status!.AcceptedNames, b.Object.Status!.AcceptedNames);
 
     private IReadOnlyList<ResourceDescriptor> Describe(KnownDefinition definition)

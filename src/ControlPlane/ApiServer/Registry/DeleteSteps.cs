@@ -13,6 +13,9 @@ public enum DeleteStep
     Mark,
 
     Remove,
+
+    /// <summary>Write the object with its deletion timestamp, so that watches see it, and then remove it.</summary>
+    MarkAndRemove,
 }
 
 /// <summary>The rules of deletion: grace periods, and the finalizers that the propagation policy adds.</summary>
@@ -24,67 +27,72 @@ public static class DeleteSteps
     /// <summary>68 years. With more, the deletion timestamp could exceed the range of dates.</summary>
     private const long LongestGrace = int.MaxValue;
 
-    /// <param name="obj">A copy of the current object; on <see cref="DeleteStep.Mark"/> it has been changed into what is to be
-    /// written.</param>
+    /// <param name="obj">A copy of the current object. If it is to be marked, it is changed into what is to be written.</param>
     public static DeleteStep Plan(RequestContext c, ApiObject obj, DeleteOptions options, DateTimeOffset now)
     {
-        if (options.GracePeriodSeconds < 0)
-            options = options with { GracePeriodSeconds = 1 };
-        ObjectMetadata metadata = obj.Metadata;
-        Grace grace = Begin(c, obj, metadata, options, now);
-        if (grace == Grace.Pending)
+        if (IsUnderWay(c, obj, options))
             return DeleteStep.Mark;
+        options = WithValidGrace(options);
+        ObjectMetadata metadata = obj.Metadata;
+        bool isFirst = !metadata.IsBeingDeleted;
+        bool isMarked = isFirst
+            ? Begin(metadata, c.Resource.Strategy.PlanDelete(c, obj, options), now)
+            : Shorten(metadata, options.GracePeriodSeconds, now);
         SetPropagation(c.Resource.Strategy, metadata, options);
-        bool blocked = c.Resource.Strategy.HasPendingFinalizers(obj);
-        if (!blocked && (grace == Grace.None || metadata.DeletionGracePeriodSeconds is 0))
-            return DeleteStep.Remove;
-        if (grace == Grace.None)
+        if (isFirst && isMarked)
+            c.Resource.Strategy.OnMarkedForDeletion(obj);
+        if (IsRemovable(c, obj))
+            return isMarked ? DeleteStep.MarkAndRemove : DeleteStep.Remove;
+        if (!isMarked)
             MarkWithoutGrace(metadata, now);
-        c.Resource.Strategy.OnMarkedForDeletion(obj);
         return DeleteStep.Mark;
     }
 
-    private enum Grace
+    /// <summary>Whether an earlier delete is in progress that this one cannot change: a grace period is running that it does not shorten,
+    /// or the content of the object is being removed.</summary>
+    internal static bool IsUnderWay(RequestContext c, ApiObject obj, DeleteOptions options) => obj.Metadata.IsBeingDeleted
+        && (obj.Metadata.DeletionGracePeriodSeconds is > 0 and var running
+            ? (WithValidGrace(options).GracePeriodSeconds ?? running) >= running
+            : c.Resource.Strategy.HasContent(obj));
+
+    /// <summary>Whether neither a grace period nor a finalizer keeps the object.</summary>
+    internal static bool IsRemovable(RequestContext c, ApiObject obj) =>
+        obj.Metadata.DeletionGracePeriodSeconds is not > 0 && !c.Resource.Strategy.HasPendingFinalizers(obj);
+
+    private static DeleteOptions WithValidGrace(DeleteOptions options) =>
+        options.GracePeriodSeconds < 0 ? options with { GracePeriodSeconds = 1 } : options;
+
+    /// <returns>Whether the plan has given the object a deletion timestamp.</returns>
+    private static bool Begin(ObjectMetadata metadata, DeletePlan plan, DateTimeOffset now)
     {
-        /// <summary>No grace period: the object is removed as soon as it has no finalizers.</summary>
-        None,
-
-        /// <summary>The object has just been given its grace period, or a shorter one.</summary>
-        Given,
-
-        /// <summary>
-        /// A grace period is running and this delete does not shorten it. Until it expires, nothing else about the deletion can be changed.
-        /// </summary>
-        Pending,
-    }
-
-    private static Grace Begin(RequestContext c, ApiObject obj, ObjectMetadata metadata, DeleteOptions options, DateTimeOffset now)
-    {
-        if (metadata.DeletionTimestamp is { } deadline)
-            return Shorten(metadata, options.GracePeriodSeconds, deadline, now);
-        if (c.Resource.Strategy.PlanDelete(c, obj, options).GracePeriodSeconds is not { } asked)
-            return Grace.None;
-        long seconds = Math.Min(asked, LongestGrace);
-        IncrementGeneration(metadata);
-        metadata.DeletionTimestamp = now.AddSeconds(seconds);
-        metadata.DeletionGracePeriodSeconds = seconds;
-        return Grace.Given;
+        if (plan.GracePeriodSeconds is { } asked)
+        {
+            long seconds = Math.Min(asked, LongestGrace);
+            IncrementGeneration(metadata);
+            metadata.DeletionTimestamp = now.AddSeconds(seconds);
+            metadata.DeletionGracePeriodSeconds = seconds;
+        }
+        else if (plan.Terminates)
+        {
+            metadata.DeletionTimestamp = now;
+        }
+        return metadata.IsBeingDeleted;
     }
 
     /// <summary>The shorter period counts from the first deletion. If it is already over, the pod gets one more second: quotas stop
     /// counting a pod after its deadline, but the kubelet would give it the whole period again.</summary>
-    private static Grace Shorten(ObjectMetadata metadata, long? wanted, DateTimeOffset deadline, DateTimeOffset now)
+    /// <returns>False if no grace period is running.</returns>
+    private static bool Shorten(ObjectMetadata metadata, long? wanted, DateTimeOffset now)
     {
-        if (metadata.DeletionGracePeriodSeconds is not { } running || running == 0)
-            return Grace.None;
-        if (wanted is not { } seconds || seconds >= running)
-            return Grace.Pending;
+        if (metadata is not { DeletionGracePeriodSeconds: > 0 and var running, DeletionTimestamp: { } deadline }
+            || wanted is not { } seconds)
+            return false;
         deadline = deadline.AddSeconds(seconds - running);
         // Timestamps are stored in whole seconds.
         bool isOver = deadline.ToUnixTimeSeconds() < now.ToUnixTimeSeconds();
         metadata.DeletionTimestamp = isOver ? now : deadline;
         metadata.DeletionGracePeriodSeconds = isOver ? Math.Min(seconds, 1) : seconds;
-        return Grace.Given;
+        return true;
     }
 
     private static void SetPropagation(ResourceStrategy strategy, ObjectMetadata metadata, DeleteOptions options)

@@ -28,7 +28,9 @@ public sealed partial class ObjectRegistry
                 if (old is null)
                     throw ApiErrors.NotFound(DocumentRules.Name(c.Resource), name);
                 CheckPreconditions(c, name, options.Preconditions, old);
-                await AdmitDeleteAsync(c, old, admission, cancellationToken);
+                // Kubernetes answers a repeated delete with the object, without admission. A node could read other nodes' pods that way.
+                if (c.IsStrict || !DeleteSteps.IsUnderWay(c, old, options))
+                    await AdmitDeleteAsync(c, old, admission, cancellationToken);
                 return await TryDeleteAsync(c, options, old, cancellationToken);
             },
             cancellationToken);
@@ -59,6 +61,8 @@ public sealed partial class ObjectRegistry
         long expected = old.Metadata.Revision;
         ApiObject obj = old.Copy();
         DeleteStep step = DeleteSteps.Plan(c, obj, options, time.GetUtcNow());
+        if (step == DeleteStep.MarkAndRemove)
+            return await MarkAndRemoveAsync(c, obj, expected, cancellationToken);
         var result = new DeleteResult(obj, step == DeleteStep.Remove);
         if (step == DeleteStep.Mark && obj.HasSameContent(old))
             return Attempt<DeleteResult>.Unwritten(result);
@@ -68,10 +72,53 @@ public sealed partial class ObjectRegistry
         return written ? Attempt<DeleteResult>.Written(result) : Attempt<DeleteResult>.Overtaken;
     }
 
+    private async Task<Attempt<DeleteResult>> MarkAndRemoveAsync(RequestContext c, ApiObject obj, long expected,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!await PutAsync(c, obj, expected, cancellationToken))
+                return Attempt<DeleteResult>.Overtaken;
+        }
+        catch (StatusException e) when (e.Code is 413 or 429 or 500 || StoreErrors.IsOutOfSpace(e))
+        {
+            // Unlike Kubernetes, removes an object whose mark cannot be stored: deleting is how a full store gets space back.
+            return await RemoveAsync(c, obj, expected, cancellationToken)
+                ? Attempt<DeleteResult>.Written(new(obj, Gone: true))
+                : Attempt<DeleteResult>.Overtaken;
+        }
+        return Attempt<DeleteResult>.Written(await RemoveMarkedAsync(c, obj));
+    }
+
+    /// <summary>Removes an object that this request has marked, even if the request is cancelled. The mark has decided the deletion, so
+    /// it also succeeds if another client removes the object first.</summary>
+    /// <exception cref="StatusException">504, because other errors would tell the client that nothing has been written.</exception>
+    private async Task<DeleteResult> RemoveMarkedAsync(RequestContext c, ApiObject obj)
+    {
+        var (ns, name, uid) = (obj.Metadata.Namespace, obj.Metadata.Name, obj.Metadata.Uid);
+        try
+        {
+            while (!await RemoveAsync(c, obj, obj.Metadata.Revision, CancellationToken.None, isDecided: true)
+                && await GetAsync(c.Resource, ns, name, CancellationToken.None) is { } current && current.Metadata.Uid == uid)
+            {
+                if (!DeleteSteps.IsRemovable(c, current))
+                    return new(current, Gone: false); // another delete has added a finalizer
+                obj = current;
+            }
+            return new(obj, Gone: true);
+        }
+        catch (StatusException e) when (!e.IsTimeout)
+        {
+            throw ApiErrors.Timeout($"the object is marked for deletion, but has not been removed yet: {e.Message}");
+        }
+    }
+
     /// <summary>Removes the object and releases what it held, even if the request is cancelled in the meantime. A dry run does
     /// nothing.</summary>
+    /// <param name="isDecided">Whether it makes no difference which client has removed the object.</param>
     /// <returns>False if the object was changed meanwhile.</returns>
-    private async Task<bool> RemoveAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken)
+    private async Task<bool> RemoveAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken,
+        bool isDecided = false)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (c.DryRun)
@@ -96,7 +143,7 @@ public sealed partial class ObjectRegistry
         metadata.ResourceVersion = result.Revision.ToString(CultureInfo.InvariantCulture);
         if (result.Current is null) // otherwise a new object of this name may use the same addresses or ports
             await c.Resource.Strategy.AfterDeleteAsync(c, obj, CancellationToken.None);
-        return result.IsUnconfirmed
+        return result.IsUnconfirmed && !isDecided
             ? throw ApiErrors.Timeout("the object has been deleted, but the store did not confirm whether this request deleted it")
             : true;
     }

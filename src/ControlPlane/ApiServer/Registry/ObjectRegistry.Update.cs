@@ -159,11 +159,9 @@ public sealed partial class ObjectRegistry
         CancellationToken cancellationToken)
     {
         var result = new UpdateResult(obj, false);
-        if (obj.HasSameContent(old) && !old.NeedsRewrite)
+        bool finished = old.Metadata.IsBeingDeleted && obj.Metadata.IsBeingDeleted && DeleteSteps.IsRemovable(c, obj);
+        if (!finished && obj.HasSameContent(old) && !old.NeedsRewrite)
             return Attempt<UpdateResult>.Unwritten(result);
-        ObjectMetadata metadata = obj.Metadata;
-        bool finished = metadata.IsBeingDeleted && metadata.DeletionGracePeriodSeconds is null or 0
-            && !c.Resource.Strategy.HasPendingFinalizers(obj) && old.Metadata.IsBeingDeleted;
         old.Compact();
         bool written = finished
             ? await RemoveAsync(c, obj, expected, cancellationToken)

@@ -32,6 +32,7 @@ internal static class StorageSteps
     private static PendingWork? PendingOf(string group, string kind, ApiObject obj) => (group, kind) switch
     {
         ("", "Pod") when obj.Metadata.DeletionGracePeriodSeconds > 0 => OnNode(obj.As<Pod>(), "to stop it"),
+        ("", "Pod") when obj.Metadata is { IsBeingDeleted: true, Finalizers.Count: 0 } => null, // the same request removes it
         _ when obj.Metadata.IsBeingDeleted => obj.Metadata.Finalizers is { Count: > 0 } finalizers
             ? new($"the removal of its finalizers: {string.Join(", ", finalizers.Take(4))}")
             : new("the removal of its content", Controllers),

@@ -125,12 +125,13 @@ public class ResourceStrategy
     /// <summary>Whether a delete removes the object at once or marks it and waits. Pods get a grace period.</summary>
     public virtual DeletePlan PlanDelete(RequestContext c, ApiObject obj, DeleteOptions options) => DeletePlan.AtOnce;
 
-    /// <summary>
-    /// Whether something still has to happen before the object may be removed. Namespaces count <c>spec.finalizers</c> too.
-    /// </summary>
-    public virtual bool HasPendingFinalizers(ApiObject obj) => obj.Metadata.Finalizers.Count > 0;
+    /// <summary>Whether something still has to happen before the object may be removed.</summary>
+    public bool HasPendingFinalizers(ApiObject obj) => obj.Metadata.Finalizers.Count > 0 || HasContent(obj);
 
-    /// <summary>Called when a delete has set <c>deletionTimestamp</c>, before that is written.</summary>
+    /// <summary>Whether a controller has yet to confirm that the object is empty, as for a namespace with <c>spec.finalizers</c>.</summary>
+    public virtual bool HasContent(ApiObject obj) => false;
+
+    /// <summary>Called when <see cref="PlanDelete"/> has led to a <c>deletionTimestamp</c>, before that is written.</summary>
     public virtual void OnMarkedForDeletion(ApiObject obj)
     {
     }
@@ -171,9 +172,12 @@ public interface IAllocation
 
 /// <summary>How a delete proceeds once preconditions hold. With grace: <c>deletionTimestamp</c> = now + grace and
 /// <c>deletionGracePeriodSeconds</c> are set, and a later delete with grace 0 (the kubelet's) removes the object.</summary>
-public readonly record struct DeletePlan(long? GracePeriodSeconds)
+public readonly record struct DeletePlan(long? GracePeriodSeconds, bool Terminates = false)
 {
     public static DeletePlan AtOnce => default;
+
+    /// <summary>Sets only <c>deletionTimestamp</c>: the object gets neither a grace period nor a new generation.</summary>
+    public static DeletePlan Terminate => new(null, Terminates: true);
 
     public static DeletePlan After(long seconds) => new(seconds);
 }

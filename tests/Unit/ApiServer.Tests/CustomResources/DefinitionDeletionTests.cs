@@ -33,8 +33,8 @@ public sealed class DefinitionDeletionTests : IDisposable
     public async Task The_conversion_can_be_repaired_during_the_deletion()
     {
         ResourceDescriptor before = await ServeAsync("peers", 1, "dead", isDeleted: false);
-        Assert.Same(before, await ServeAsync("peers", 2, "dead"));
-        Assert.NotSame(before, await ServeAsync("peers", 3, "alive"));
+        Assert.Same(before, await ServeAsync("peers", 1, "dead"));
+        Assert.NotSame(before, await ServeAsync("peers", 2, "alive"));
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class DeleteStepsTests
         Assert.True(ChangesNothing("pods", pod, new DeleteOptions { GracePeriodSeconds = 60 }));
         Assert.Equal(DeleteStep.Mark, Plan("", "pods", pod, new DeleteOptions { GracePeriodSeconds = 5 }));
         Assert.Equal(Now.AddSeconds(5), pod.Metadata.DeletionTimestamp);
-        Assert.Equal(DeleteStep.Remove, Plan("", "pods", pod, new DeleteOptions { GracePeriodSeconds = 0 }));
+        Assert.Equal(DeleteStep.MarkAndRemove, Plan("", "pods", pod, new DeleteOptions { GracePeriodSeconds = 0 }));
     }
 
     [Theory]

@@ -58,12 +58,12 @@ public sealed class PodLifecycleTests
     }
 
     [Theory]
-    [InlineData("", "Pending", null, null)] // not scheduled: at once
+    [InlineData("", "Pending", null, 0L)] // not scheduled: at once
     [InlineData("n1", "Running", null, 30L)]
     [InlineData("n1", "Running", 5L, 5L)]
-    [InlineData("n1", "Running", 0L, null)]
+    [InlineData("n1", "Running", 0L, 0L)]
     [InlineData("n1", "Running", -1L, 1L)]
-    [InlineData("n1", "Succeeded", null, null)]
+    [InlineData("n1", "Succeeded", null, 0L)]
     public void A_scheduled_pod_is_deleted_with_grace(string node, string phase, long? asked, long? given)
     {
         var pod = new ApiObject(Requests.Json(Pod(node, phase)));
@@ -79,7 +79,7 @@ public sealed class PodLifecycleTests
         JsonObject pod = Requests.Json(Pod("n1", "Running"));
         pod["metadata"]!["annotations"] = new JsonObject { [MirrorPod.Annotation] = "x" };
 
-        Assert.Null(PodResource.Descriptor.Strategy.PlanDelete(Context(), new ApiObject(pod), new DeleteOptions()).GracePeriodSeconds);
+        Assert.Equal(DeletePlan.After(0), PodResource.Descriptor.Strategy.PlanDelete(Context(), new ApiObject(pod), new DeleteOptions()));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class DeleteVerb(ObjectRegistry registry, IAdmissionGate admission
         request.Resource is
     {
         Group: "", Resource: "pods" or "services" or "serviceaccounts" or "persistentvolumeclaims"
-            or "persistentvolumes" or "resourcequotas" or "podtemplates"
+            or "persistentvolumes" or "resourcequotas" or "podtemplates" or "namespaces"
     }
                 or { Group: "resource.k8s.io" } or { Group: "storage.k8s.io", Resource: not "csistoragecapacities" };
 

@@ -1,8 +1,10 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -26,21 +28,21 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
 
     public override bool AllowUnconditionalUpdate => false;
 
-    public override bool HasPendingFinalizers(ApiObject obj) => !obj.Metadata.IsBeingDeleted || base.HasPendingFinalizers(obj);
+    public override DeletePlan PlanDelete(RequestContext c, ApiObject obj, DeleteOptions options) => DeletePlan.Terminate;
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) =>
         UnknownFormats(obj) is { Count: > 0 } formats
             ? formats.Except(UnknownFormats(old), StringComparer.Ordinal).Select(format => $"unrecognized format \"{format}\"")
             : [];
 
+    /// <summary>Kubernetes ignores the propagation policy. Unlike there, orphaning is honoured, or the dependents would be lost.</summary>
     public override void OnMarkedForDeletion(ApiObject obj)
     {
-        if (!obj.Metadata.Finalizers.Contains(DefinitionStatus.Finalizer))
-            obj.Metadata.Finalizers = [.. obj.Metadata.Finalizers, DefinitionStatus.Finalizer];
+        obj.Metadata.Finalizers = [.. obj.Metadata.Finalizers.Where(f => f != DeleteSteps.Foreground).Union([DefinitionStatus.Finalizer])];
         CustomResourceDefinition definition = obj.As<CustomResourceDefinition>();
         if (definition.Status.Has(DefinitionStatus.Terminating) || definition.Metadata?.DeletionTimestamp is not { } since)
             return;
-        obj.Set(definition.With(DefinitionStatus.Terminating, true, "InstanceDeletionPending",
+        obj.Set(definition.With(DefinitionStatus.Terminating, true, DefinitionStatus.DeletionPending,
             "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon", since.Value));
     }
 

@@ -11,6 +11,7 @@ public static class DefinitionStatus
     public const string NamesAccepted = "NamesAccepted";
     public const string Terminating = "Terminating";
     public const string InvalidCaBundle = "InvalidCABundle";
+    public const string DeletionPending = "InstanceDeletionPending";
 
     /// <summary>As in Kubernetes, objects can be stored while only the caBundle keeps their definition from being established.</summary>
     public static bool IsServed(this CustomResourceDefinitionStatus? status) =>

@@ -62,14 +62,14 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
             yield return error with { OnlyIfNew = true };
     }
 
-    public override bool HasPendingFinalizers(ApiObject obj) =>
-        base.HasPendingFinalizers(obj) || obj.As<Namespace>().Spec?.Finalizers is { Count: > 0 };
+    public override DeletePlan PlanDelete(RequestContext c, ApiObject obj, DeleteOptions options) => DeletePlan.Terminate;
+
+    public override bool HasContent(ApiObject obj) => obj.As<Namespace>().Spec?.Finalizers is { Count: > 0 };
 
     public override void OnMarkedForDeletion(ApiObject obj)
     {
         Namespace ns = obj.As<Namespace>();
         obj.Set(ns with { Status = (ns.Status ?? new NamespaceStatus()) with { Phase = "Terminating" } });
-        obj.Metadata.Remove("deletionGracePeriodSeconds"); // as in Kubernetes
     }
 
     protected override Namespace Default(Namespace obj)

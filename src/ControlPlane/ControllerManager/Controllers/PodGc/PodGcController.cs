@@ -12,18 +12,23 @@ using MiniKube.Machinery.Controllers.Pods;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodGc;
 
 /// <summary>Deletes pods that no kubelet can delete: pods without a node or whose node is missing or out of service, and terminal
-/// pods above the threshold. Keys are pods, missing nodes with the prefix <c>Node/</c>, and the empty key for terminal pods.
-/// The last two enqueue pods as <c>namespace/name/uid/reason</c>, so that a slow webhook delays only its own namespace.</summary>
+/// pods above the threshold. It also completes removals that an API server has left half done. Keys are pods, missing nodes with the
+/// prefix <c>Node/</c>, and the empty key for terminal pods. The last two enqueue pods as <c>namespace/name/uid/reason</c>, so that a slow
+/// webhook delays only its own namespace.</summary>
 public sealed class PodGcController : KeyedController
 {
     private const string Count = "";
     private const string Surplus = "surplus";
     private const string Orphaned = "orphaned";
+    private const string Marked = "marked";
 
     /// <summary>The upper-case letter tells it from the keys of pods, which begin with a namespace.</summary>
     private const string MissingNode = "Node/";
 
     private static readonly TimeSpan Quarantine = TimeSpan.FromSeconds(40);
+
+    /// <summary>How long an API server may take to remove a pod that it has marked.</summary>
+    private static readonly TimeSpan RemovalTime = TimeSpan.FromSeconds(10);
     private readonly int _threshold;
     private readonly ILister<Pod> _pods;
     private readonly ILister<Node> _nodes;
@@ -56,7 +61,7 @@ public sealed class PodGcController : KeyedController
         else if (key.Split('/') is [var ns, var name, var uid, var reason])
         {
             if (_pods.Get(ns, name) is not { } chosen || chosen.Uid != uid) return;
-            await (reason == Surplus ? DeleteAsync(chosen, cancellationToken) : EndOrphanAsync(chosen, cancellationToken));
+            await (reason is Surplus or Marked ? DeleteAsync(chosen, cancellationToken) : EndOrphanAsync(chosen, cancellationToken));
         }
         else if (_pods.Get(key) is { } pod && IsAbandoned(pod))
         {
@@ -85,7 +90,8 @@ public sealed class PodGcController : KeyedController
 
     private void PodChanged(Pod pod)
     {
-        if (IsAbandoned(pod)) Queue.Add(pod.Key);
+        if (PodGcPlan.AwaitsRemoval(pod)) Queue.AddAfter($"{pod.Key}/{pod.Uid}/{Marked}", RemovalTime);
+        else if (IsAbandoned(pod)) Queue.Add(pod.Key);
         else EnqueueMissingNode(pod);
         if (pod.IsTerminal && _ended.Add(pod.Uid) && _threshold > 0 && _ended.Count > _threshold) Queue.Add(Count);
     }

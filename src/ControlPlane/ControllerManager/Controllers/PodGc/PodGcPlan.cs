@@ -18,6 +18,10 @@ public static class PodGcPlan
             .Take(Math.Max(0, ended.Length - threshold))];
     }
 
+    /// <summary>Whether nothing keeps a deleted pod. The API server that has marked it removes it next, unless it fails.</summary>
+    public static bool AwaitsRemoval(Pod pod) =>
+        pod is { IsBeingDeleted: true, Metadata: { DeletionGracePeriodSeconds: 0, Finalizers: null or [] } };
+
     /// <summary>Whether the pod is being deleted, but has no node or one that is out of service, so that nobody completes that.
     /// </summary>
     /// <param name="node">That of the pod, if it is known.</param>
