@@ -108,7 +108,9 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
     {
         if (++_count % BetweenCleaning == 0) await PrepareAsync();
         var (code, message) = await SendAsync(input);
-        if (code >= 500) throw new InvalidOperationException($"{code} {Refusal.Of(message)}");
+        // As in Kubernetes, some mistakes of the client get a 500 without a reason.
+        if (code >= 500 && (code > 500 || message.Contains("\"reason\":", StringComparison.Ordinal)))
+            throw new InvalidOperationException($"{code} {Refusal.Of(message)}");
         return Refusal.Of(code, message);
     }
 

@@ -52,7 +52,7 @@ internal sealed class Patches : ISurface
             else BodyDecoder.Decode(PatchBody.Parse(MediaType(kind), body).Apply(_live, Schema), Schema, FieldValidation.Warn, _ => { });
             return new(kind.Length < 10 ? $"{kind} accepted" : "accepted");
         }
-        catch (StatusException e) when (e.Code < 500)
+        catch (StatusException e) when (e.Code < 500 || e.IsUnclassified)
         {
             return new(Refusal.Of(e.Code, e.Message));
         }

@@ -51,7 +51,7 @@ internal sealed class Queries : ISurface
             read();
             return "ok";
         }
-        catch (StatusException e) when (e.Code < 500)
+        catch (StatusException e) when (e.Code < 500 || e.IsUnclassified)
         {
             return Refusal.Of(e.Message);
         }

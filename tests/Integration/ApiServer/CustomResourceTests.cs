@@ -161,7 +161,8 @@ public sealed class CustomResourceTests : IAsyncLifetime
         string[] patches =
             ["""{"kind":"X"}""", """{"apiVersion":"x/v1"}""", """{"metadata":{"name":"x"}}""", """{"metadata":{"namespace":"x"}}"""];
         foreach (JsonObject patch in patches.Select(text => JsonNode.Parse(text)!.AsObject()))
-            Assert.Equal(400, (await _server.SendAsync(HttpMethod.Patch, path, patch, "application/merge-patch+json")).Code);
+            Assert.Equal(patch.ContainsKey("metadata") ? 400 : 422,
+                (await _server.SendAsync(HttpMethod.Patch, path, patch, "application/merge-patch+json")).Code);
     }
 
     private async Task CheckPublishedAsync(bool isThere)

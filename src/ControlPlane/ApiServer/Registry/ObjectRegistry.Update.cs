@@ -1,3 +1,4 @@
+using System.Globalization;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Apply;
@@ -125,7 +126,11 @@ public sealed partial class ObjectRegistry
                     request.Name,
                     [FieldError.Invalid(FieldPath.Of("metadata", "resourceVersion"), 0, "must be specified for an update")]);
         }
-        else if (now.ResourceVersion != was.ResourceVersion)
+        else if (!ulong.TryParse(now.ResourceVersion, NumberStyles.None, CultureInfo.InvariantCulture, out ulong revision))
+        {
+            throw ApiErrors.Unclassified($"strconv.ParseUint: parsing {FieldError.Quote(now.ResourceVersion)}: invalid syntax");
+        }
+        else if (revision != (ulong)was.Revision)
         {
             throw ApiErrors.Conflict(DocumentRules.Name(c.Resource), request.Name);
         }

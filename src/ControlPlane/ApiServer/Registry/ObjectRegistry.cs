@@ -205,7 +205,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
                     return answer;
                 unwritten = made.Answer;
             }
-            catch (StatusException e) when (!isStores && e.Code is >= 400 and < 500)
+            catch (StatusException e) when (!isStores && (e.Code is >= 400 and < 500 || e.IsUnclassified))
             {
                 refusal = ExceptionDispatchInfo.Capture(e); // perhaps only because the cache was behind
             }

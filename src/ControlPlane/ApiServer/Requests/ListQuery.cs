@@ -33,8 +33,8 @@ public sealed record ListQuery
     public string Continue { get; init; } = "";
 
     /// <summary>The resourceVersion as a revision; null if none was given.</summary>
-    /// <exception cref="StatusException">400: it is not a number.</exception>
-    public long? Revision => ResourceVersion.Length == 0 ? null : ParseRevision(ResourceVersion);
+    /// <exception cref="StatusException">It is not a number: 400 for a list, 500 for a watch.</exception>
+    public long? Revision => ResourceVersion.Length == 0 ? null : ParseRevision(ResourceVersion, isList: !Watch);
 
     /// <summary>Whether the list must be of exactly that revision: if the client requests this, or requests a page.</summary>
     public bool IsExact => ResourceVersionMatch == "Exact" || (ResourceVersionMatch.Length == 0 && Limit > 0 && Revision > 0);
@@ -45,14 +45,14 @@ public sealed record ListQuery
     /// <summary>The maximum number of objects in a page; 0 for no limit. A list at any revision is always returned completely.</summary>
     public long PageSize => ResourceVersion == "0" ? 0 : Limit;
 
-    /// <exception cref="StatusException">400: it is not a number.</exception>
-    public static long ParseRevision(string text)
+    /// <exception cref="StatusException">It is not a number. As in Kubernetes, a list gets 400 and other requests get 500.</exception>
+    public static long ParseRevision(string text, bool isList = false)
     {
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long revision))
             return revision;
         string why = text.All(char.IsAsciiDigit) ? "value out of range" : "invalid syntax";
-        throw ApiErrors.BadRequest(
-            $"invalid resource version: resourceVersion: Invalid value: \"{text}\": strconv.ParseUint: parsing \"{text}\": {why}");
+        string message = $"resourceVersion: Invalid value: \"{text}\": strconv.ParseUint: parsing \"{text}\": {why}";
+        throw isList ? ApiErrors.BadRequest($"invalid resource version: {message}") : ApiErrors.Unclassified(message);
     }
 
     /// <exception cref="StatusException">400: a value is not valid.</exception>

@@ -79,8 +79,8 @@ public static class FieldManager
     /// <param name="live">The stored object, or null if the apply creates it. Only read.</param>
     /// <param name="config">Exactly what the applier wants to own, decoded but not defaulted. Only read.</param>
     /// <returns>The merged object with its <c>managedFields</c>; equal to <paramref name="live"/> if nothing changes.</returns>
-    /// <exception cref="StatusException">409: fields are owned by others with other values, and not <paramref name="force"/>; 400: the
-    /// configuration is malformed.</exception>
+    /// <exception cref="StatusException">409: fields are owned by others with other values, and not <paramref name="force"/>; 400 or
+    /// 500: the configuration is malformed.</exception>
     public static JsonObject Apply(JsonObject? live, JsonObject config, FieldWrite write, bool force)
     {
         var (managed, last) = Claim(live, config, write);
@@ -151,7 +151,7 @@ public static class FieldManager
         catch (FormatException e)
         {
             var (ns, name) = (config["metadata"]?["namespace"]?.ToString(), config["metadata"]?["name"]?.ToString());
-            throw ApiErrors.BadRequest(
+            throw ApiErrors.Unclassified(
                 $"failed to create typed patch object ({ns}/{name}; {write.ApiVersion}, Kind={write.Schema.Kind?.Kind}): {e.Message}", e);
         }
     }

@@ -46,6 +46,13 @@ public static partial class ApiErrors
         new StatusDetails { Causes = [new StatusCause { Message = message }] },
         inner);
 
+    /// <summary>A 500 without a reason, which is how Kubernetes answers some mistakes of the client. A retry does not help.</summary>
+    public static StatusException Unclassified(string message, Exception? inner = null) => Make(500, null, message, null, inner);
+
+    /// <summary>The result of a patch cannot be decoded. Unlike Kubernetes, does not quote that result, which could be a Secret.</summary>
+    internal static StatusException InvalidPatch(string message) =>
+        Invalid(new GroupKind("", ""), "", [FieldError.Invalid(FieldPath.Of("patch"), "", message)]);
+
     /// <summary>An evicted pod is protected by a disruption budget that allows none at the moment.</summary>
     public static StatusException DisruptionBudget(string message, int retryAfterSeconds = 0) => Make(
         429,
@@ -104,7 +111,7 @@ public static partial class ApiErrors
         message,
         new StatusDetails { Group = NullIfEmpty(resource.Group), Kind = NullIfEmpty(resource.Resource), Name = NullIfEmpty(name) });
 
-    private static StatusException Make(int code, string reason, string message, StatusDetails? details, Exception? inner = null) => new(
+    private static StatusException Make(int code, string? reason, string message, StatusDetails? details, Exception? inner = null) => new(
         new Status
         {
             ApiVersion = "v1",

@@ -43,6 +43,9 @@ public sealed class StatusException : Exception
 
     public bool IsBadRequest => Is(StatusReason.BadRequest, HttpStatusCode.BadRequest);
 
+    /// <inheritdoc cref="ApiErrors.Unclassified"/>
+    public bool IsUnclassified => Code == (int)HttpStatusCode.InternalServerError && Reason == StatusReason.Unknown;
+
     public bool IsUnauthorized => Is(StatusReason.Unauthorized, HttpStatusCode.Unauthorized);
 
     public bool IsForbidden => Is(StatusReason.Forbidden, HttpStatusCode.Forbidden);

@@ -48,7 +48,7 @@ public static class JsonPatch
                 Count(value, ref work);
                 return Add(root, path, value?.DeepClone());
             case "test": return Test(root, path, operation);
-            case var other: throw new PatchException($"Unexpected kind: {other}", isMalformed: true);
+            case var other: throw new PatchException($"Unexpected kind: {other}", isMalformed: false);
         }
     }
 
@@ -149,7 +149,7 @@ public static class JsonPatch
     private static string Text(JsonObject operation, string member) =>
         operation[member] is JsonValue v && v.TryGetValue<string>(out var text)
             ? text
-            : throw new PatchException($"operation has no {member}", isMalformed: true);
+            : throw new PatchException($"operation has no {member}", isMalformed: operation[member] is not null);
 
     private static PatchException TooLarge(string message) => new(message, isMalformed: false) { IsTooLarge = true };
 

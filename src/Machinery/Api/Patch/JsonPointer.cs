@@ -11,7 +11,7 @@ internal static class JsonPointer
     public static string[] Parse(string text)
     {
         if (text.Length == 0) return [];
-        if (text[0] != '/') throw new PatchException($"json pointer \"{text}\" must start with '/'", isMalformed: true);
+        if (text[0] != '/') throw new PatchException($"json pointer \"{text}\" must start with '/'", isMalformed: false);
         var steps = text[1..].Split('/');
         for (var i = 0; i < steps.Length; i++)
             steps[i] = steps[i].Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal);

@@ -18,8 +18,8 @@ public sealed class PatchBody
 
     /// <param name="mediaType">One of <see cref="PatchMediaTypes"/>, but not apply.</param>
     /// <param name="warn">Called for each repeated name under <see cref="FieldValidation.Warn"/>.</param>
-    /// <exception cref="StatusException">400: not JSON, or strict validation failed; 413: too many operations; 415: another media
-    /// type.</exception>
+    /// <exception cref="StatusException">400: not JSON; 413: too many operations; 415: another media type; 422: strict validation
+    /// failed.</exception>
     public static PatchBody Parse(string mediaType, ReadOnlySpan<byte> body, FieldValidation validation = FieldValidation.Ignore,
         Action<string>? warn = null)
     {
@@ -44,7 +44,7 @@ public sealed class PatchBody
     }
 
     /// <summary>The patched copy of an object; it is not yet checked against the schema.</summary>
-    /// <exception cref="StatusException">400: the patch is malformed or changes the kind; 422: it does not fit the object.</exception>
+    /// <exception cref="StatusException">400 or 500: the patch is malformed; 422: it does not fit, or changes the kind.</exception>
     public JsonObject Apply(JsonObject document, SchemaNode schema)
     {
         try
@@ -58,7 +58,11 @@ public sealed class PatchBody
         }
         catch (PatchException e) when (e.IsMalformed)
         {
-            throw ApiErrors.BadRequest(e.Message, e);
+            throw e.IsUnclassified ? ApiErrors.Unclassified(e.Message, e) : ApiErrors.BadRequest(e.Message, e);
+        }
+        catch (StatusException e) when (e.IsBadRequest)
+        {
+            throw ApiErrors.InvalidPatch(e.Message);
         }
         catch (PatchException e)
         {
@@ -94,7 +98,7 @@ public sealed class PatchBody
     private static void Report(IReadOnlyList<string> problems, FieldValidation validation, Action<string>? warn)
     {
         if (problems.Count > 0 && validation == FieldValidation.Strict)
-            throw ApiErrors.BadRequest($"strict decoding error: {string.Join(", ", problems)}");
+            throw ApiErrors.InvalidPatch($"strict decoding error: {string.Join(", ", problems)}");
         if (validation != FieldValidation.Warn || warn is null) return;
         foreach (var problem in problems) warn(problem);
     }

@@ -12,6 +12,11 @@ public sealed class PatchException(string message, bool isMalformed) : Exception
     /// <summary>A pointer leads nowhere, and the message does not name the operation yet.</summary>
     internal bool IsMissing { get; init; }
 
+    /// <summary>Kubernetes answers this malformed patch with 500.</summary>
+    internal bool IsUnclassified { get; private init; }
+
     /// <summary>The patch is correct, but exceeds a limit.</summary>
     public bool IsTooLarge { get; init; }
+
+    internal static PatchException Unclassified(string message) => new(message, isMalformed: true) { IsUnclassified = true };
 }

@@ -13,7 +13,7 @@ internal static class StrategicLists
     public static JsonArray Merge(JsonArray original, JsonArray patch, SchemaField field)
     {
         if (field.Node.Element?.Type != SchemaType.Object) return Arrange(Union(original, patch), patch, original, null);
-        var key = field.MergeKey ?? throw new PatchException($"cannot merge lists without merge key for {field.Name}", isMalformed: true);
+        var key = field.MergeKey ?? throw PatchException.Unclassified($"cannot merge lists without merge key for {field.Name}");
         if (patch.OfType<JsonObject>().Any(e => StrategicMergePatch.Directive(e) == "replace"))
             return (JsonArray)StrategicMergePatch.CleanValue(patch);
         if (patch.Select(e => Identity(e, key)).OfType<string>().CountBy(k => k).Any(k => k.Value > MostRepetitions))
@@ -32,8 +32,7 @@ internal static class StrategicLists
 
     public static void DeletePrimitives(JsonObject original, string name, JsonNode? values)
     {
-        if (values is not JsonArray gone) throw new PatchException("invalid patch format of primitive list", isMalformed: true);
-        if (original[name] is not JsonArray list) return;
+        if (values is not JsonArray gone || original[name] is not JsonArray list) return;
         var texts = gone.Select(g => Identity(g, null)).ToHashSet(StringComparer.Ordinal);
         list.RemoveAll(e => texts.Contains(Identity(e, null)));
     }
@@ -102,10 +101,10 @@ internal static class StrategicLists
         var present = new List<(string, JsonObject)>(patch.Count);
         foreach (var node in patch)
         {
-            if (node is not JsonObject element) throw new PatchException("a list of objects is patched with objects", isMalformed: true);
+            if (node is not JsonObject element) throw PatchException.Unclassified("a list of objects is patched with objects");
             if (StrategicMergePatch.IsBareDirective(element)) continue;
             if (Identity(element, key) is not { } identity)
-                throw new PatchException($"map: {element.ToJsonString()} does not contain declared merge key: {key}", isMalformed: true);
+                throw PatchException.Unclassified($"map: {element.ToJsonString()} does not contain declared merge key: {key}");
             if (StrategicMergePatch.Directive(element) == "delete") merged.Remove(identity);
             else present.Add((identity, element));
         }

@@ -76,7 +76,7 @@ public static class StrategicMergePatch
         if (!patch.TryGetPropertyValue(PatchDirective, out var node)) return null;
         return node is JsonValue v && v.TryGetValue<string>(out var text) && text is "replace" or "delete" or "merge"
             ? text
-            : throw new PatchException($"unknown patch type found in the map: {node?.ToJsonString()}", isMalformed: true);
+            : throw PatchException.Unclassified($"unknown patch type found in the map: {node?.ToJsonString()}");
     }
 
     internal static bool IsBareDirective(JsonObject element) => element.Count == 1 && element.ContainsKey(PatchDirective);
@@ -105,7 +105,7 @@ public static class StrategicMergePatch
     private static void Order(JsonObject original, JsonObject patch, string name, SchemaNode? schema)
     {
         if (patch[SetElementOrder + name] is not JsonArray order)
-            throw new PatchException("invalid patch format of setElementOrder list", isMalformed: true);
+            throw PatchException.Unclassified("invalid patch format of setElementOrder list");
         var serverOrder = original[name]?.DeepClone() as JsonArray ?? [];
         if (patch.TryGetPropertyValue(name, out var value)) MergeMember(original, name, value, schema);
         if (original[name] is not JsonArray merged) return;

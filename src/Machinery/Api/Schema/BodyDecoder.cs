@@ -50,9 +50,24 @@ public static class BodyDecoder
         }
     }
 
+    /// <summary>The same for the result of a client's PATCH.</summary>
+    /// <exception cref="StatusException">422 where a body gets 400.</exception>
+    public static JsonObject DecodePatched(JsonObject patched, SchemaNode schema, FieldValidation validation, Action<string>? warn = null,
+        JsonExtent? stored = null)
+    {
+        try
+        {
+            return Decode(patched, schema, validation, warn, stored);
+        }
+        catch (StatusException e) when (e.IsBadRequest)
+        {
+            throw ApiErrors.InvalidPatch(e.Message);
+        }
+    }
+
     /// <summary>The same for the configuration of an apply. Nobody can own an unknown field, so it is refused whatever the
     /// validation.</summary>
-    /// <exception cref="StatusException">400, as for a body.</exception>
+    /// <exception cref="StatusException">400, as for a body. 500, as in Kubernetes: a field is unknown or has another type.</exception>
     /// <param name="keepNulls">Whether members that are null stay in the result. See <see cref="AppliedNulls"/>.</param>
     public static JsonObject DecodeApplied(ReadOnlySpan<byte> yaml, SchemaNode schema, FieldValidation validation,
         Action<string>? warn = null, bool keepNulls = false)
@@ -64,9 +79,9 @@ public static class BodyDecoder
         if (repeated.Count > 0 && validation == FieldValidation.Strict)
             throw ApiErrors.BadRequest($"error strict decoding YAML: {YamlDocuments.ErrorPrefix}{RepeatedKeys(repeated)}");
         List<string> problems = [];
-        var config = Finish(Read(json, schema, kind, out var dataVersion, out var dataKind), kind, FieldValidation.Warn, problems.Add);
+        var config = Finish(ReadApplied(json, schema, out var dataVersion, out var dataKind), kind, FieldValidation.Warn, problems.Add);
         if (problems.Find(p => p.StartsWith(Unknown, StringComparison.Ordinal)) is { } unknown)
-            throw ApiErrors.BadRequest(
+            throw ApiErrors.Unclassified(
                 $"failed to create typed patch object ({config["metadata"]?["namespace"]}/{config["metadata"]?["name"]}; "
                 + $"{kind.ApiVersion}, Kind={kind.Kind}): .{unknown[Unknown.Length..^1]}: field not declared in schema");
         if (dataVersion.Length == 0 || dataKind.Length == 0)
@@ -96,6 +111,19 @@ public static class BodyDecoder
         catch (JsonException e)
         {
             throw ApiErrors.BadRequest($"error decoding patch: {e.Message}", e); // the decoder does not count nulls toward its limits
+        }
+    }
+
+    private static Decoded ReadApplied(ReadOnlySpan<byte> json, SchemaNode schema, out string dataVersion, out string dataKind)
+    {
+        try
+        {
+            return Read(json, schema, schema.Kind!, out dataVersion, out dataKind);
+        }
+        catch (StatusException e)
+            when (e.InnerException is DecodeException { IsSyntax: false, ExceedsLimits: false } && Peek(json).Kind.Length > 0)
+        {
+            throw ApiErrors.Unclassified($"failed to create typed patch object: {e.Message}", e);
         }
     }
 

@@ -80,7 +80,7 @@ public class PatchLimitsTests
         var patched = PatchBody.Parse(type, Encoding.UTF8.GetBytes(patch), FieldValidation.Warn, warnings.Add).Apply([], Pods);
         Assert.Equal("""{"spec":{"nodeName":"b"}}""", patched.ToJsonString());
         Assert.StartsWith("duplicate field \"", Assert.Single(warnings), StringComparison.Ordinal);
-        Assert.Equal(400,
+        Assert.Equal(422,
             Assert.Throws<StatusException>(() => PatchBody.Parse(type, Encoding.UTF8.GetBytes(patch), FieldValidation.Strict)).Code);
     }
 

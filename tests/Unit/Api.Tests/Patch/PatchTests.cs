@@ -28,7 +28,9 @@ public class PatchTests
     [InlineData("""[{"op":"remove","path":"/x"}]""", 422)]
     [InlineData("""[{"op":"test","path":"/a","value":2}]""", 422)]
     [InlineData("""[{"op":"add","path":"/a/9/b","value":2}]""", 422)]
-    [InlineData("""[{"op":"fly","path":"/a"}]""", 400)]
+    [InlineData("""[{"op":"fly","path":"/a"}]""", 422)]
+    [InlineData("""[{"op":"add"}]""", 422)]
+    [InlineData("""[{"op":1,"path":"/a"}]""", 400)]
     [InlineData("""{"op":"add"}""", 400)]
     [InlineData("""[{""", 400)]
     public void A_bad_json_patch_is_refused(string patch, int code) =>
@@ -122,7 +124,7 @@ public class PatchTests
     {
         var error = Assert.Throws<StatusException>(
             () => Patched(PatchMediaTypes.StrategicMerge, """{"spec":{"containers":[{"name":"a"}]}}""", patch));
-        Assert.Equal((400, words), (error.Code, error.Message));
+        Assert.Equal((500, words), (error.Code, error.Message));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         IncludeObject include = ObjectResponse.Include(request.Http);
         ObjectFilter filter = Selection.Filter(request, query, request.SkipsConversion(format));
         KindCache cache = caches.For(request.Resource);
-        await FreshenAsync(request, cache, query.Revision);
+        await FreshenAsync(request, cache, isLatest: query.Revision is null);
         ObjectResponse.AddWarnings(request.Http, request.Context);
         await using WatchSocket? socket = isSocket ? await WatchSocket.AcceptAsync(request.Http, time) : null;
         var timeout =
@@ -51,6 +51,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             output.Begin();
         try
         {
+            await ReachAsync(request, cache, query.Revision ?? 0, output, stop.Token);
             if (query is { Revision: > 0 and var since, SendInitialEvents: not true })
                 await caches.BackfillAsync(cache, since, stop.Token);
             using IWatchEvents watcher = await BeginAsync(request, query, filter, output, stop.Token);
@@ -69,12 +70,22 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         }
     }
 
-    private async ValueTask FreshenAsync(ApiRequest request, KindCache cache, long? since)
+    private async ValueTask FreshenAsync(ApiRequest request, KindCache cache, bool isLatest)
     {
-        if (since is { } revision)
-            await request.ParkUntilAsync(caches.ReachAsync(cache, revision, request.Aborted));
+        if (!isLatest)
+            await request.ParkUntilAsync(caches.ReachAsync(cache, 0, request.Aborted));
         else if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
             UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
+    }
+
+    /// <summary>Accepts a watch from a future revision, and waits for that. Unlike Kubernetes, does not wait for long: the client of a
+    /// restored store would miss all changes up to that revision.</summary>
+    private async ValueTask ReachAsync(ApiRequest request, KindCache cache, long revision, WatchStream output, CancellationToken stop)
+    {
+        if (caches.Feed.Revision >= revision)
+            return;
+        await output.FlushAsync();
+        await request.ParkUntilAsync(caches.ReachAsync(cache, revision, stop));
     }
 
     /// <summary>Starts a watch and sends its first events. They refer to all objects of that moment, so they must not be a variable of

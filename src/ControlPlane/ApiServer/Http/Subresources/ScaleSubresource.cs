@@ -56,7 +56,7 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
             return _ => scale;
         }
         var patch = PatchVerb.Parse(request, query);
-        return obj => new ApiObject(BodyDecoder.Decode(
+        return obj => new ApiObject(BodyDecoder.DecodePatched(
             patch.Apply(ApiObject.Of(ScaleView.Of(obj, paths)).Edit(), Schema), Schema, query.Validation, request.Context.AddWarning));
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
@@ -19,8 +20,9 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     public async Task HandleAsync(ApiRequest request, WriteQuery query)
     {
         _ = request.Format(forms: true);
-        UpdateRequest update = request.Context.IsApply ? Apply(request, query) : Patch(request, query);
-        UpdateResult result = await registry.UpdateAsync(request.Context, update, admission, request.Aborted);
+        UpdateResult result = request.Context.IsApply
+            ? await ApplyAsync(request, query)
+            : await registry.UpdateAsync(request.Context, Patch(request, query), admission, request.Aborted);
         int status = result.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK;
         await ObjectResponse.WriteAsync(request, status, result.Object);
     }
@@ -56,7 +58,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
         bool mayExceedLimits = request.Resource.StoredAs?.Converter is not null || old.Json.Length > 2 * ApiLimits.ObjectValues;
         JsonExtent? stored = mayExceedLimits ? JsonExtent.Of(old.Document) : null;
         var patched = new ApiObject(
-            BodyDecoder.Decode(patch.Apply(old.Edit(), schema), schema, validation, request.Context.AddWarning, stored));
+            BodyDecoder.DecodePatched(patch.Apply(old.Edit(), schema), schema, validation, request.Context.AddWarning, stored));
         ObjectBody.RequireName(request, patched);
         ObjectBody.CheckIdentity(request, patched, named: true);
         if (patched.Metadata.ResourceVersion.Length == 0)
@@ -64,7 +66,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
         return patched;
     }
 
-    private UpdateRequest Apply(ApiRequest request, WriteQuery query)
+    private async Task<UpdateResult> ApplyAsync(ApiRequest request, WriteQuery query)
     {
         SchemaNode schema = request.Resource.Schema;
         var config = new ApiObject(
@@ -72,7 +74,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
         ObjectBody.CheckIdentity(request, config, named: true);
         string wanted = config.Metadata.ResourceVersion;
         FieldWrite write = fields.Write(request.Context);
-        return new UpdateRequest
+        var update = new UpdateRequest
         {
             Namespace = request.Context.Namespace,
             Name = request.Context.Name,
@@ -81,7 +83,29 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
             MayCreate = request.Context.Subresource.Length == 0,
             Change = old => AppliedAsync(request, old, config.Document, write, query.Force == true, wanted),
         };
+        try
+        {
+            return await registry.UpdateAsync(request.Context, update, admission, request.Aborted);
+        }
+        catch (StatusException e) when (e.IsInvalid && HasWrongType(config.Document, schema))
+        {
+            throw ApiErrors.Unclassified($"failed to create typed patch object: {e.Message}", e);
+        }
     }
+
+    /// <summary>Whether a value of a custom object has another JSON type than its schema. Kubernetes cannot merge such a configuration.
+    /// Here it is found by validation.</summary>
+    private static bool HasWrongType(JsonNode? value, SchemaNode? schema) =>
+        value is not null && schema is { IsStructural: true } && schema.Type switch
+        {
+            SchemaType.Object or SchemaType.Map =>
+                value is not JsonObject members || members.Any(m => HasWrongType(m.Value, schema.Element ?? schema.Find(m.Key)?.Node)),
+            SchemaType.List => value is not JsonArray items || items.Any(item => HasWrongType(item, schema.Element)),
+            SchemaType.String => value.GetValueKind() != JsonValueKind.String,
+            SchemaType.Integer or SchemaType.Number => value.GetValueKind() != JsonValueKind.Number,
+            SchemaType.Boolean => value.GetValueKind() is not (JsonValueKind.True or JsonValueKind.False),
+            _ => false,
+        };
 
     private static async ValueTask<ApiObject> AppliedAsync(ApiRequest request, ApiObject? old, JsonObject config, FieldWrite write,
         bool force, string wanted)
