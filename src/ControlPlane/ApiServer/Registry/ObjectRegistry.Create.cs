@@ -10,6 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Registry;
 public sealed partial class ObjectRegistry
 {
     private const int ParentAttempts = 8;
+    private const string Naming = "name and allocation";
 
     private WriteStep[] CreateSteps => field ??= [.. Extend(
     [
@@ -21,9 +22,9 @@ public sealed partial class ObjectRegistry
         }),
         WriteStep.Of("field owners", w => w.Incoming.PendingOwners = w.ManagesFields ? null : Fields.Owners(w.Context, w.Incoming, null)),
         new("mutating admission", MutateAsync),
-        new("name and allocation", async w =>
+        new(Naming, async w =>
         {
-            w.HasGeneratedName = SettleName(w.Context, w.Incoming.Metadata);
+            SettleName(w);
             w.Allocation = await w.Context.Resource.Strategy.BeginCreateAsync(w.Context, w.Incoming, w.Cancellation);
         }),
         WriteStep.Of("strategy and validation", w =>
@@ -36,9 +37,10 @@ public sealed partial class ObjectRegistry
         WriteStep.Of("fields of the storage version", w => w.Context.Resource.Strategy.PrepareForStorage(w.Incoming, w.Old)),
         new(WriteStep.Storage, async w =>
         {
+            ClearVersion(w.Context, w.Incoming.Metadata);
             w.IsStored = null;
-            await WriteNewAsync(w.Context, w.Incoming, w.HasGeneratedName, w.Cancellation);
-            w.IsStored = !w.Context.DryRun;
+            w.IsNameTaken = !await TryWriteNewAsync(w.Context, w.Incoming, w.Cancellation);
+            w.IsStored = !w.IsNameTaken && !w.Context.DryRun;
         }),
     ])];
 
@@ -48,7 +50,19 @@ public sealed partial class ObjectRegistry
     public async Task<ApiObject> CreateAsync(RequestContext c, ApiObject obj, IAdmissionGate admission,
         CancellationToken cancellationToken, bool managesFields = false)
     {
-        await new Write(c, admission, cancellationToken) { Incoming = obj, ManagesFields = managesFields }.RunAsync(CreateSteps);
+        var write = new Write(c, admission, cancellationToken) { Incoming = obj, ManagesFields = managesFields };
+        await write.RunAsync(CreateSteps);
+        for (int attempt = 1; write.IsNameTaken; attempt++)
+        {
+            if (write.Unnamed is not var (json, owners))
+                throw c.Verb == "create" ? await ExplainTakenNameAsync(c, obj.Metadata) : NameIsTaken(c, obj.Metadata.Name);
+            if (attempt == GenerateAttempts)
+                throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), obj.Metadata.GenerateName);
+            // Allocations, labels and the verdict of validating admission can all depend on the name.
+            obj.Set(json);
+            (obj.PendingOwners, write.Allocation) = (owners?.DeepClone().AsArray(), null);
+            await write.RunAsync([.. CreateSteps.SkipWhile(step => step.Name != Naming)]);
+        }
         return obj;
     }
 
@@ -85,14 +99,15 @@ public sealed partial class ObjectRegistry
     }
 
     /// <summary>Mutating admission can set or change the name, so it is final only afterwards.</summary>
-    /// <returns>Whether the name is a generated one.</returns>
-    private static bool SettleName(RequestContext c, ObjectMetadata metadata)
+    private static void SettleName(Write w)
     {
-        bool generated = metadata.Name.Length == 0 && metadata.GenerateName.Length > 0;
-        if (generated)
+        ObjectMetadata metadata = w.Incoming.Metadata;
+        if (metadata.Name.Length == 0 && metadata.GenerateName.Length > 0)
+        {
+            w.Unnamed = (w.Incoming.Json, w.Incoming.PendingOwners);
             metadata.Name = GeneratedNames.From(metadata.GenerateName);
-        c.Name = metadata.Name;
-        return generated;
+        }
+        w.Context.Name = metadata.Name;
     }
 
     private static StatusException NameIsTaken(RequestContext c, string name) =>
@@ -110,28 +125,20 @@ public sealed partial class ObjectRegistry
             : new StatusException(exists.Status with { Message = $"object is being deleted: {exists.Message}" });
     }
 
-    private async Task WriteNewAsync(RequestContext c, ApiObject obj, bool generated, CancellationToken cancellationToken)
+    /// <summary>Kubernetes checks the version only when it stores the object, so admission comes first and a dry run succeeds.</summary>
+    private static void ClearVersion(RequestContext c, ObjectMetadata metadata)
     {
-        ObjectMetadata metadata = obj.Metadata;
-        // Kubernetes checks this only when it stores the object, so admission comes first and a dry run succeeds.
-        if (!c.DryRun && ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong version) && version > 0)
-            throw ApiErrors.BadRequest("resourceVersion should not be set on objects to be created");
-        if (!c.DryRun)
-            metadata.Remove("resourceVersion");
-        for (int attempt = 1; ; attempt++)
-        {
-            bool isTaken = c.DryRun && await ReadAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is not null;
-            if (!isTaken && await PutAsync(c, obj, 0, cancellationToken))
-                return;
-            if (!generated)
-                throw c.Verb == "create" ? await ExplainTakenNameAsync(c, metadata) : NameIsTaken(c, metadata.Name);
-            if (attempt == GenerateAttempts)
-                throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), metadata.GenerateName);
-            metadata.Name = GeneratedNames.From(metadata.GenerateName);
-            c.Name = metadata.Name;
-            DocumentRules.Default(c.Resource, obj, c: c); // a namespace has its name in a label
-        }
+        if (c.DryRun)
+            return;
+        if (ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong version) && version > 0)
+            throw ApiErrors.Unclassified("resourceVersion should not be set on objects to be created");
+        metadata.Remove("resourceVersion");
     }
+
+    /// <returns>False if the name is taken.</returns>
+    private async Task<bool> TryWriteNewAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
+        (!c.DryRun || await ReadAsync(c.Resource, obj.Metadata.Namespace, obj.Metadata.Name, cancellationToken) is null)
+        && await PutAsync(c, obj, 0, cancellationToken);
 
     /// <summary>Creates a key in a transaction that also compares the revisions of the namespace and the definition. Otherwise a slow
     /// request could store its object after one of them has been emptied, and the next one of that name would contain it.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
@@ -47,7 +48,10 @@ public sealed class Write(RequestContext context, IAdmissionGate admission, Canc
     /// <summary>Whether admission has touched the object. It may have undone what the client has changed.</summary>
     internal bool IsMutated { get; set; }
 
-    internal bool HasGeneratedName { get; set; }
+    /// <summary>The object before its name was generated; null if the client or admission has named it.</summary>
+    internal (byte[] Json, JsonArray? Owners)? Unnamed { get; set; }
+
+    internal bool IsNameTaken { get; set; }
 
     internal IAllocation? Allocation { get; set; }
 
