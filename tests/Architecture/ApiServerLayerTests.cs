@@ -18,7 +18,8 @@ public sealed partial class ApiServerLayerTests() : LayerTests(Root, InOrder(
     private static readonly string[] StricterChecks =
     [
         "Admission/AdmissionGate.cs", "Admission/PodTopologyLabels.cs", "Admission/PolicyParamAccess.cs",
-        "Admission/ResourceQuotaPlugin.cs", "Http/Pipeline/ResourceRequests.cs", "Registry/DocumentRules.cs", "Registry/FieldTracking.cs",
+        "Admission/PriorityPlugin.cs", "Admission/ResourceQuotaPlugin.cs", "Http/Pipeline/ResourceRequests.cs",
+        "Http/Reading/WatchStream.cs", "Registry/DocumentRules.cs", "Registry/FieldTracking.cs", "Registry/ObjectRegistry.Delete.cs",
         "Registry/ServerWriter.cs", "Requests/RequestContext.cs", "Requests/Validation/FieldErrors.cs",
         "Resources/ApiExtensions/SchemaKeywords.cs", "Resources/Core/NamespaceResource.cs", "Resources/Pods/PodBinding.cs",
         "Resources/Pods/PodSpecRules.cs", "Resources/Pods/PodStrategy.cs", "Resources/Services/ServiceRules.cs",

@@ -47,8 +47,9 @@ public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
     public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         if (!attributes.Is(Group, "priorityclasses")) return;
-        if (attributes.Operation == AdmissionOperation.Delete
-            && SystemClasses.ContainsKey(attributes.OldObject?.Metadata.Name ?? attributes.Name))
+        // The deletion of a collection has no name, and in Kubernetes it includes the system's classes.
+        var name = attributes.Context.IsStrict ? attributes.OldObject?.Metadata.Name ?? attributes.Name : attributes.Name;
+        if (attributes.Operation == AdmissionOperation.Delete && SystemClasses.ContainsKey(name))
             throw attributes.Forbidden("this is a system priority class and cannot be deleted");
         if (attributes.Object?.As<PriorityClass>() is not { GlobalDefault: true } added) return;
         var other = await DefaultAsync(attributes, cancellationToken);

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
@@ -57,6 +58,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
             .Where(q => q.Spec is not null && QuotaScopes.Covers(q.Spec, content))
             .ToList();
         if (LimitedResources.Count > 0) RequireQuotas(attributes, content, [.. quotas.Select(q => q.Spec!)]);
+        if (!attributes.Context.IsStrict) quotas = quotas.ConvertAll(WithPublishedLimits);
         quotas.RemoveAll(q => q.Spec!.Hard is not { Count: > 0 });
         if (quotas.Count == 0) return;
         if (attributes.Context.IsStrict && !QuotaUsage.IsCharged(content) && attributes.OldObject is null
@@ -79,6 +81,15 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
                 : usage;
             await CheckAsync(attributes, quota, wanted, present, cancellationToken);
         }
+    }
+
+    /// <summary>In Kubernetes, a new or lower limit applies only once the controller has copied it to the status.</summary>
+    private static ResourceQuota WithPublishedLimits(ResourceQuota quota)
+    {
+        var hard = new Dictionary<string, Quantity>(StringComparer.Ordinal);
+        foreach (var (name, published) in quota.Status?.Hard ?? ReadOnlyDictionary<string, Quantity>.Empty)
+            if (quota.Spec!.Hard?.TryGetValue(name, out var wanted) == true) hard[name] = wanted > published ? wanted : published;
+        return quota with { Spec = quota.Spec! with { Hard = hard } };
     }
 
     /// <summary>Allows updates that do not increase the usage of an existing object, such as the removal of a finalizer.</summary>
@@ -206,7 +217,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
             var latest = obj.As<ResourceQuota>();
             var record = new Dictionary<string, Quantity>(latest.Status?.Used ?? new Dictionary<string, Quantity>());
             foreach (var (resource, quantity) in used) record[resource] = quantity.Canonical();
-            obj.Set(latest with { Status = new ResourceQuotaStatus { Hard = latest.Spec?.Hard, Used = record } });
+            var hard = attributes.Context.IsStrict ? latest.Spec?.Hard : latest.Status?.Hard;
+            obj.Set(latest with { Status = new ResourceQuotaStatus { Hard = hard, Used = record } });
         }
     }
 

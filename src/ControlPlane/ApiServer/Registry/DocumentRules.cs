@@ -81,6 +81,7 @@ public static class DocumentRules
         if (isStrict)
             resource.Strategy.CheckSize(obj);
         int changes = obj.Changes;
+        ResourceLists.Round(resource, obj, old);
         resource.Strategy.Default(obj);
         if (obj.Changes != changes)
             obj.Normalize(resource.Schema);
@@ -214,7 +215,8 @@ public static class DocumentRules
         // What is missing within a member does not matter if the member is one too many.
         HashSet<string> surplus = [.. specific.Where(e => e is { Type: FieldErrorType.Forbidden, Path.Parent.Parent: not null })
             .Select(e => e.Path.ToString())];
-        return ofSchema.Where(e => !explained.Contains(e.Path.ToString()) && !surplus.Contains($"{e.Path.Parent}")).Concat(specific);
+        return ofSchema.Where(e => !explained.Contains(e.Path.ToString()) && !surplus.Contains($"{e.Path.Parent}")
+            && !c.Resource.Strategy.Tolerates(e)).Concat(specific);
     }
 
     private static List<FieldError> Common(RequestContext c, ApiObject obj, Func<string, string?> checkName) =>

@@ -17,7 +17,7 @@ public sealed partial class ObjectRegistry
         new("mutating admission", MutateAsync),
         new("allocation", async w => w.Allocation = w.Context.Subresource.Length == 0
             ? await w.Context.Resource.Strategy.BeginUpdateAsync(w.Context, w.Incoming, w.Old!, w.Cancellation)
-            : null),
+            : await w.Context.Resource.Strategy.BeginSubresourceUpdateAsync(w.Context, w.Incoming, w.Old!, w.Cancellation)),
         WriteStep.Of("strategy and validation", w =>
         {
             Prepare(w.Context, w.Update!, w.Incoming, w.Old!);

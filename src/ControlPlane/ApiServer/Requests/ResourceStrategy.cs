@@ -60,6 +60,9 @@ public class ResourceStrategy
     {
     }
 
+    /// <summary>Whether a controller compares the object with its owner, so that it must keep what the owner is stored with.</summary>
+    public virtual bool MustMatchOwner(ApiObject obj) => false;
+
     /// <summary>Removes what cannot be stored from an object that has passed validation and admission.</summary>
     /// <param name="old">Null for a new object.</param>
     public virtual void PrepareForStorage(ApiObject obj, ApiObject? old)
@@ -100,6 +103,9 @@ public class ResourceStrategy
     public virtual void Default(ApiObject obj)
     {
     }
+
+    /// <summary>Whether Kubernetes accepts a value although its published schema does not.</summary>
+    public virtual bool Tolerates(FieldError ofSchema) => false;
 
     /// <summary>Rules beyond the schema for a new object. Metadata is checked by the generic part.</summary>
     public virtual IEnumerable<FieldError> Validate(RequestContext c, ApiObject obj) => [];
@@ -148,6 +154,9 @@ public class ResourceStrategy
     public virtual ValueTask<IAllocation?> BeginUpdateAsync(RequestContext c, ApiObject obj, ApiObject old,
         CancellationToken cancellationToken) =>
             default;
+
+    public virtual ValueTask<IAllocation?> BeginSubresourceUpdateAsync(RequestContext c, ApiObject obj, ApiObject old,
+        CancellationToken cancellationToken) => default;
 
     /// <summary>Called after the object has been removed from the store.</summary>
     public virtual ValueTask AfterDeleteAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) => default;

@@ -23,8 +23,8 @@ internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Re
     /// <summary>The fields of a manager that the write has neither changed nor removed.</summary>
     public FieldSet Untouched(FieldSet owned) => Reconcile(owned).Except(Changed).Except(Removed);
 
-    /// <summary>If a CRD has changed a field to atomic, the managers of its subfields own the whole field. Kubernetes updates all such
-    /// paths in every write. This updates only those that the write changes.</summary>
+    /// <summary>If a CRD has changed a field to atomic, the managers of its subfields own the whole field. This also covers managers
+    /// of other versions, but only for the paths that the write changes.</summary>
     public FieldSet Reconcile(FieldSet owned) =>
         Schema.IsStructural ? owned.CollapseAtomic(Changed, new Shape(Schema)).CollapseAtomic(Removed, new Shape(Schema)) : owned;
 

@@ -50,6 +50,7 @@ public static class FieldManager
         var managed = Managed(live, write.Subresource.Length > 0 || write.IgnoresSentOwners ? live : updated);
         // Fields of an existing object that has no managers are tracked from the first apply on.
         if (managed.IsEmpty && live["metadata"]?["uid"] is not null) return [];
+        managed.CollapseAtomic(write);
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);
         var changes = WithoutReset(DocumentComparison.Of(live, updated, write.Schema, write.KeepsSpec), write);
         managed.ForOthers(self, changes.Untouched);
@@ -116,6 +117,7 @@ public static class FieldManager
         var (self, wanted) = (Applier(write), WithoutReset(SetOf(config, write), write));
         var managed = ManagedFields.TryRead(live?["metadata"]?["managedFields"]) ?? new ManagedFields();
         if (live is not null && managed.IsEmpty) ClaimExisting(live, managed, write);
+        managed.CollapseAtomic(write);
         var last = managed[self];
         managed.Remove(self);
         managed.Put(self, wanted, null);

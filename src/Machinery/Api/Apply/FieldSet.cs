@@ -131,14 +131,17 @@ public sealed partial class FieldSet
     }
 
     /// <summary>Replaces the paths below an atomic value with the path of that value, but only along the paths of another set.</summary>
-    internal FieldSet CollapseAtomic(FieldSet along, Shape shape)
+    /// <param name="along">Null for all paths that the schema knows.</param>
+    internal FieldSet CollapseAtomic(FieldSet? along, Shape shape)
     {
-        if (along._children.Count == 0) return this;
+        if (along?._children.Count == 0) return this;
         FieldSet? result = null;
         foreach (var (step, child) in _children)
         {
-            if (child._children.Count == 0 || !along._children.TryGetValue(step, out var its)) continue;
+            var its = along?.Child(step);
+            if (child._children.Count == 0 || (along is not null && its is null)) continue;
             var below = PathSteps.IsField(step) ? shape.Member(step[2..]) : shape.Element;
+            if (along is null && below.Node is not { IsContainer: true }) continue;
             var collapsed = below.IsMapping || below.MergesElements ? child.CollapseAtomic(its, below) : new FieldSet(isMember: true);
             if (collapsed != child) (result ??= new FieldSet(IsMember) { _children = new(_children) })._children[step] = collapsed;
         }

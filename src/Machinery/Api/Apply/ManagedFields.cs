@@ -52,6 +52,14 @@ internal sealed class ManagedFields
         foreach (var row in _rows.Values.Where(r => r.Manager != self).ToList()) Put(row.Manager, change(row.Set), null);
     }
 
+    /// <summary>If a CRD has made a value atomic, those who own its parts in the version of the write now own all of it.</summary>
+    public void CollapseAtomic(FieldWrite write)
+    {
+        if (!write.Schema.IsStructural) return;
+        foreach (var row in _rows.Values.Where(r => r.Manager.ApiVersion == write.ApiVersion).ToList())
+            Put(row.Manager, row.Set.CollapseAtomic(along: null, new Shape(write.Schema)), null);
+    }
+
     public FieldSet UnionOfAll() => FieldSet.UnionOf([.. _rows.Values.Select(r => r.Set)]);
 
     public bool SameAs(ManagedFields other) =>

@@ -65,5 +65,14 @@ public readonly record struct Quantity(string Text) : IComparable<Quantity>
     /// </summary>
     public Quantity Canonical() => Amount.ToQuantity();
 
+    /// <summary>The amount rounded away from zero to whole thousandths; this quantity if it is no finer.</summary>
+    public Quantity RoundedToMilli()
+    {
+        const int NanosPerMilli = 1_000_000;
+        var amount = Amount;
+        var rest = amount.Nanos % NanosPerMilli;
+        return rest == 0 ? this : (amount with { Nanos = amount.Nanos - rest + (Int128.Sign(rest) * NanosPerMilli) }).ToQuantity();
+    }
+
     public override string ToString() => Text ?? "0";
 }

@@ -21,7 +21,7 @@ internal static class ValueTypes
             SchemaType.Number => kind == JsonValueKind.Number,
             SchemaType.Integer => IsInteger(value, kind),
             SchemaType.IntOrString => kind == JsonValueKind.String || IsInteger(value, kind),
-            _ => kind == JsonValueKind.String,
+            _ => kind == JsonValueKind.String || (kind == JsonValueKind.Array && FormatOf(schema) is not null), // as in Kubernetes
         };
         // Kubernetes compares a format with the Go type of the value, unless that is a string or a list.
         if (kind is not (JsonValueKind.String or JsonValueKind.Array) && (!fits || schema.Type == SchemaType.Any)

@@ -21,7 +21,8 @@ public sealed class ClaimStatusTests
     [InlineData(Allocation, $$"""{{Allocation}},"reservedFor":[{"resource":"pods","name":"p"}]""",
         "status.reservedFor[0].uid: Required value")]
     [InlineData("", $$""" "allocation":{"devices":{"results":[{"request":"r","adminAccess":true,{{Gpu}}}]} } """,
-        "status.allocation.devices.results[0].adminAccess: Forbidden: admin access to devices requires a request for it")]
+        "status.allocation.devices.results[0].adminAccess: Forbidden: admin access to devices requires the "
+        + "`resource.kubernetes.io/admin-access: true` label on the containing namespace")]
     public async Task A_status_has_to_fit_the_allocation(string before, string after, string expected) => Assert.Equal(expected,
         await Strategies.UpdateErrorsAsync(Strategies.Context(ResourceClaimResource.Descriptor, "status"), Claim(after), Claim(before)));
 

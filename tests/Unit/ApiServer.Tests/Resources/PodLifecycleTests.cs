@@ -93,6 +93,7 @@ public sealed class PodLifecycleTests
             (await _objects.GetFreshAsync(_objects.Resource("policy", "poddisruptionbudgets"), "default", "b",
                 CancellationToken.None))!.Document;
         Assert.Equal(0, (int)budget["status"]!["disruptionsAllowed"]!);
+        Assert.Equal("InsufficientPods", (string?)Assert.Single(budget["status"]!["conditions"]!.AsArray())!["reason"]);
         Assert.Equal("2026-01-01T00:00:00Z", (string?)budget["status"]!["disruptedPods"]!["p"]);
         Assert.Null(await _objects.GetFreshAsync(PodResource.Descriptor, "default", "p", CancellationToken.None));
         PodCondition target = Assert.Single(_objects.LastDeleted!.As<Pod>().Status!.Conditions!, c => c.Type == "DisruptionTarget");

@@ -65,6 +65,7 @@ internal static class Strategies
             }
             else
             {
+                await c.Resource.Strategy.BeginSubresourceUpdateAsync(c, obj, old, CancellationToken.None);
                 c.Resource.Strategy.PrepareForSubresourceUpdate(c, c.Subresource, obj, old);
             }
             DocumentRules.ValidateUpdate(c, obj, old);

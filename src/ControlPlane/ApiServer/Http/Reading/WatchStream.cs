@@ -65,7 +65,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             WriteBookmark(item.Revision, initialEventsEnd: false);
             return;
         }
-        if (item.Type == WatchItemType.Deleted && item.Revision < item.Object!.ResourceVersion)
+        if (item.Type == WatchItemType.Deleted && item.Revision < item.Object!.ResourceVersion && request.Context.IsStrict)
             item = item with { Object = ObjectCodec.AtRevision(item.Object, item.Revision) };
         if (filter is { NeedsConversion: true })
         {

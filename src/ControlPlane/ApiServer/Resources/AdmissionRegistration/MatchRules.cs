@@ -30,14 +30,14 @@ internal static class MatchRules
 
     /// <summary>Names in a list have to be there, valid and different.</summary>
     public static void CheckNames(IEnumerable<string>? names, FieldPath at, string member, Func<string, string?> rule, FieldErrors errors,
-        string missing = "")
+        string missing = "", bool mayRepeat = false)
     {
         var known = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (name, i) in (names ?? []).Select((n, i) => (n, i)))
         {
             if (name.Length == 0) errors.Required(at.Index(i).Child(member), missing);
             else errors.Rule(at.Index(i).Child(member), name, rule(name));
-            if (!known.Add(name)) errors.Duplicate(at.Index(i).Child(member), name);
+            if (!mayRepeat && !known.Add(name)) errors.Duplicate(at.Index(i).Child(member), name);
         }
     }
 

@@ -28,7 +28,8 @@ internal static class PolicyRules
         if (spec.MatchConstraints is { ResourceRules: not { Count: > 0 } }) errors.Required(matches.Child("resourceRules"));
         MatchRules.CheckConditionNames(spec.MatchConditions, Spec.Child("matchConditions"), errors);
         MatchRules.CheckNames(spec.Variables?.Select(v => v.Name), Spec.Child("variables"), "name",
-            name => FieldNames.Escape(name) == name ? null : "must be a valid CEL identifier", errors, "name is not specified");
+            name => FieldNames.Escape(name) == name ? null : "must be a valid CEL identifier", errors, "name is not specified",
+            mayRepeat: true);
     }
 
     /// <summary>Expressions have to be there, and to compile.</summary>

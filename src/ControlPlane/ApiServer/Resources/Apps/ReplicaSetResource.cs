@@ -27,11 +27,13 @@ public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
 {
     public override bool TracksGeneration => true;
 
-    /// <summary>Unlike Kubernetes, leaves the template of a replica set that has a controller. A deployment that is stored with such a
-    /// field would not recognize its new replica set, and create others without end.</summary>
+    /// <summary>Unlike Kubernetes, leaves the template of a replica set that has a controller. A deployment that is stored with a field
+    /// that is now dropped or rounded would not recognize its new replica set, and create others without end.</summary>
+    public override bool MustMatchOwner(ApiObject obj) => obj.As<ReplicaSet>().ControllerRef is not null;
+
     public override void DropDisabledFields(ApiObject obj, ApiObject? old)
     {
-        if (obj.As<ReplicaSet>().ControllerRef is null)
+        if (!MustMatchOwner(obj))
             DisabledPodFeatures.OfWorkload.Drop(obj, old);
     }
 

@@ -48,7 +48,7 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
     }
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+        WorkloadRules.StatusCounts(obj, except: "observedGeneration");
 
     protected override void Validate(RequestContext c, HorizontalPodAutoscaler obj, FieldErrors errors) => Check(obj, errors);
 

@@ -117,9 +117,7 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
             return null;
         if (isOfContainer)
             ResourceRules.ContainerName(name, path.Key(name), errors);
-        int before = errors.Count;
-        ResourceRules.Amount(name, amount, path.Key(name), errors);
-        return errors.Count == before ? amount : null;
+        return amount;
     }
 
     private static void Ordered(Quantity? low, Quantity? high, string lowName, string highName, Quantity? shown, FieldPath path,

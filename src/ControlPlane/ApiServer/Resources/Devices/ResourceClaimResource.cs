@@ -25,6 +25,16 @@ public sealed class ResourceClaimStrategy : ClaimStrategy<ResourceClaim>
     public override ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
         DeviceClaimRules.AuthorizeAsync(c, DeviceClaimRules.AdminAccess(Spec, obj.As<ResourceClaim>().Spec?.Devices), cancellationToken);
 
+    /// <summary>The namespace must allow administrative access in the status, unless it has already done so for this claim.</summary>
+    public override ValueTask<IAllocation?> BeginSubresourceUpdateAsync(RequestContext c, ApiObject obj, ApiObject old,
+        CancellationToken cancellationToken)
+    {
+        var stored = old.As<ResourceClaim>();
+        return (DeviceClaimRules.AdminAccess(Spec, stored.Spec?.Devices) ?? AllocationRules.AdminAccess(stored.Status)) is null
+            ? DeviceClaimRules.AuthorizeAsync(c, AllocationRules.AdminAccess(obj.As<ResourceClaim>().Status), cancellationToken)
+            : default;
+    }
+
     public override void PrepareForSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
         base.PrepareForSubresourceUpdate(c, subresource, obj, old);
@@ -34,11 +44,7 @@ public sealed class ResourceClaimStrategy : ClaimStrategy<ResourceClaim>
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
         FieldErrors errors = [.. SchemaValidator.ValidateStatus(obj.Document, c.Resource.Schema)];
-        var claim = obj.As<ResourceClaim>();
-        AllocationRules.Check(claim, old.As<ResourceClaim>().Status, errors);
-        // The namespace has allowed it only if the spec asks for it.
-        if (AllocationRules.AdminAccess(claim.Status) is { } path && DeviceClaimRules.AdminAccess(Spec, claim.Spec?.Devices) is null)
-            errors.Forbidden(path, "admin access to devices requires a request for it");
+        AllocationRules.Check(obj.As<ResourceClaim>(), old.As<ResourceClaim>().Status, errors);
         return errors;
     }
 

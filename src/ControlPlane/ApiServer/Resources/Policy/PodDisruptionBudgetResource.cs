@@ -29,7 +29,7 @@ public sealed class PodDisruptionBudgetStrategy : TypedStrategy<PodDisruptionBud
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
-        FieldErrors errors = WorkloadRules.StatusCounts(obj);
+        FieldErrors errors = WorkloadRules.StatusCounts(obj, except: "observedGeneration");
         ConditionRules.Check(obj.As<PodDisruptionBudget>().Status?.Conditions, FieldPath.Of("status", "conditions"), errors);
         return errors;
     }

@@ -146,7 +146,7 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
 
     private async ValueTask ClaimPortAsync(int port, FieldPath path, CancellationToken cancellationToken)
     {
-        if (!_network.Contains(port))
+        if (!_network.Contains(port) && !context.DryRun) // Kubernetes checks the range only when it takes the port
             throw Refuse(path, port,
                 $"provided port is not in the valid range. The range of valid ports is {_network.FirstNodePort}-{_network.LastNodePort}");
         if (!await _claims.TryClaimPortAsync(port, cancellationToken))

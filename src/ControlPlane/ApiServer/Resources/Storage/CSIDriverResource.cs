@@ -18,10 +18,8 @@ public static class CSIDriverResource
     };
 }
 
-/// <summary>CSI driver names have at most 63 characters.</summary>
 public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
 {
-    private const int MaxName = 63;
     private const int ShortestTokenSeconds = 600;
     private const int ShortestUpdateSeconds = 10;
 
@@ -45,8 +43,6 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
 
     protected override void Validate(RequestContext c, CSIDriver obj, FieldErrors errors)
     {
-        if (obj.Name.Length > MaxName)
-            errors.Add(FieldError.TooLong(FieldPath.Of("metadata", "name"), MaxName));
         for (int i = 0; i < (obj.Spec?.VolumeLifecycleModes?.Count ?? 0); i++)
             if (obj.Spec!.VolumeLifecycleModes![i] is not ("Persistent" or "Ephemeral"))
                 errors.NotSupported(Spec.Child("volumeLifecycleModes"), obj.Spec.VolumeLifecycleModes[i], "Persistent", "Ephemeral");

@@ -28,6 +28,8 @@ public sealed class StorageClassStrategy : TypedStrategy<StorageClass>
         where advice is not null
         select $"allowedTopologies[{term.Index}].matchLabelExpressions[{expression.Index}].key: {advice}";
 
+    public override bool Tolerates(FieldError ofSchema) => $"{ofSchema.Path}" == "reclaimPolicy" && $"{ofSchema.Value}".Length == 0;
+
     protected override void Validate(RequestContext c, StorageClass obj, FieldErrors errors)
     {
         errors.IfSet(FieldPath.Of("provisioner"), obj.Provisioner.ToLowerInvariant(), NameRules.QualifiedName);

@@ -55,11 +55,12 @@ public static class WorkloadRules
     }
 
     /// <summary>The numbers in the status of these kinds count pods or generations.</summary>
-    public static FieldErrors StatusCounts(ApiObject obj)
+    /// <param name="except">A member that Kubernetes does not check for this kind.</param>
+    public static FieldErrors StatusCounts(ApiObject obj, string? except = null)
     {
         var errors = new FieldErrors();
         foreach ((string name, JsonNode? value) in obj.StatusMembers)
-            if (value is JsonValue count && count.GetValueKind() == JsonValueKind.Number && count.ToJsonString() is ['-', ..])
+            if (name != except && value is JsonValue count && count.GetValueKind() == JsonValueKind.Number && count.ToJsonString() is ['-', ..])
                 errors.Invalid(FieldPath.Of("status", name), count, "must be greater than or equal to 0");
         return errors;
     }

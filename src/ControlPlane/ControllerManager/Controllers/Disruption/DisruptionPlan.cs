@@ -34,7 +34,7 @@ public static class DisruptionPlan
             DesiredHealthy = desired,
             ExpectedPods = expected,
             DisruptionsAllowed = allowed,
-            Conditions = [Condition(budget, allowed, now)],
+            Conditions = [DisruptionAllowed.Of(budget, allowed, now)],
         };
     }
 
@@ -48,25 +48,10 @@ public static class DisruptionPlan
         DateTimeOffset now)
     {
         var message = FailureOf(budget)?.Message ?? LongText.Shorten(problem);
-        var condition = Condition(budget, 0, now) with { Reason = "SyncFailed", Message = message };
+        var condition = DisruptionAllowed.Of(budget, 0, now) with { Reason = "SyncFailed", Message = message };
         return Status(budget, pods, 0, now) with { Conditions = [condition] };
     }
 
     public static Condition? FailureOf(PodDisruptionBudget budget) =>
         budget.Status?.Conditions?.FirstOrDefault(c => c.Reason == "SyncFailed");
-
-    private static Condition Condition(PodDisruptionBudget budget, int allowed, DateTimeOffset now)
-    {
-        var (status, reason) = allowed > 0 ? ("True", "SufficientPods") : ("False", "InsufficientPods");
-        var known = budget.Status?.Conditions?.FirstOrDefault(c => c.Type == "DisruptionAllowed");
-        return new Condition
-        {
-            Type = "DisruptionAllowed",
-            Status = status,
-            Reason = reason,
-            Message = "",
-            ObservedGeneration = budget.Metadata?.Generation,
-            LastTransitionTime = known is not null && known.Status == status ? known.LastTransitionTime : now,
-        };
-    }
 }

@@ -94,7 +94,7 @@ public sealed partial record DeviceAttribute : ApiRecord
 [ApiType("io.k8s.api.resource.v1.DeviceCapacity")]
 public sealed partial record DeviceCapacity : ApiRecord
 {
-    [JsonPropertyName("value"), Field(1, Required = true)]
+    [JsonPropertyName("value"), Field(1, Required = true, Zero = Zero.Implied)]
     public Quantity? Value { get; init; }
 
     [Doc("The amounts that a request may take from a shared device.")]
