@@ -87,7 +87,8 @@ internal static class AuditEvent
     {
         if (request.Error?.Status is not { } status) return Object(("metadata", new JsonObject()), ("code", http.Response.StatusCode));
         // These errors quote the body.
-        if (request.Attributes.Resource == "secrets" && status.Code is 400 or 422 && request.Decision.Level < AuditLevel.Request)
+        if (request.Attributes.Resource == "secrets" && request.Decision.Level < AuditLevel.Request
+            && (status.Code is 400 or 422 || request.Error.IsUnclassified))
             status = status with { Message = null, Details = null };
         return ApiJson.ToDocument(status with { ApiVersion = null, Kind = null });
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
@@ -80,7 +81,7 @@ public sealed partial class ObjectRegistry
             if (!await PutAsync(c, obj, expected, cancellationToken))
                 return Attempt<DeleteResult>.Overtaken;
         }
-        catch (StatusException e) when (e.Code is 413 or 429 or 500 || StoreErrors.IsOutOfSpace(e))
+        catch (StatusException e) when (e.Code is 413 or 429 || e.InnerException is CryptographicException || StoreErrors.IsOutOfSpace(e))
         {
             // Unlike Kubernetes, removes an object whose mark cannot be stored: deleting is how a full store gets space back.
             return await RemoveAsync(c, obj, expected, cancellationToken)

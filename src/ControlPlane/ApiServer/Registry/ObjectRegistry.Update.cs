@@ -128,7 +128,7 @@ public sealed partial class ObjectRegistry
         }
         else if (!ulong.TryParse(now.ResourceVersion, NumberStyles.None, CultureInfo.InvariantCulture, out ulong revision))
         {
-            throw ApiErrors.Unclassified($"strconv.ParseUint: parsing {FieldError.Quote(now.ResourceVersion)}: invalid syntax");
+            throw ApiErrors.Unclassified($"strconv.ParseUint: parsing \"{now.ResourceVersion}\": invalid syntax");
         }
         else if (revision != (ulong)was.Revision)
         {

@@ -60,7 +60,8 @@ public static class WorkloadRules
     {
         var errors = new FieldErrors();
         foreach ((string name, JsonNode? value) in obj.StatusMembers)
-            if (name != except && value is JsonValue count && count.GetValueKind() == JsonValueKind.Number && count.ToJsonString() is ['-', ..])
+            if (name != except && value is JsonValue count && count.GetValueKind() == JsonValueKind.Number
+                && count.ToJsonString() is ['-', ..])
                 errors.Invalid(FieldPath.Of("status", name), count, "must be greater than or equal to 0");
         return errors;
     }

@@ -66,7 +66,7 @@ public sealed class StoreEncryption : IDisposable
         catch (CryptographicException e)
         {
             _operations.With(resource.QualifiedResource, "Unknown", "to_storage", prefix).Increment();
-            throw ApiErrors.ServiceUnavailable($"the object cannot be encrypted: {e.Message}");
+            throw ApiErrors.ServiceUnavailable($"the object cannot be encrypted: {e.Message}", e);
         }
     }
 

@@ -11,8 +11,8 @@ public sealed class ForcedDeletions : IPodGuard
 {
     public static readonly Limit Grace = new("grace-after-forced-deletion", 30, "seconds")
     {
-        Rule = "The grace period of a pod that was deleted by force. It is 2 seconds if all its containers have a limit for ephemeral "
-            + "storage.",
+        Rule = "The grace period of a pod that was deleted by force, if the kubelet did not see its deletionTimestamp. It is 2 seconds "
+            + "if all its containers have a limit for ephemeral storage.",
         InKubernetes = "The pod's own grace period applies.",
     };
 
