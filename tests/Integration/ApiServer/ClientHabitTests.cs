@@ -103,7 +103,7 @@ public sealed class ClientHabitTests : IAsyncLifetime
         const string Exported = """{"metadata":{"name":"a","resourceVersion":"5"}}""";
 
         Assert.Equal(201, (await PostAsync($"{ConfigMaps}?dryRun=All", Exported)).Code);
-        Assert.Equal(400, (await PostAsync(ConfigMaps, Exported)).Code);
+        Assert.Equal(500, (await PostAsync(ConfigMaps, Exported)).Code);
     }
 
     [Fact]

@@ -123,6 +123,25 @@ public sealed class LostWriteTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pod_is_removed_if_the_response_to_its_mark_is_lost()
+    {
+        const string Default = "/api/v1/namespaces/default", Pod = Default + "/pods/brief";
+        await _other.SendAsync(HttpMethod.Post, Default + "/serviceaccounts", JsonNode.Parse("""{"metadata":{"name":"default"}}"""));
+        await _other.SendAsync(HttpMethod.Post, Default + "/pods",
+            JsonNode.Parse("""{"metadata":{"name":"brief"},"spec":{"containers":[{"name":"a","image":"b"}]}}"""));
+        string version = (await _relayed.GetAsync(Pod)).Version;
+        var lost = _relay.LoseAsync("/default/brief"u8, isDelivered: true, async () =>
+        {
+            while ((await _other.GetAsync(Pod)).Version == version) await Task.Delay(10);
+        });
+
+        Assert.Equal(200, (await _relayed.SendAsync(HttpMethod.Delete, $"{Pod}?resourceVersion={version}")).Code);
+
+        await lost.WaitAsync(Limit);
+        Assert.Equal(404, (await _other.GetAsync(Pod)).Code);
+    }
+
+    [Fact]
     public async Task A_Service_releases_its_port_even_if_the_response_to_its_deletion_is_lost()
     {
         const string Services = "/api/v1/namespaces/default/services";

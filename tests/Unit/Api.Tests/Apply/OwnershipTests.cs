@@ -37,6 +37,18 @@ public sealed class OwnershipTests
         Assert.Equal("""{"map":{"x":1}}""", Apply("a", """{"map":{"x":1}}"""));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Any_write_lists_the_owner_of_an_object_that_has_become_atomic(bool isApply)
+    {
+        Apply("a", """{"map":{"x":1}}""");
+        _schema = SchemaWith("atomic");
+        if (isApply) Apply("b", """{"n":1}""");
+        else Update("b", """{"n":1,"map":{"x":1}}""");
+        Assert.Equal("""{"f:spec":{"f:map":{}}}""", FieldsOf("a"));
+    }
+
     [Fact]
     public void The_owner_of_a_member_owns_an_object_that_has_become_atomic()
     {

@@ -80,16 +80,18 @@ public sealed class AuditTests : IDisposable
             new[] { "stage", "sourceIPs", "requestObject", "responseObject", "annotations" }.Select(m => line[m]!.ToJsonString()));
     }
 
-    [Fact]
-    public async Task An_error_does_not_bring_a_malformed_Secret_into_the_log()
+    [Theory]
+    [InlineData(400)]
+    [InlineData(500)]
+    public async Task An_error_does_not_bring_a_malformed_Secret_into_the_log(int code)
     {
         using Auditor auditor = Create("{level: Metadata}");
         var (http, trace) = await BeginAsync(auditor, "/api/v1/namespaces/a/secrets");
 
-        await auditor.EndAsync(http, trace, ApiErrors.BadRequest("cannot decode hunter2"));
+        await auditor.EndAsync(http, trace, code == 400 ? ApiErrors.BadRequest("hunter2") : ApiErrors.Unclassified("hunter2"));
 
         string line = File.ReadLines(_files["audit.log"]).Last();
-        Assert.Contains("BadRequest", line, StringComparison.Ordinal);
+        Assert.Contains($"\"code\":{code}", line, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", line, StringComparison.Ordinal);
     }
 

@@ -19,7 +19,7 @@ internal static class Requests
     public static RequestContext Context(
         InMemoryObjects objects, string group, string resource, string verb = "create", string ns = "default", string name = "",
         UserInfo? user = null, string subresource = "", Action<IServiceCollection>? services = null, TimeProvider? time = null,
-        bool isCancelled = false, bool isAudited = true)
+        bool isCancelled = false, bool isAudited = true, bool isStrict = true)
     {
         var collection = new ServiceCollection();
         services?.Invoke(collection);
@@ -27,6 +27,7 @@ internal static class Requests
         {
             User = user ?? User("alice"),
             Verb = verb,
+            IsStrict = isStrict,
             Resource = objects.Resource(group, resource),
             Subresource = subresource,
             Namespace = ns,

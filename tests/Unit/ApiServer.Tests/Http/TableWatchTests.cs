@@ -5,12 +5,29 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 
 namespace MiniKube.ApiServer.Tests.Http;
 
 public sealed class TableWatchTests
 {
+    [Theory]
+    [InlineData(true, "6")]
+    [InlineData(false, "7")]
+    public async Task Only_protections_give_an_earlier_version_to_deletions_that_share_a_revision(bool isStrict, string version)
+    {
+        using var sent = new MemoryStream();
+        var context = Requests.Context(new InMemoryObjects(), "", "configmaps", "watch", isStrict: isStrict);
+        var request = new ApiRequest(new DefaultHttpContext { Response = { Body = sent } }, default, context, []);
+        var stream = new WatchStream(request, request.Format(forms: true));
+
+        await stream.WriteAsync(new(WatchItemType.Deleted, ObjectCodec.AtRevision(StoredObjects.ConfigMap("default", "a"), 7), 6));
+        await stream.FlushAsync();
+
+        Assert.Equal(version, (string?)JsonNode.Parse(sent.ToArray())!["object"]!["metadata"]!["resourceVersion"]);
+    }
+
     [Fact]
     public async Task Only_the_first_event_has_columns_and_a_bookmark_is_a_row()
     {

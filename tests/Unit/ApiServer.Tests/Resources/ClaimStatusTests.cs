@@ -34,6 +34,10 @@ public sealed class ClaimStatusTests
         var claim = Claim("").Edit();
         claim["spec"]!["devices"]!["requests"]![0]!["exactly"]!["adminAccess"] = true;
         Assert.Equal("", await Strategies.CreateErrorsAsync(Strategies.Context(ResourceClaimResource.Descriptor, "", objects), claim));
+
+        var granted = Claim($$""" "allocation":{"devices":{"results":[{"request":"r","adminAccess":true,{{Gpu}}}]} } """);
+        var ofStatus = Strategies.Context(ResourceClaimResource.Descriptor, "status", objects);
+        Assert.Equal("", await Strategies.UpdateErrorsAsync(ofStatus, granted, Claim("")));
     }
 
     private static ApiObject Claim(string status) => new(Requests.Json($$"""

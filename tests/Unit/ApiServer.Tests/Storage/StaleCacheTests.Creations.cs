@@ -2,6 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Api.Errors;
 
@@ -50,6 +53,39 @@ public sealed partial class StaleCacheTests
         using var connection = new StoreConnection(options, TimeProvider.System);
 
         Assert.NotNull((await new StoreClient(connection, options).GetAsync($"{Cache.Folder}default/cached", 0, default)).Value);
+    }
+
+    [Fact]
+    public async Task The_next_generated_name_is_admitted_and_used_in_labels()
+    {
+        var store = _app.Services.GetRequiredService<SilentStore>();
+        var admission = new RecordingGate();
+        store.OnWrite = () => store.Set($"/registry/jobs/default/{admission.Names[0]}", "{}");
+        var job = new ApiObject(Requests.Json("""
+            {"apiVersion":"batch/v1","kind":"Job","metadata":{"generateName":"j-"},
+             "spec":{"template":{"spec":{"restartPolicy":"Never","containers":[{"name":"a","image":"b"}]}}}}
+            """));
+
+        await _storage.Registry.CreateAsync(Requests.Context(new InMemoryObjects(), "batch", "jobs"), job, admission, default);
+
+        Assert.Equal([job.Metadata.Name], admission.Names.Skip(1));
+        Assert.Equal(job.Metadata.Name, job.Metadata.Labels["job-name"]);
+        Assert.Single(job.Document["metadata"]!["managedFields"]!.AsArray());
+    }
+
+    private sealed class RecordingGate : IAdmissionGate
+    {
+        public List<string> Names { get; } = [];
+
+        public ValueTask MutateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
+            CancellationToken cancellationToken) => default;
+
+        public ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
+            CancellationToken cancellationToken)
+        {
+            Names.Add(c.Name);
+            return default;
+        }
     }
 
     /// <summary>Each attempt to create a key fails, and each write of the fence succeeds.</summary>

@@ -56,7 +56,7 @@ public sealed partial class StaleCacheTests
         var refusal = new StatusException(new() { Code = 403, Message = "denied" });
 
         Assert.Same(refusal, await Assert.ThrowsAsync<StatusException>(() => CreateExportedAsync(new RefusingOnce(refusal))));
-        Assert.Equal(400, (await Assert.ThrowsAsync<StatusException>(() => CreateExportedAsync(NoAdmission.Instance))).Code);
+        Assert.Equal(500, (await Assert.ThrowsAsync<StatusException>(() => CreateExportedAsync(NoAdmission.Instance))).Code);
         Assert.Equal("5", (await CreateExportedAsync(NoAdmission.Instance, dryRun: true)).Metadata.ResourceVersion);
     }
 

@@ -78,6 +78,21 @@ public sealed class SlowNamespaceTests : IAsyncLifetime
         await _api.UntilAsync(() => OtherPods.Count == 1, "the collection");
     }
 
+    [Fact]
+    public async Task A_pod_that_an_API_server_has_marked_but_not_removed_is_collected()
+    {
+        await _client.Resource<Node>().CreateAsync(new Node { Metadata = new() { Name = "node-1" } }, default);
+        await StartAsync("Succeeded", c => new PodGcController(c, threshold: 0));
+        var pod = WholePod("marked", phase: "Succeeded").Deleting();
+        await _client.Resource<Pod>().CreateAsync(pod with { Metadata = pod.Metadata! with { DeletionGracePeriodSeconds = 0 } }, default);
+        Assert.Equal(4, OtherPods.Count);
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        for (; OtherPods.Exists(p => p.Name == "marked"); await Task.Delay(1, limit.Token)) _time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(3, OtherPods.Count);
+    }
+
     private async Task StartAsync(string phase, Func<ControllerContext, IController> create)
     {
         for (var i = 0; i < 23; i++)
