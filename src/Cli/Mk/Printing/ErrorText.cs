@@ -13,6 +13,8 @@ public static class ErrorText
         {
             "Invalid" when status.Details is null or { Kind: null or "", Name: null or "", Causes: null or [] } =>
                 $"The request is invalid: {status.Message}",
+            "Invalid" when status.Details is { Kind: null or "", Name: null or "", Causes: [var cause] } =>
+                $"The request is invalid: {cause.Field}: {cause.Message}",
             "Invalid" when status.Details?.Causes is { Count: > 1 } causes =>
                 $"The {status.Details.Kind} \"{status.Details.Name}\" is invalid: \n"
                     + string.Join('\n', causes.Select(c => $"* {c.Field}: {c.Message}")),

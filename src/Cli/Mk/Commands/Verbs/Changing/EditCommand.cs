@@ -139,7 +139,7 @@ internal sealed class EditCommand
                 : $"{address.Display} {(patch.Count == 0 ? "skipped" : "edited")}\n");
             return null;
         }
-        catch (StatusException e) when (e.IsInvalid || e.IsBadRequest)
+        catch (StatusException e) when (e.IsInvalid || e.IsBadRequest || e.IsUnclassified)
         {
             await Console.Error.WriteLineAsync($"error: {name} is invalid");
             var causes = e.Status.Details?.Causes is [_, ..] all ? all.Select(c => $"{c.Field}: {c.Message}") : [e.Message];
