@@ -6,7 +6,8 @@ namespace MiniKube.Testing;
 /// times as long as they say.</summary>
 public sealed record ExploreOptions
 {
-    /// <summary>The user or service account of the operator. By default it is <c>operator</c>, who may do everything.</summary>
+    /// <summary>The user or service account of the operator. By default it is <c>operator</c>, who may do everything. A
+    /// <see cref="LocalProgram"/> has the service account of its pod instead.</summary>
     public TestUser? User { get; init; }
 
     /// <summary>Prepares the cluster of each run before the operator starts, for what cannot be applied as a manifest.</summary>
@@ -16,10 +17,12 @@ public sealed record ExploreOptions
     public Func<TestCluster, CancellationToken, Task>? Check { get; init; }
 
     /// <summary>Objects and fields that are not compared, as <c>RESOURCE[/NAME][:PATH]</c>, in which <c>*</c> stands for any text:
-    /// <c>widgets:status.attempts</c>, <c>configmaps/cache-*</c>. Paths are written as in a finding.</summary>
+    /// <c>widgets:status.attempts</c>, <c>configmaps/cache-*</c>. Paths are written as in a finding. With <c>pods:metadata.uid</c>, it
+    /// does not matter whether a pod was deleted and made again.</summary>
     public IReadOnlyList<string> Ignore { get; init; } = [];
 
-    /// <summary>Runs only the fault with this name, as a finding prints it, or those that match a pattern such as <c>crash *</c>.</summary>
+    /// <summary>Runs only the fault with this name, as a finding prints it, or those that match a pattern such as <c>crash *</c>.
+    /// The search throws if none of them fires.</summary>
     public string? Only { get; init; }
 
     /// <summary>The names or patterns of faults that are not run.</summary>
@@ -48,6 +51,9 @@ public sealed record ExploreOptions
 
     /// <summary>Gets what the user should know at once, such as why only one operator runs at a time.</summary>
     internal Action<string>? Notice { get; init; }
+
+    /// <summary>Hidden in reports. The search adds the values of its runs.</summary>
+    internal SecretValues Secrets { get; init; } = new();
 
     internal Wording Wording { get; init; } = Wording.CSharp;
 

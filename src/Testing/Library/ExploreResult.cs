@@ -17,7 +17,7 @@ public sealed class ExploreResult
     public IReadOnlyList<string> Faults { get; internal init; } = [];
 
     /// <summary>The faults that had no effect, because their run did not get to their point, or they hit a write that was not needed.
-    /// Nothing was tested by them.</summary>
+    /// Each was tried three times, and has tested nothing.</summary>
     public IReadOnlyList<string> NotFired { get; internal init; } = [];
 
     /// <summary>The faults whose run failed, but not when it was repeated with more patience. They are not findings.</summary>

@@ -13,7 +13,7 @@ public sealed partial class TestCluster
     /// webhooks are served by the same servers. The writes of other clients are not repeated.</summary>
     internal async Task<TestCluster> CopyAsync(CancellationToken cancellationToken)
     {
-        var copy = await StartAsync(Options, cancellationToken).ConfigureAwait(false);
+        var copy = await RequestAsync(Options, isCopy: true, cancellationToken).ConfigureAwait(false);
         try
         {
             foreach (var redirect in _redirects.Reverse()) copy._redirects.Push(redirect);

@@ -11,8 +11,11 @@ public sealed partial class TestCluster
     /// <summary>In a run of a search, this is <see cref="WaitBetweenStepsAsync"/>.</summary>
     internal Func<CancellationToken, Task>? PauseInSearch { get; set; }
 
+    /// <summary>In a run of a search, this keeps the output of the scenario for the report.</summary>
+    internal Action<string>? ScenarioOutput { get; set; }
+
     /// <summary>For a scenario that does not know what to wait for, and that calls this at the same places in each run. The search learns
-    /// how long the operator needs at each, and lets some faults last into the next step.</summary>
+    /// the state to wait for at each, compares it, and lets some faults last into the next step.</summary>
     /// <exception cref="TimeoutException">The cluster does not come to rest.</exception>
     internal Task WaitBetweenStepsAsync(CancellationToken cancellationToken) =>
         PauseInSearch?.Invoke(cancellationToken) ?? WaitForRestAsync(cancellationToken: cancellationToken);
@@ -48,13 +51,15 @@ public sealed partial class TestCluster
     /// <param name="cancellationToken">Cancels the search.</param>
     /// <returns>The findings. Call <see cref="ExploreResult.ThrowIfFound"/> to fail the test if there are any.</returns>
     /// <exception cref="TestClusterException">Without faults, the scenario fails or ends differently each time, or the operator does not
-    /// start or never writes.</exception>
+    /// start or never writes. Or no fault that <see cref="ExploreOptions.Only"/> selects has fired.</exception>
     public Task<ExploreResult> ExploreAsync(TestOperator testOperator, Func<TestCluster, CancellationToken, Task> scenario,
         ExploreOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(testOperator);
         ArgumentNullException.ThrowIfNull(scenario);
         (options ??= new ExploreOptions()).Validate();
+        if (options.User is not null && testOperator.Program is not null)
+            throw new ArgumentException("A local program has the service account of its pod, so User cannot be set.", nameof(options));
 
         // The search and the user's delegates run without the synchronization context of the test.
         var search = new Search(new Experiment(this, testOperator, scenario, options));

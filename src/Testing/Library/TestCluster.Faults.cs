@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace MiniKube.Testing;
 
 public sealed partial class TestCluster
@@ -23,14 +25,12 @@ public sealed partial class TestCluster
     {
         ArgumentException.ThrowIfNullOrEmpty(userName);
         ArgumentNullException.ThrowIfNull(fault);
-        return InjectAsync(userName, fault, allowUnserved: false, cancellationToken);
+        return InjectAsync(userName, fault, fault.ToJson(userName), cancellationToken);
     }
 
-    /// <param name="allowUnserved">Whether the fault may name a resource that is defined later.</param>
-    internal async Task<InjectedFault> InjectAsync(string userName, Fault fault, bool allowUnserved, CancellationToken cancellationToken)
+    /// <param name="body">The fault as the host takes it. A search adds fields of its own.</param>
+    internal async Task<InjectedFault> InjectAsync(string userName, Fault fault, JsonObject body, CancellationToken cancellationToken)
     {
-        var body = fault.ToJson(userName);
-        if (allowUnserved) body["allowUnserved"] = true;
         var added = await Api.SendAsync(HttpMethod.Post, "/testing/faults", body, cancellationToken).ConfigureAwait(false);
         return new InjectedFault(this, $"{added["id"]}", userName, fault);
     }

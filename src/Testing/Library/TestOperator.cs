@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Local;
 
 namespace MiniKube.Testing;
 
@@ -8,8 +9,22 @@ public sealed class TestOperator
 {
     private TestOperator(Func<string, Action<string>, CancellationToken, Task> run) => RunAsync = run;
 
-    /// <summary>Takes the kubeconfig and a receiver of output. Ends when the operator has ended.</summary>
-    internal Func<string, Action<string>, CancellationToken, Task> RunAsync { get; }
+    private TestOperator(LocalProgram program) => Program = program;
+
+    /// <summary>Takes the kubeconfig and a receiver of output. Ends when the operator has ended. Null if there is a <see cref="Program"/>.
+    /// </summary>
+    internal Func<string, Action<string>, CancellationToken, Task>? RunAsync { get; }
+
+    internal LocalProgram? Program { get; }
+
+    /// <summary>A program that takes the place of a workload's pods in each run. It has their service account, arguments, variables and
+    /// files, and serves their webhooks. Apply the operator's whole manifest to the cluster before the search.</summary>
+    /// <param name="program">The program, and the workload if the cluster has several.</param>
+    public static TestOperator FromLocalProgram(LocalProgram program)
+    {
+        ArgumentNullException.ThrowIfNull(program);
+        return new(program);
+    }
 
     /// <summary>An operator that runs in the process of the test.</summary>
     /// <param name="run">Gets the path of a kubeconfig, and runs a new instance of the operator until the token is cancelled. Instances
@@ -37,5 +52,24 @@ public sealed class TestOperator
         ArgumentNullException.ThrowIfNull(command);
         return new((kubeconfig, output, cancellationToken) =>
             OperatorProcess.RunAsync(command(kubeconfig), kubeconfig, output, cancellationToken));
+    }
+
+    internal string? WhyOneAtATime() => Program is null ? null : LocalPod.WhyOneAtATime(Program);
+
+    /// <summary>Creates the operator's user in the cluster of a run.</summary>
+    /// <returns>The rest of the preparation. It follows <see cref="ExploreOptions.Setup"/>, which may create the workload.</returns>
+    internal async Task<Func<Task<Launcher>>> PrepareAsync(TestCluster cluster, TestUser? user, CancellationToken cancellationToken)
+    {
+        if (RunAsync is not { } run) return OpenPodAsync;
+        var own = await (user is null
+            ? cluster.CreateUserAsync("operator", ["system:masters"], cancellationToken)
+            : cluster.CopyUserAsync(user, cancellationToken)).ConfigureAwait(false);
+        return () => Task.FromResult(new Launcher(own.Name, (output, stop) => run(own.KubeconfigPath, output, stop)));
+
+        async Task<Launcher> OpenPodAsync()
+        {
+            var pod = await LocalPod.OpenAsync(cluster, Program!, cancellationToken).ConfigureAwait(false);
+            return new(pod.User, pod.RunAsync, pod);
+        }
     }
 }

@@ -32,13 +32,24 @@ public sealed class WebhookClients(
     /// <summary>Counts the calls by code, method and host.</summary>
     internal Counter? Calls { get; init; }
 
-    public WebhookClients With(WebhookCredentials users) =>
-        new(objects, time, allows, users) { UsesClusterIps = UsesClusterIps, Network = Network, Calls = Calls };
+    internal WebhookInterception Interception { get; private init; } = new();
+
+    public WebhookClients With(WebhookCredentials users) => new(objects, time, allows, users)
+    {
+        UsesClusterIps = UsesClusterIps,
+        Network = Network,
+        Calls = Calls,
+        Interception = Interception,
+    };
 
     public WebhookClient For(IWebhookClientConfig config)
     {
         var address = new WebhookAddress(config, objects, allows) { UsesClusterIp = UsesClusterIps, Network = Network };
-        return new(config, address, (credentials ?? WebhookCredentials.None).For(address.Url), time) { Calls = Calls };
+        return new(config, address, (credentials ?? WebhookCredentials.None).For(address.Url), time)
+        {
+            Calls = Calls,
+            Interception = Interception,
+        };
     }
 }
 
@@ -62,11 +73,17 @@ public sealed class WebhookClient
 
     internal Counter? Calls { get; init; }
 
+    internal WebhookInterception? Interception { get; init; }
+
     /// <param name="review">JSON.</param>
     /// <param name="timeout">For the whole call.</param>
     /// <returns>The body of a successful response.</returns>
     /// <exception cref="WebhookException">The webhook cannot be reached, or does not respond with success in time.</exception>
-    public async Task<byte[]> PostAsync(ReadOnlyMemory<byte> review, TimeSpan timeout, CancellationToken cancellationToken)
+    public Task<byte[]> PostAsync(ReadOnlyMemory<byte> review, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Interception?.Handler?.Invoke(new(_address.Url, review, () => SendAsync(review, timeout, cancellationToken)), cancellationToken)
+        ?? SendAsync(review, timeout, cancellationToken);
+
+    private async Task<byte[]> SendAsync(ReadOnlyMemory<byte> review, TimeSpan timeout, CancellationToken cancellationToken)
     {
         string url = string.Create(CultureInfo.InvariantCulture, $"{_address.Url}?timeout={(int)timeout.TotalSeconds}s");
         using var deadline = new CancellationTokenSource(timeout, _time);

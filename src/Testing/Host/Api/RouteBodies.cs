@@ -7,6 +7,7 @@ using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Local;
 using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
+using MiniKube.Testing.Host.Searching;
 using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Simulation;
 using MiniKube.Testing.Host.Tuning;
@@ -33,6 +34,8 @@ internal sealed record ItemList<T>(IEnumerable<T> Items);
 [JsonSerializable(typeof(FoundResource))]
 [JsonSerializable(typeof(RestRequest))]
 [JsonSerializable(typeof(RestResult))]
+[JsonSerializable(typeof(OperatorState))]
+[JsonSerializable(typeof(History))]
 [JsonSerializable(typeof(StateRequest))]
 [JsonSerializable(typeof(ItemList<ObjectState>))]
 [JsonSerializable(typeof(PodRuleSpec))]

@@ -9,6 +9,7 @@ using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Local;
 using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
+using MiniKube.Testing.Host.Searching;
 using MiniKube.Testing.Host.Simulation;
 
 namespace MiniKube.Testing.Host.Clusters;
@@ -40,7 +41,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
     {
         var journal = JournalRoutes.AddTo(api);
         ObservationRoutes.AddTo(api, journal);
-        FaultRoutes.AddTo(api);
+        OperatorRoute.AddTo(api, journal, FaultRoutes.AddTo(api));
         KubeconfigRoute.AddTo(api, Paths, Admin);
         ServerCertificateRoute.AddTo(api, Paths);
         ManifestRoute.AddTo(api);

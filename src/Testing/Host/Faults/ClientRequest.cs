@@ -53,7 +53,7 @@ internal sealed class ClientRequest(Exchange exchange)
         .LastOrDefault(o => (string?)o?["op"] is "replace" or "add" && (string?)o["path"] == "/metadata/resourceVersion")?["value"];
 
     /// <returns>Empty if the body is invalid. The verb reports that.</returns>
-    private string FromBody(Func<JsonNode?, string?> read)
+    public string FromBody(Func<JsonNode?, string?> read)
     {
         if (exchange.Context?.Resource is not { } resource) return "";
         try

@@ -27,7 +27,8 @@ internal sealed class FaultReader(ServerParts server, ClusterState cluster, Time
         CheckTrigger(spec);
         await server.Storage.Served.CatchUpAsync(cancellationToken);
         var target = Target(spec, spec.Resource, spec.Namespace, spec.Name, Verbs(spec.Verbs, kind.Verbs, "verbs"), kind.IsOfWatches);
-        var plan = new FaultPlan("", spec, target, Counted(spec, kind, target), await cluster.RevisionAsync(cancellationToken))
+        var counted = Counted(spec, kind, target) with { Content = spec.AtContent };
+        var plan = new FaultPlan("", spec, target with { Content = spec.Content }, counted, await cluster.RevisionAsync(cancellationToken))
         {
             Delay = Duration(spec.Delay, "delay"),
             RetryAfter = Duration(spec.RetryAfter, "retryAfter"),

@@ -14,7 +14,7 @@ internal sealed class FaultRoutes(FaultSet faults, FaultReader reader)
     /// <summary>How long <c>?fired=N</c> waits. This is less than the request timeouts of clients.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
-    public static void AddTo(TestingApi api)
+    public static FaultSet AddTo(TestingApi api)
     {
         var (time, cluster) = (api.Server.Services.GetRequiredService<TimeProvider>(), new ClusterState(api.Server.Storage));
         var faults = new FaultSet(cluster, time, api.Server.Services.GetRequiredService<ServerLifetime>().Draining);
@@ -24,6 +24,7 @@ internal sealed class FaultRoutes(FaultSet faults, FaultReader reader)
         api.Map("DELETE", "faults", routes.DeleteAsync);
         api.InsertBefore("health, discovery and other paths", Stage.Of("clients that are cut off", stages.RefuseCutOff));
         api.InsertBefore("priority and fairness", new Stage("faults", stages.RunAsync));
+        return faults;
     }
 
     private async Task<object> AddAsync(Exchange exchange)

@@ -43,6 +43,12 @@ internal sealed record FaultSpec(string Kind, string User)
     /// <summary>Accepts a resource that is not served yet, named as <c>PLURAL.GROUP</c>. The search sets it, because an operator may
     /// install its own definitions.</summary>
     public bool? AllowUnserved { get; init; }
+
+    /// <summary>For the search: only writes with this <see cref="Journal.WriteContent"/> are affected.</summary>
+    public string? Content { get; init; }
+
+    /// <summary>For the search: only writes with this content are counted.</summary>
+    public string? AtContent { get; init; }
 }
 
 /// <summary>The phases of a fault, in their order.</summary>

@@ -102,7 +102,8 @@ internal sealed class FaultStages(FaultSet faults)
         if (own.Any(fault => fault.DropsResponses)) response = await CaptureAsync(request.Exchange, next);
         else await next(request.Exchange);
         var hasSucceeded = http.Response.StatusCode < StatusCodes.Status300MultipleChoices;
-        var hasChanged = hasSucceeded && (await http.Features.GetRequiredFeature<JournaledWrite>().RecordAsync()).Changed;
+        var hasChanged = hasSucceeded
+            && await http.Features.GetRequiredFeature<JournaledWrite>().RecordAsync() is { Changed: true, Periodic: false };
         if (hasSucceeded && AfterSuccess(request, own, hasChanged)) http.Abort();
         else if (response is not null) await BodySender.SendAsync(http, response);
     }

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Testing.Host.Journal;
 
 namespace MiniKube.Testing.Host.Faults;
 
@@ -10,13 +11,16 @@ internal sealed record FaultTarget(
     GroupResource? Resource = null, string? Subresource = null, string? Namespace = null, string? Name = null,
     IReadOnlyList<string>? Verbs = null)
 {
+    public string? Content { get; init; }
+
     /// <summary>Leases and Events are selected only by name of their resource.</summary>
     public bool Selects(ClientRequest request) =>
         (Resource is null ? !ClientWrites.IsRoutine(request.Exchange) : Resource == request.Resource)
         && (Subresource is null || Subresource == request.Exchange.Info.Subresource)
         && (Namespace is null || Namespace == request.Exchange.Info.Namespace)
         && (Verbs is null || Verbs.Contains(request.Exchange.Verb))
-        && (Name is null || (request.Name.Length > 0 && HasName(request.Name)));
+        && (Name is null || (request.Name.Length > 0 && HasName(request.Name)))
+        && (Content is null || Content == WriteContent.Of(request.Exchange));
 
     /// <summary>Whether a list or watch could contain a selected object.</summary>
     public bool Overlaps(CollectionView view) => (Resource is null || Resource == view.Resource)

@@ -26,10 +26,17 @@ internal static class JournalRoutes
         ["heartbeat"] = write => write.Heartbeat ? "true" : "false",
     };
 
+    private static readonly PathString[] Interventions = ["/testing/pod-rules", "/testing/nodes"];
+
     public static RequestJournal AddTo(TestingApi api)
     {
         var journal = new RequestJournal(TimeProvider.System);
         api.InsertBefore("routing", new Stage("journal", new JournalStage(journal, api.Server.Storage).RunAsync));
+        api.InsertBefore("audit", Stage.Of("interventions", exchange =>
+        {
+            if (exchange.Http.Request is { Method: not "GET", Path: var path } && Array.Exists(Interventions, path.StartsWithSegments))
+                journal.AddIntervention();
+        }));
         api.Map("GET", "writes", (exchange, _) => Task.FromResult<object>(Writes(journal, exchange.Http.Request.Query)));
         api.Map("GET", "reads", (exchange, _) => Task.FromResult<object>(Reads(journal, exchange.Http.Request.Query)));
         return journal;

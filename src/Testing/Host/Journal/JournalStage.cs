@@ -12,6 +12,14 @@ namespace MiniKube.Testing.Host.Journal;
 /// <param name="RecordAsync">To be called after the verb has returned.</param>
 internal sealed record JournaledWrite(Func<Task<JournalEntry>> RecordAsync);
 
+/// <summary>A digest of what an update or a patch says, which is the same in any cluster. A search recognizes a write by it, because the
+/// number of writes before it depends on timing.</summary>
+internal sealed record WriteContent(Lazy<string?> Digest)
+{
+    /// <summary>The body must have been read.</summary>
+    public static string? Of(Exchange exchange) => exchange.Http.Features.Get<WriteContent>()?.Digest.Value;
+}
+
 /// <summary>Records requests for resources in the journal. It comes before authorization, so it also sees those that are refused.</summary>
 internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
 {
@@ -32,8 +40,14 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
     private async Task WatchAsync(Exchange exchange, Handler next)
     {
         var (user, resource, stale) = (exchange.User.Name, ResourceOf(exchange.Info), AcceptsStale(exchange));
-        journal.ChangeReads(user, resource,
-            r => r with { Watches = r.Watches + 1, OpenWatches = r.OpenWatches + 1, AcceptsStale = r.AcceptsStale || stale });
+        var isList = ListQuery.Flag(exchange.Http.Request.Query, "sendInitialEvents");
+        journal.ChangeReads(user, resource, r => r with
+        {
+            Watches = r.Watches + 1,
+            OpenWatches = r.OpenWatches + 1,
+            AcceptsStale = r.AcceptsStale || stale,
+            StreamsLists = r.StreamsLists || isList,
+        });
         try
         {
             await ReadAsync(exchange, next, "watch");
@@ -113,7 +127,7 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
             }
 
             var hasVersion = entry.Verb is "patch" or "delete" && exchange.Body.AsSpan().IndexOf("resourceVersion"u8) >= 0;
-            entry = entry with { Conditional = hasVersion || entry.Verb == "update" };
+            entry = entry with { Conditional = hasVersion || entry.Verb == "update", Content = WriteContent.Of(exchange) };
             if (entry.Code < 300 && !context.DryRun) return await RecordChangeAsync(entry, context, before);
         }
 

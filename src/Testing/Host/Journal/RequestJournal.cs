@@ -30,9 +30,19 @@ internal sealed record JournalEntry(string User, string UserAgent, string Verb, 
     /// <summary>Whether the write can meet a conflict: it is an update, or its body mentions a resource version.</summary>
     public bool Conditional { get; init; }
 
+    /// <summary>See <see cref="WriteContent"/>. Null outside a search.</summary>
+    public string? Content { get; init; }
+
+    /// <summary>Whether it repeats the object's last change after a pause, with other times in it.</summary>
+    public bool Periodic { get; init; }
+
+    /// <summary>Whether a user made it, and not a component of the cluster.</summary>
+    public bool OfUser => UserAgent != "mk-testing-host" && !User.StartsWith("system:serviceaccount:kube-system:", StringComparison.Ordinal)
+        && (!User.StartsWith("system:", StringComparison.Ordinal) || User.StartsWith("system:serviceaccount:", StringComparison.Ordinal));
+
     /// <summary>Whether writes like this one go on in a cluster that is at rest.</summary>
-    public bool Heartbeat =>
-        Resource is "leases.coordination.k8s.io" or "events" or "events.events.k8s.io" || (Resource, Subresource) is ("nodes", "status");
+    public bool Heartbeat => Periodic
+        || Resource is "leases.coordination.k8s.io" or "events" or "events.events.k8s.io" || (Resource, Subresource) is ("nodes", "status");
 }
 
 /// <summary>How one user has listed and watched one resource.</summary>
@@ -46,6 +56,9 @@ internal sealed record ResourceReads(string User, string Resource)
 
     /// <summary>Whether it has asked for <c>resourceVersion=0</c>, which Kubernetes may answer with an old state.</summary>
     public bool AcceptsStale { get; init; }
+
+    /// <summary>Whether it has listed with a watch that has <c>sendInitialEvents</c>.</summary>
+    public bool StreamsLists { get; init; }
 }
 
 /// <summary>The latest writes of a cluster, and what its users list and watch. Thread-safe.</summary>
@@ -58,19 +71,45 @@ internal sealed class RequestJournal(TimeProvider time)
 
     private const int MaxReaders = 10_000;
 
+    /// <summary>A client that repeats a write sooner is in a loop.</summary>
+    private static readonly TimeSpan MinPeriod = TimeSpan.FromSeconds(0.5);
+
     private readonly Lock _gate = new();
     private readonly Queue<JournalEntry> _writes = new();
     private readonly Queue<JournalEntry> _heartbeats = new();
     private readonly HashSet<long> _revisions = [];
     private readonly Dictionary<(string User, string Resource), ResourceReads> _reads = [];
+    private readonly Queue<long> _interventions = new();
+    private readonly Dictionary<(string Resource, string Namespace, string Name), (string Content, DateTimeOffset Time)> _contents = [];
     private long _sequence;
-    private int _inFlight;
+    private int _inFlight, _held;
 
     /// <summary>The sequence number of the newest write.</summary>
     public long Sequence => Interlocked.Read(ref _sequence);
 
-    /// <summary>The number of requests that are being handled, apart from heartbeats, watches and other streams.</summary>
-    public int InFlight => Volatile.Read(ref _inFlight);
+    /// <summary>The number of requests that are being handled, apart from heartbeats, watches and other streams. It is zero while a
+    /// request is held until a fault ends, because any other may be waiting behind that one.</summary>
+    public int InFlight => Volatile.Read(ref _held) > 0 ? 0 : Volatile.Read(ref _inFlight);
+
+    /// <summary>The sequence numbers after which a client has told simulated pods or nodes what to do.</summary>
+    public IReadOnlyList<long> Interventions
+    {
+        get
+        {
+            lock (_gate) return [.. _interventions];
+        }
+    }
+
+    public void AddIntervention()
+    {
+        lock (_gate)
+        {
+            if (_interventions.Count == MaxWrites) _interventions.Dequeue();
+            _interventions.Enqueue(Sequence);
+        }
+    }
+
+    public void CountHeld(int change) => Interlocked.Add(ref _held, change);
 
     public void CountInFlight(int change) => Interlocked.Add(ref _inFlight, change);
 
@@ -82,6 +121,7 @@ internal sealed class RequestJournal(TimeProvider time)
         lock (_gate)
         {
             if (revisions?.FirstOrDefault(_revisions.Add) is > 0 and var own) entry = entry with { Changed = true, Revision = own };
+            if (entry.Changed && TrackContent(entry)) entry = entry with { Periodic = true };
             var (queue, max) = entry.Heartbeat ? (_heartbeats, MaxHeartbeats) : (_writes, MaxWrites);
             if (queue.Count == max && queue.Dequeue().Revision is { } dropped) _revisions.Remove(dropped);
             queue.Enqueue(entry = entry with { Sequence = Interlocked.Increment(ref _sequence), Time = time.GetUtcNow() });
@@ -111,5 +151,14 @@ internal sealed class RequestJournal(TimeProvider time)
     public List<ResourceReads> Reads(string? user)
     {
         lock (_gate) return [.. _reads.Values.Where(reads => user is null || reads.User == user)];
+    }
+
+    /// <returns>Whether the change is <see cref="JournalEntry.Periodic"/>.</returns>
+    private bool TrackContent(JournalEntry change)
+    {
+        var (key, now) = ((change.Resource, change.Namespace, change.Name), time.GetUtcNow());
+        var isPeriodic = _contents.Remove(key, out var last) && last.Content == change.Content && now - last.Time >= MinPeriod;
+        if (change.Content is { } content && _contents.Count < MaxWrites) _contents[key] = (content, now);
+        return isPeriodic;
     }
 }

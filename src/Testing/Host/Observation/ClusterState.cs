@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Testing.Host.Journal;
@@ -14,11 +16,17 @@ internal sealed record StateRequest
 
     /// <summary>Objects to which a client gives random names, as <c>RESOURCE/PREFIX</c>.</summary>
     public IReadOnlyList<string> RandomNames { get; set; } = [];
+
+    /// <summary>The user of the operator. Without it, objects have no <see cref="Origin"/>.</summary>
+    public string? Operator { get; set; }
+
+    /// <summary>The sequence number after which writes are steps, or are part of a history.</summary>
+    public long After { get; set; }
 }
 
 /// <summary>One object without what differs between any two clusters. Objects with generated names can have the same name here.</summary>
 /// <param name="Fields">Values in JSON, by their paths.</param>
-internal sealed record ObjectState(string Resource, string Namespace, string Name, SortedDictionary<string, string> Fields);
+internal sealed record ObjectState(string Resource, string Namespace, string Name, SortedDictionary<string, string> Fields, Origin? Origin);
 
 /// <summary>An object as it is stored.</summary>
 internal sealed record SourceObject(string Resource, bool IsCustom, string Namespace, string Name, JsonObject Document);
@@ -38,6 +46,7 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
         var rules = request.Ignore.Select(IgnoreRule.Parse).ToList();
         var objects = await ObjectsAsync(cancellationToken);
         var masks = new TextMasks(objects, journal.Writes(), request.RandomNames.Select(IgnoreRule.Parse));
+        var origins = request.Operator is { } user ? new Origins(journal, objects, masks, user, request.After) : null;
         var states = new List<ObjectState>();
         foreach (var source in objects)
         {
@@ -45,13 +54,14 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
             if (own.Exists(rule => rule.Path is null)) continue;
             var fields = new ObjectFields(source, masks).Read();
             foreach (var path in fields.Keys.Where(path => own.Exists(rule => rule.Covers(path))).ToList()) fields.Remove(path);
-            states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields));
+            var origin = own.Exists(rule => rule.Covers(Origins.Path)) ? null : origins?.Of(source);
+            states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields, origin));
         }
 
         return states;
     }
 
-    private async Task<List<SourceObject>> ObjectsAsync(CancellationToken cancellationToken)
+    public async Task<List<SourceObject>> ObjectsAsync(CancellationToken cancellationToken)
     {
         var resources = storage.Served.Current.All.Where(r => r.Virtual is null && !SkippedResources.Contains(r.QualifiedResource))
             .DistinctBy(r => r.QualifiedResource).ToList();
@@ -63,11 +73,17 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
             var snapshot = await storage.Reader.SnapshotAsync(resource, cancellationToken);
             var name = resource.QualifiedResource;
             objects.AddRange(snapshot.Readable.Range().Where(stored => !IsKubernetesOwn(name, stored))
-                .Select(stored => new SourceObject(name, resource.IsCustom, stored.Namespace, stored.Name, stored.Parse())));
+                .Select(stored => new SourceObject(name, resource.IsCustom, stored.Namespace, stored.Name, Parse(name, stored))));
         }
 
         return objects;
     }
+
+    /// <summary>The schemas of definitions are not compared, and are often larger than everything else together.</summary>
+    private static JsonObject Parse(string resource, StoredObject stored) =>
+        resource == "customresourcedefinitions.apiextensions.k8s.io" && KnownDefinition.Of(stored) is { } definition
+            ? ApiJson.ToDocument(definition.Object)
+            : stored.Parse();
 
     private static bool IsKubernetesOwn(string resource, StoredObject stored) => resource switch
     {

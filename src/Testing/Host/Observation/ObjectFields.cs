@@ -15,10 +15,21 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
     /// <summary>The members by which the items of a list are named, if all have a different one.</summary>
     private static readonly string[] ItemKeys = ["name", "type"];
 
+    private static readonly string[] Counters = ["generation", "resourceVersion", "resource-version"];
+
     private static readonly string[] SecretPaths =
         ["data.", "metadata.annotations.kubectl.kubernetes.io/last-applied-configuration"];
 
     public SortedDictionary<string, string> Read() => Flatten("", source.Document);
+
+    /// <summary>A digest of the body of an update or a patch.</summary>
+    /// <param name="isOfStatus">Whether only the status counts, or only the rest. Null if both do.</param>
+    public static string DigestOf(JsonNode? body, string resource, bool? isOfStatus)
+    {
+        var fields = new ObjectFields(new(resource, false, "", "", []), TextMasks.General).Flatten("", body)
+            .Where(f => isOfStatus is null || body is JsonArray || f.Key.StartsWith("status.", StringComparison.Ordinal) == isOfStatus);
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(fields))), 0, 3);
+    }
 
     private SortedDictionary<string, string> Flatten(string path, JsonNode? node)
     {
@@ -35,7 +46,7 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
                 foreach (var (name, value) in members)
                 {
                     var child = path.Length == 0 ? name : $"{path}.{masks.Apply(name)}";
-                    if (!IsSkipped(child, name)) Add(fields, child, value);
+                    if (!IsSkipped(child, name) && !IsCounter(name, value)) Add(fields, child, value);
                 }
 
                 break;
@@ -84,10 +95,12 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
         return $"<secret {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(masks.Apply(text))), 0, 3)}>";
     }
 
+    private static bool IsCounter(string member, JsonNode? value) =>
+        Array.Exists(Counters, counter => member.EndsWith(counter, StringComparison.OrdinalIgnoreCase))
+        && value is JsonValue && value.ToString().All(char.IsAsciiDigit);
+
     private bool IsSkipped(string path, string member) => path is "apiVersion" or "kind" or "metadata.name" or "metadata.namespace"
             or "metadata.uid" or "metadata.creationTimestamp" or "metadata.managedFields" or "metadata.generateName"
-        || member is "resourceVersion" or "generation" or "observedGeneration" or "pod-template-generation"
-            or "deprecated.daemonset.template.generation"
         || member.StartsWith("deployment.kubernetes.io/", StringComparison.Ordinal)
         || (!source.IsCustom && IsSkippedInBuiltIn(path, member));
 

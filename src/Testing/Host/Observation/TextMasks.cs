@@ -23,7 +23,7 @@ internal sealed partial class TextMasks
 
     /// <param name="writes">Has the generated names of objects that are gone, which others may still mention.</param>
     /// <param name="randomNames">The name of each rule is a prefix, after which names are random.</param>
-    public TextMasks(IReadOnlyList<SourceObject> objects, IEnumerable<JournalEntry> writes, IEnumerable<IgnoreRule> randomNames)
+    public TextMasks(IReadOnlyList<SourceObject> objects, IReadOnlyList<JournalEntry> writes, IEnumerable<IgnoreRule> randomNames)
     {
         foreach (var write in writes.Where(write => write.GeneratedName && write.Name.Length >= SuffixLength))
             Add(write.Name[^SuffixLength..], "*");
@@ -32,11 +32,15 @@ internal sealed partial class TextMasks
         {
             var pattern = rule with { Name = rule.Name + "*" };
             foreach (var source in objects.Where(source => pattern.Selects(source.Resource, source.Name))) Add(source.Name, pattern.Name);
+            foreach (var write in writes.Where(write => pattern.Selects(write.Resource, write.Name))) Add(write.Name, pattern.Name);
         }
 
         _search = SearchValues.Create([.. _replacements.Keys], StringComparison.Ordinal);
         _lengths = [.. _replacements.Keys.Select(text => text.Length).Distinct().OrderDescending()];
     }
+
+    /// <summary>Masks only what can be recognized without knowing the cluster.</summary>
+    public static TextMasks General { get; } = new([], [], []);
 
     public string Apply(string text)
     {

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>What all runs of a search share: the user's input, and what the runs without faults have shown.</summary>
@@ -8,9 +6,18 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
     ExploreOptions Options)
 {
     /// <summary>The state in which a run may end without waiting any longer. Null for the first.</summary>
-    public State? Expected { get; init; }
+    public Expectation? Expected { get; init; }
 
-    public IReadOnlySet<NoisyField> Noise { get; init; } = new HashSet<NoisyField>();
+    /// <summary>The same for each <see cref="Pause"/>. Null where runs without faults have different objects.</summary>
+    public IReadOnlyList<Expectation?> Pauses { get; init; } = [];
+
+    /// <summary>The resources that the operator watches when it is ready.</summary>
+    public IReadOnlyList<string> WatchedAtStart { get; init; } = [];
+
+    /// <summary>The URLs of the webhooks that nobody serves. The host does not wait for them.</summary>
+    public IReadOnlyList<string> DeadWebhooks { get; init; } = [];
+
+    public IReadOnlyList<SavedKey> Keys { get; init; } = [];
 
     /// <summary>See <see cref="State.RandomNames"/>.</summary>
     public IReadOnlyList<string> RandomNames { get; init; } = [];
@@ -26,6 +33,15 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
 
     /// <summary>Whether a failure is being confirmed. The scenario's waits for rest then last as long as the patience.</summary>
     public bool IsConfirming { get; init; }
+
+    /// <summary>A wrong state between two steps is reported only if the end is right.</summary>
+    public Failure? FailureOf(Outcome run) => Different(Expected?.DifferencesOf(run.State), "") ?? run.Failure
+        ?? Pauses.Zip(run.Pauses, (expected, pause) => expected?.DifferencesOf(pause.State))
+            .Select((lines, i) => Different(lines, FormattableString.Invariant($"after step {i + 1}: ")))
+            .FirstOrDefault(failure => failure is not null);
+
+    private static Failure? Different(List<string>? lines, string prefix) =>
+        lines is [_, ..] ? new(FindingKind.DifferentState, string.Join('\n', lines.Select(line => prefix + line))) : null;
 }
 
 /// <summary>How a run has gone wrong.</summary>
@@ -34,27 +50,4 @@ internal sealed record Failure(FindingKind Kind, string Problem)
     /// <summary>Equal for failures that are reported together. Only a difference has no details that vary between runs.</summary>
     public (FindingKind, string) Group => (Kind, Kind == FindingKind.DifferentState ? Problem
         : string.Concat(Problem.Split('\n').Take(Kind == FindingKind.NeverAtRest ? 2 : 1).SelectMany(line => line).Where(char.IsLetter)));
-
-    public static Failure Of(FindingKind kind, Exception error) =>
-        new(kind, $"{error.GetType().Name}: {error.Message}".ReplaceLineEndings("\n"));
-}
-
-/// <summary>The end of a run.</summary>
-/// <param name="User">That of the operator.</param>
-/// <param name="State">Null if the run did not get that far.</param>
-/// <param name="Failure">Anything but a difference, which depends on what is known about noise.</param>
-/// <param name="Writes">Those of all clients since the operator was first started.</param>
-internal sealed record Outcome(string User, bool Fired, State? State, Failure? Failure, IReadOnlyList<Write> Writes,
-    IReadOnlyList<Reads> Reads, IReadOnlyList<string> Output)
-{
-    /// <summary>Those of the operator and the scenario that changed something or were refused.</summary>
-    public IReadOnlyList<string> LastWrites =>
-    [
-        .. Writes.Where(write => (write.User == User || write.IsOfUser) && (write.Changed || write.Reason is not null))
-            .TakeLast(Report.MaxLines).Select(write => $"{(write.User == User ? "operator" : "scenario")}: {write}"),
-    ];
-
-    /// <summary>The error for a run after which the search cannot go on.</summary>
-    public TestClusterException Error(string message) => new(new StringBuilder(message).Append("\n\n")
-        .Section("The last writes", LastWrites).Section("The operator", Output).ToString().TrimEnd());
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using MiniKube.Testing.Connecting;
 
 namespace MiniKube.Testing.Exploring;
@@ -8,46 +9,67 @@ namespace MiniKube.Testing.Exploring;
 internal sealed record Rest(bool AtRest, long Sequence, string? Message);
 
 /// <summary>How a user has listed and watched a resource.</summary>
-internal sealed record Reads(string Resource, long Lists, long Watches, int OpenWatches, bool AcceptsStale);
+internal sealed record Reads(string Resource, long Lists, long Watches, int OpenWatches, bool AcceptsStale, bool StreamsLists);
 
 /// <summary>An entry of the host's journal.</summary>
 internal sealed record Write(long Sequence, DateTimeOffset Time, string User, string UserAgent, string Verb, string Resource,
     string Subresource, string Namespace, string Name, int Code, string? Reason, bool Changed, long? Revision, bool GeneratedName,
-    bool Conditional)
+    bool Conditional, bool OfUser, string? Content, string? Message)
 {
-    /// <summary>Whether a user made it, and not a component of the cluster.</summary>
-    public bool IsOfUser => UserAgent != "mk-testing-host"
-        && !User.StartsWith("system:serviceaccount:kube-system:", StringComparison.Ordinal)
-        && (!User.StartsWith("system:", StringComparison.Ordinal) || User.StartsWith("system:serviceaccount:", StringComparison.Ordinal));
+    public string Target => $"{Resource} {Namespace}/{Name}";
 
-    public override string ToString() => $"{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')} {$"{Namespace}/{Name}".Trim('/')}".TrimEnd()
-        + (Reason is null && Code < 300 ? "" : $": {Reason ?? "refused"}");
+    public string Request => $"{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')} {$"{Namespace}/{Name}".Trim('/')}".TrimEnd();
+
+    public bool LacksPermission => Code == 403 && Message?.Contains($"cannot {Verb} resource", StringComparison.Ordinal) == true;
+
+    public bool IsStep(string operatorUser) => Changed && OfUser && User != operatorUser;
+
+    public override string ToString() => Request + (Reason is null && Code < 300 ? "" : $": {Reason ?? "refused"}");
 }
+
+/// <param name="Name">The namespace and the name, without what is generated.</param>
+internal sealed record WriteEffect(long Sequence, string Name, List<FieldChange> Changes);
+
+/// <param name="Secrets">All values that Secrets have had, in Base64.</param>
+internal sealed record History(List<WriteEffect> Items, List<string> Secrets);
 
 /// <summary>The host's routes that observe a cluster.</summary>
 /// <param name="ignore">The rules of <see cref="ExploreOptions.Ignore"/>.</param>
 internal sealed class Observer(ApiConnection api, IReadOnlyList<string> ignore)
 {
-    private static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
-
     /// <param name="timeout">Counted beyond the quiet period.</param>
     /// <param name="watcher">A user that is taken to be starting while it has no watch.</param>
     public async Task<Rest> RestAsync(TimeSpan quiet, TimeSpan timeout, string? watcher, int? maxWrites,
         CancellationToken cancellationToken)
     {
-        var request = new
+        var request = new JsonObject
         {
-            QuietSeconds = quiet.TotalSeconds,
-            TimeoutSeconds = (timeout == Timeout.InfiniteTimeSpan ? TimeSpan.FromDays(1) : quiet + timeout).TotalSeconds,
-            watcher,
-            maxWrites,
-            ignore,
+            ["quietSeconds"] = quiet.TotalSeconds,
+            ["timeoutSeconds"] = (timeout == Timeout.InfiniteTimeSpan ? TimeSpan.FromDays(1) : quiet + timeout).TotalSeconds,
+            ["watcher"] = watcher,
+            ["maxWrites"] = maxWrites,
+            ["ignore"] = Texts(ignore),
         };
-        return (await PostAsync("rest", request, cancellationToken).ConfigureAwait(false)).Deserialize<Rest>(Web)!;
+        return Read<Rest>(await PostAsync("rest", request, cancellationToken).ConfigureAwait(false));
     }
 
-    public async Task<State> StateAsync(IReadOnlyList<string> randomNames, CancellationToken cancellationToken) =>
-        new(Items<ObjectState>(await PostAsync("state", new { ignore, randomNames }, cancellationToken)));
+    /// <param name="user">That of the operator. Without it, objects have no origins.</param>
+    /// <param name="after">The sequence number at which the scenario has begun.</param>
+    public async Task<List<ObjectState>> ObjectsAsync(IReadOnlyList<string> randomNames, string? user, long after,
+        CancellationToken cancellationToken) => Items<ObjectState>(await PostAsync("state",
+        new() { ["ignore"] = Texts(ignore), ["randomNames"] = Texts(randomNames), ["operator"] = user, ["after"] = after },
+        cancellationToken));
+
+    public async Task<History> HistoryAsync(IReadOnlyList<string> randomNames, long after, CancellationToken cancellationToken) =>
+        Read<History>(await PostAsync("history", new() { ["randomNames"] = Texts(randomNames), ["after"] = after }, cancellationToken));
+
+    /// <returns>The URLs of the webhooks that have been called in this cluster, and have never answered.</returns>
+    public async Task<List<string>> SetOperatorAsync(string user, bool isDown, IReadOnlyList<string> deadWebhooks,
+        CancellationToken cancellationToken)
+    {
+        var state = new JsonObject { ["user"] = user, ["isDown"] = isDown, ["deadWebhooks"] = Texts(deadWebhooks) };
+        return Read<List<string>>((await api.SendAsync(HttpMethod.Put, "/testing/operator", state, cancellationToken))["deadWebhooks"]);
+    }
 
     /// <summary>Without heartbeats.</summary>
     public async Task<List<Write>> WritesAsync(long after, CancellationToken cancellationToken) =>
@@ -64,11 +86,23 @@ internal sealed class Observer(ApiConnection api, IReadOnlyList<string> ignore)
         Items<Write>(await GetAsync($"writes?resource=leases.coordination.k8s.io&changed=true&user={Uri.EscapeDataString(user)}",
             cancellationToken)).Select(w => $"/apis/coordination.k8s.io/v1/namespaces/{w.Namespace}/leases/{w.Name}").Distinct();
 
-    private static List<T> Items<T>(JsonNode list) => list["items"].Deserialize<List<T>>(Web)!;
+    private static List<T> Items<T>(JsonNode list) => Read<List<T>>(list["items"]);
+
+    private static T Read<T>(JsonNode? json) => (T)json.Deserialize(typeof(T), ObservedJson.Default)!;
+
+    private static JsonArray Texts(IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
 
     private Task<JsonNode> GetAsync(string route, CancellationToken cancellationToken) =>
         api.SendAsync(HttpMethod.Get, $"/testing/{route}", null, cancellationToken);
 
-    private Task<JsonNode> PostAsync(string route, object body, CancellationToken cancellationToken) =>
-        api.SendAsync(HttpMethod.Post, $"/testing/{route}", JsonSerializer.SerializeToNode(body, Web), cancellationToken);
+    private Task<JsonNode> PostAsync(string route, JsonObject body, CancellationToken cancellationToken) =>
+        api.SendAsync(HttpMethod.Post, $"/testing/{route}", body, cancellationToken);
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(Rest))]
+[JsonSerializable(typeof(History))]
+[JsonSerializable(typeof(List<Write>))]
+[JsonSerializable(typeof(List<Reads>))]
+[JsonSerializable(typeof(List<ObjectState>))]
+internal sealed partial class ObservedJson : JsonSerializerContext;

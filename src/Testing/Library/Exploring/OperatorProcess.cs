@@ -6,8 +6,8 @@ namespace MiniKube.Testing.Exploring;
 /// <summary>Runs an operator that is a program.</summary>
 internal static class OperatorProcess
 {
-    /// <summary>Returns when the program has ended. Cancelling kills it and its children, as does the end of this process.</summary>
-    public static async Task RunAsync(ProcessStartInfo command, string kubeconfig, Action<string> output,
+    /// <summary>Returns the exit code. Cancelling kills it and its children, as does the end of this process.</summary>
+    public static async Task<int> RunAsync(ProcessStartInfo command, string kubeconfig, Action<string> output,
         CancellationToken cancellationToken)
     {
         command.Environment["KUBECONFIG"] = kubeconfig;
@@ -19,5 +19,6 @@ internal static class OperatorProcess
         await using var sandbox = new PlainSandbox();
         var code = await sandbox.RunAsync(command, output, cancellationToken);
         if (!cancellationToken.IsCancellationRequested) output(FormattableString.Invariant($"(exit code {code})"));
+        return code;
     }
 }

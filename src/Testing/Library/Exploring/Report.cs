@@ -7,6 +7,8 @@ internal static class Report
 {
     public const int MaxLines = 15;
 
+    private const int MaxLineLength = 400;
+
     public static string Title(FindingKind kind) => kind switch
     {
         FindingKind.DifferentState => "The run ends in another state than without faults",
@@ -14,6 +16,8 @@ internal static class Report
         FindingKind.ScenarioFailed => "The scenario fails",
         _ => "The cluster never comes to rest",
     };
+
+    public static string Shorten(string line) => line.Length > MaxLineLength ? line[..MaxLineLength] : line;
 
     public static string Count(int count, string noun) => FormattableString.Invariant($"{count} {noun}{(count == 1 ? "" : "s")}");
 

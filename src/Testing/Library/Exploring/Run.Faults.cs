@@ -21,8 +21,16 @@ internal sealed partial class Run
     /// </summary>
     private const double ShareOfPatience = 0.2, ShareOfWaitTimeout = 0.25;
 
+    private static readonly TimeSpan MaxAdmissionWait = TimeSpan.FromSeconds(0.5);
+
+    private readonly TaskCompletionSource _nextStep = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private InjectedFault? _fault;
     private Task _handling = Task.CompletedTask;
+    private long _handledAt;
+    private bool _hasSpanned;
+
+    private async Task<InjectedFault?> InjectAsync(CancellationToken cancellationToken) =>
+        _trial?.Fault is { } fault ? await _cluster.InjectAsync(_user, fault, _trial.ToJson(_user), cancellationToken) : null;
 
     /// <summary>Runs beside the scenario, which may be waiting for what the fault holds back. An error here ends the run.</summary>
     private async Task HandleFaultAsync(CancellationTokenSource end)
@@ -47,33 +55,62 @@ internal sealed partial class Run
     private async Task HandleAsync(Trial trial, InjectedFault fault, CancellationToken cancellationToken)
     {
         var restarts = trial.Handling is Handling.Restart or Handling.RestartAtRest;
-        if (restarts) await _supervisor.StopAsync();
+
+        // The operator is cut off already. If its webhook can still admit the step, the step takes place without the operator.
+        if (trial.Handling == Handling.RestartAtRest)
+            await _observer.RestAsync(TimeSpan.FromMilliseconds(1), MaxAdmissionWait, watcher: null, maxWrites: 1, cancellationToken);
+        if (restarts) await StopCutOffAsync();
         if (trial.Handling != Handling.Restart) await HoldAsync(cancellationToken);
-        var watches = await WatchesAsync(restarts ? null : trial.Resource, cancellationToken);
+        if (trial.Spans && _nextStep.TrySetResult()) await HoldAsync(cancellationToken);
+        var watches = trial.Handling == Handling.ReleaseAndRelist ? await WatchesAsync(trial.Resource, cancellationToken) : 0;
         await fault.ReleaseAsync(cancellationToken);
-        if (restarts) _supervisor.Start();
-        if (restarts) await NextWatchAsync(null, watches, Options.Timeout, cancellationToken);
+        if (restarts) await RestartAsync(cancellationToken);
         if (trial.Handling == Handling.ReleaseAndRelist) await NextWatchAsync(trial.Resource, watches, Options.Patience, cancellationToken);
+        _handledAt = await _observer.SequenceAsync(cancellationToken);
+    }
+
+    /// <summary>Whether the fault lasts through this pause. If so, returns when the cluster is at rest.</summary>
+    private async Task<bool> SpansPauseAsync(CancellationToken cancellationToken)
+    {
+        if (_trial?.Spans != true || _hasSpanned || (await _fault!.GetStatusAsync(cancellationToken)).IsWaiting) return false;
+        _hasSpanned = true;
+        await HoldAsync(cancellationToken);
+        if (!await HasFiredAsync(cancellationToken)) return false;
+        await _nextStep.Task.WaitAsync(cancellationToken);
+        return !_handling.IsCompleted;
+    }
+
+    /// <summary>An operator may end by itself when it is cut off, so its exits do not count.</summary>
+    private async Task StopCutOffAsync()
+    {
+        await _supervisor.StopAsync();
+        _supervisor.Exits.Clear();
+    }
+
+    /// <summary>If the operator does not become ready, the next wait for rest reports that.</summary>
+    private async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        _supervisor.Start();
+        await ReadyAsync(MaxExitsAtStart, cancellationToken);
     }
 
     /// <summary>Restarts the operator as if it had come up at an API server that lags.</summary>
     private async Task<Failure?> RewindAsync(CancellationToken cancellationToken)
     {
         if (_trial is not { Handling: Handling.Rewind, Point: var point, Resource: var resource }) return null;
+        await ReachAsync(_experiment.Expected, isEnd: false, cancellationToken);
         await HoldAsync(cancellationToken);
         var writes = await _observer.WritesAsync(0, cancellationToken);
-        if (writes.Where(w => w.Sequence > _start && point.Matches(w)).ElementAtOrDefault(point.Ordinal - 1) is not { } write) return null;
+        if (point.In(writes.Where(w => w.Sequence > _start)) is not { } write) return null;
         var revision = writes.FindLast(w => w.Sequence < write.Sequence && w.Revision < write.Revision)?.Revision ?? write.Revision - 1;
 
         // The operator is cut off, so that it cannot tidy up as it stops.
         var outage = await _cluster.InjectAsync(_user, Fault.Unavailable(), cancellationToken);
-        await _supervisor.StopAsync();
-        var watches = await WatchesAsync(null, cancellationToken);
+        await StopCutOffAsync();
         await outage.ReleaseAsync(cancellationToken);
         var rewind = Fault.RewindWatches(revision?.ToString(CultureInfo.InvariantCulture)).On(resource);
         _fault = await _cluster.InjectAsync(_user, rewind, cancellationToken);
-        _supervisor.Start();
-        await NextWatchAsync(null, watches, Options.Timeout, cancellationToken);
+        await RestartAsync(cancellationToken);
         await HoldAsync(cancellationToken);
         await _fault.ReleaseAsync(cancellationToken);
         return null;
@@ -107,10 +144,10 @@ internal sealed partial class Run
         if (_trial.Handling is Handling.Restart or Handling.RestartAtRest or Handling.Rewind)
             return waited >= Options.Patience * ShareOfPatience;
         if (_trial.Handling != Handling.None) return true;
-        var attempts = (await _observer.WritesAsync(_start, cancellationToken)).FindAll(_trial.Point.IsAttempt);
+        var attempts = (await _observer.WritesAsync(_start, cancellationToken)).FindAll(_trial.Point.ByNumber().IsAttempt);
 
         // A later point of the same kind looks like a retry, so this is as patient as for a restart.
-        var hit = attempts.Where(write => write.Changed).ElementAtOrDefault(_trial.Point.Ordinal - 1);
+        var hit = _trial.Point.In(attempts);
         return attempts.Exists(IsRefusedByFault)
             || (hit is not null && hit != attempts[^1] && waited >= Options.Patience * ShareOfPatience);
     }
@@ -123,19 +160,6 @@ internal sealed partial class Run
     private bool IsRefusedByFault(Write write) => (_trial?.Fault?.Kind, write.Reason) is ("unavailable", "ServiceUnavailable")
         or ("conflict", "Conflict");
 
-    /// <summary>Waits for rest. If the fault holds something back, waits for its release and then for rest again.</summary>
-    private async Task<Rest> SettleAsync(TimeSpan quiet, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var isHandled = _handling.IsCompleted;
-            var maxWrites = (_experiment.UsualWrites * LoopFactor) + SpareWrites;
-            var rest = await _observer.RestAsync(quiet, timeout, Watcher, maxWrites, cancellationToken);
-            if (isHandled || !await HasFiredAsync(cancellationToken)) return rest;
-            await _handling.WaitAsync(cancellationToken);
-        }
-    }
-
     /// <summary>Waits until the operator has opened another watch, or the time is up.</summary>
     private async Task NextWatchAsync(string? resource, long watches, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -144,9 +168,8 @@ internal sealed partial class Run
             await Task.Delay(PollInterval, cancellationToken);
     }
 
-    /// <param name="resource">Null for all.</param>
     private async Task<long> WatchesAsync(string? resource, CancellationToken cancellationToken) =>
-        (await _observer.ReadsAsync(_user, cancellationToken)).Where(r => resource is null || r.Resource == resource).Sum(r => r.Watches);
+        (await _observer.ReadsAsync(_user, cancellationToken)).Where(r => r.Resource == resource).Sum(r => r.Watches);
 
     private async Task<bool> HasFiredAsync(CancellationToken cancellationToken) =>
         _fault is not null && (await _fault.GetStatusAsync(cancellationToken)).Fired > 0;

@@ -5,7 +5,9 @@ namespace MiniKube.Testing.Exploring;
 /// <summary>One run of the scenario in a cluster of its own.</summary>
 internal sealed partial class Run
 {
-    private const int MaxExitsAtStart = 3;
+    /// <summary>After so many exits, an operator is in a crash loop. Some exit once on purpose, when they have made a certificate.
+    /// </summary>
+    private const int MaxExitsAtStart = 4, MaxExitsInOneWait = 6;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -19,13 +21,17 @@ internal sealed partial class Run
     private readonly string _user;
     private readonly Trial? _trial;
     private readonly Action _idle;
+    private readonly OutputLog _scenarioOutput = new();
+    private readonly DateTimeOffset _begun = DateTimeOffset.UtcNow;
+    private List<string> _watchedAtStart = [];
+    private List<SavedKey> _keys = [];
+    private Action<TimeSpan>? _setTimeout;
     private bool? _watches;
-    private long _start;
+    private long _start, _scenarioStart = long.MaxValue;
 
-    private Run(Experiment experiment, TestCluster cluster, Observer observer, Supervisor supervisor, string user, Trial? trial,
-        Action idle) =>
+    private Run(Experiment experiment, TestCluster cluster, Observer observer, Supervisor supervisor, Trial? trial, Action idle) =>
         (_experiment, _cluster, _observer, _supervisor, _user, _trial, _idle, _watches) =
-        (experiment, cluster, observer, supervisor, user, trial, idle, experiment.Watches);
+        (experiment, cluster, observer, supervisor, supervisor.User, trial, idle, experiment.Watches);
 
     private ExploreOptions Options => _experiment.Options;
 
@@ -37,22 +43,24 @@ internal sealed partial class Run
     {
         var options = experiment.Options;
         await using var cluster = await experiment.Template.CopyAsync(cancellationToken);
-        var user = await (options.User is null
-            ? cluster.CreateUserAsync("operator", ["system:masters"], cancellationToken)
-            : cluster.CopyUserAsync(options.User, cancellationToken));
+        var open = await experiment.Operator.PrepareAsync(cluster, options.User, cancellationToken);
+        if (await CallAsync(options.Setup, cluster, options, null, cancellationToken) is { } problem)
+            throw new TestClusterException($"{options.Wording.Option(nameof(options.Setup))} fails: {problem}");
+        foreach (var key in trial is { Point.IsOfStart: true } ? [] : experiment.Keys) await key.WriteAsync(cluster, cancellationToken);
+        await using var launcher = await open();
         var observer = new Observer(cluster.Api, options.Ignore);
-        await using var supervisor = new Supervisor(experiment, cluster, user, observer);
-        return await new Run(experiment, cluster, observer, supervisor, user.Name, trial, idle).ExecuteAsync(cancellationToken);
+        await using var supervisor = new Supervisor(experiment, cluster, launcher, observer);
+        return await new Run(experiment, cluster, observer, supervisor, trial, idle).ExecuteAsync(cancellationToken);
     }
 
     private async Task<Outcome> ExecuteAsync(CancellationToken cancellationToken)
     {
-        if (Options.Setup is not null && await CallAsync(Options.Setup, FindingKind.ScenarioFailed, cancellationToken) is { } failed)
-            throw new TestClusterException($"ExploreOptions.Setup fails: {failed.Problem}");
+        await _supervisor.ReportAsync();
         _start = await _observer.SequenceAsync(cancellationToken);
-        if (_trial?.Fault is { } fault) _fault = await _cluster.InjectAsync(_user, fault, allowUnserved: true, cancellationToken);
+        _fault = await InjectAsync(cancellationToken);
         _cluster.RestInSearch = (quiet, timeout, token) =>
             SettleAsync(_experiment.IsConfirming && quiet < Options.Patience ? Options.Patience : quiet, timeout, token);
+        (_cluster.PauseInSearch, _cluster.ScenarioOutput) = (PauseAsync, _scenarioOutput.Add);
         _supervisor.Start();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _handling = HandleFaultAsync(end);
@@ -60,7 +68,7 @@ internal sealed partial class Run
         try
         {
             var failure = await StartAsync(end.Token) ?? await ScenarioAsync(end.Token) ?? await RewindAsync(end.Token);
-            (var state, failure) = failure is null ? await FinishAsync(end.Token) : (null, failure);
+            (var state, failure) = failure is null ? await ReachAsync(_experiment.Expected, isEnd: true, end.Token) : (null, failure);
             return await OutcomeAsync(state, failure, end.Token);
         }
         finally
@@ -71,104 +79,87 @@ internal sealed partial class Run
         }
     }
 
-    /// <summary>Waits until the operator watches, and has done what it does at its start.</summary>
+    /// <summary>Waits until the operator is ready, and has done what it does at its start.</summary>
     private async Task<Failure?> StartAsync(CancellationToken cancellationToken)
     {
-        _watches ??= await FirstWatchAsync(cancellationToken);
-        return NeverAtRest(await SettleAsync(Options.QuietPeriod, Options.Timeout, cancellationToken));
+        if (_watches is null) await LearnStartAsync(cancellationToken);
+        if (NeverAtRest(await SettleAsync(Options.QuietPeriod, Options.Timeout, cancellationToken)) is { } failure) return failure;
+        _supervisor.Exits.Clear();
+        _scenarioStart = await _observer.SequenceAsync(cancellationToken);
+        return null;
     }
 
-    /// <returns>False if the operator has been listing for as long as the patience, and does not watch.</returns>
-    private async Task<bool> FirstWatchAsync(CancellationToken cancellationToken)
+    /// <summary>The first run gives the operator time to win its election and open all its watches. Later runs wait for those.</summary>
+    private async Task LearnStartAsync(CancellationToken cancellationToken)
     {
-        var (begun, listing) = (Stopwatch.StartNew(), new Stopwatch());
-        while (begun.Elapsed < Options.Timeout && _supervisor.Exits < MaxExitsAtStart)
+        if (await ReadyAsync(MaxExitsAtStart, cancellationToken) is not null) throw await StartErrorAsync(cancellationToken);
+        _watches = (await _observer.ReadsAsync(_user, cancellationToken)).Exists(reads => reads.OpenWatches > 0);
+        await _observer.RestAsync(Options.Patience * ShareOfPatience, Options.Patience, Watcher, SpareWrites, cancellationToken);
+        _watchedAtStart = [.. (await _observer.ReadsAsync(_user, cancellationToken)).Where(r => r.OpenWatches > 0).Select(r => r.Resource)];
+        var writes = await _observer.WritesAsync(_start, cancellationToken);
+        _keys = await SavedKey.ReadAsync(_cluster, writes.Where(write => write.User == _user), cancellationToken);
+    }
+
+    /// <returns>Why the operator does not become ready, or null when it is.</returns>
+    private async Task<string?> ReadyAsync(int maxExits, CancellationToken cancellationToken)
+    {
+        for (var begun = Stopwatch.StartNew(); _supervisor.Exits.Count < maxExits; await Task.Delay(PollInterval, cancellationToken))
         {
-            var reads = await _observer.ReadsAsync(_user, cancellationToken);
-            if (reads.Exists(r => r.OpenWatches > 0)) return true;
-            if (reads.Count > 0) listing.Start();
-            if (listing.Elapsed > Options.Patience) return false;
-            await Task.Delay(PollInterval, cancellationToken);
+            if (_supervisor.IsReady) return null;
+            if (begun.Elapsed > Options.Timeout) return $"the operator is not ready: {_supervisor.WhyNotReady ?? "it watches nothing"}";
         }
 
+        return $"the operator keeps ending:\n  {_supervisor.Exits.LastOrDefault()}";
+    }
+
+    private async Task<TestClusterException> StartErrorAsync(CancellationToken cancellationToken)
+    {
         var outcome = await OutcomeAsync(null, null, cancellationToken);
-        throw outcome.Error(outcome.Writes.FirstOrDefault(w => w.User == _user && w.Reason == "Forbidden") is { } refused
+        return outcome.Error(outcome.Writes.FirstOrDefault(w => w.User == _user && w.Reason == "Forbidden") is { } refused
             ? $"The operator does not start, and {_user} lacks a permission: {refused}."
-            : _supervisor.Exits >= MaxExitsAtStart
-            ? "The operator keeps ending before it watches anything. It must run until it is cancelled or killed."
+            : outcome.Exits.Count >= MaxExitsAtStart
+            ? $"The operator keeps ending before it is ready. It must run until it is cancelled or killed.\n  {outcome.Exits[^1]}"
+            : _supervisor.WhyNotReady is { } reason ? $"The operator does not become ready: {reason}"
             : "The operator neither lists nor watches anything. Does it use the kubeconfig that it is given?");
     }
 
-    private Task<Failure?> ScenarioAsync(CancellationToken cancellationToken) =>
-        CallAsync(_experiment.Scenario, FindingKind.ScenarioFailed, cancellationToken);
-
-    /// <summary>Waits until the run is in the expected state, or has been in another one for as long as the patience. A write that changes
-    /// only a time does not prolong this.</summary>
-    private async Task<(State?, Failure?)> FinishAsync(CancellationToken cancellationToken)
-    {
-        State? state = null;
-        var (sequence, unchanged, waited, isExpected) = (-1L, TimeSpan.Zero, TimeSpan.Zero, false);
-        while (unchanged < Options.Patience)
-        {
-            var rest = await SettleAsync(Options.QuietPeriod, Options.Timeout, cancellationToken);
-            if (!rest.AtRest) return (null, NeverAtRest(rest));
-            (unchanged, waited) = (unchanged + Options.QuietPeriod, waited + Options.QuietPeriod);
-            var previous = state;
-            if (state is null || rest.Sequence != sequence)
-            {
-                (sequence, state) = (rest.Sequence, await _observer.StateAsync(_experiment.RandomNames, cancellationToken));
-                isExpected = IsExpected(state) && await CheckAsync(cancellationToken) is null;
-            }
-
-            if (isExpected && await HasReactedAsync(waited, cancellationToken)) return (state, null);
-            _idle();
-            if (previous is null || previous == state || state.DifferencesFrom(previous, _experiment.Noise) is not [_, ..] changes)
-                continue;
-            if (waited > Options.Timeout)
-                return (null, new(FindingKind.NeverAtRest, $"the state keeps changing:\n  {string.Join("\n  ", changes)}"));
-            unchanged = TimeSpan.Zero;
-        }
-
-        return (state, await CheckAsync(cancellationToken));
-    }
-
-    private bool IsExpected(State state) =>
-        _experiment.Expected is { } expected && state.DifferencesFrom(expected, _experiment.Noise) is [];
+    private async Task<Failure?> ScenarioAsync(CancellationToken cancellationToken) =>
+        await CallAsync(_experiment.Scenario, _cluster, Options, limit => _setTimeout = limit.CancelAfter, cancellationToken) is { } problem
+            ? _failedPause ?? new(FindingKind.ScenarioFailed, problem)
+            : null;
 
     private async Task<Failure?> CheckAsync(CancellationToken cancellationToken) =>
-        Options.Check is null ? null : await CallAsync(Options.Check, FindingKind.CheckFailed, cancellationToken);
+        await CallAsync(Options.Check, _cluster, Options, null, cancellationToken) is { } why ? new(FindingKind.CheckFailed, why) : null;
 
     /// <summary>Runs code of the user, which may block or ignore its token.</summary>
-    private async Task<Failure?> CallAsync(Func<TestCluster, CancellationToken, Task> code, FindingKind kind,
-        CancellationToken cancellationToken)
+    /// <param name="starting">Gets the source of the timeout.</param>
+    /// <returns>How it has failed, or null.</returns>
+    private static async Task<string?> CallAsync(Func<TestCluster, CancellationToken, Task>? code, TestCluster cluster,
+        ExploreOptions options, Action<CancellationTokenSource>? starting, CancellationToken cancellationToken)
     {
+        if (code is null) return null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Options.Timeout);
+        limit.CancelAfter(options.Timeout);
+        starting?.Invoke(limit);
         var token = limit.Token;
         try
         {
-            await Task.Run(() => code(_cluster, token), token).WaitAsync(token);
+            await Task.Run(() => code(cluster, token), token).WaitAsync(token);
             return null;
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             return token.IsCancellationRequested
-                ? new(kind, $"It does not end within the Timeout of {Options.Timeout}.")
-                : Failure.Of(kind, e);
+                ? $"It does not end within the {options.Wording.Option(nameof(options.Timeout))} of {options.Timeout}."
+                : (options.Wording == Wording.CSharp ? $"{e.GetType().Name}: {e.Message}" : e.Message).ReplaceLineEndings("\n");
         }
     }
 
     private async Task NoticeIdleAsync(CancellationToken cancellationToken)
     {
-        await Task.Delay(IdlePeriod, cancellationToken);
+        do await Task.Delay(IdlePeriod, cancellationToken);
+        while (!_supervisor.IsReady);
         if (await _observer.RestAsync(IdlePeriod, Options.Timeout, null, null, cancellationToken) is { AtRest: true }) _idle();
-    }
-
-    private async Task<Outcome> OutcomeAsync(State? state, Failure? failure, CancellationToken cancellationToken)
-    {
-        var writes = await _observer.WritesAsync(_start, cancellationToken);
-        var fired = await HasFiredAsync(cancellationToken) && !HasMissed(writes);
-        return new(_user, fired, state, failure, writes, await _observer.ReadsAsync(_user, cancellationToken), _supervisor.Output);
     }
 
     private static Failure? NeverAtRest(Rest rest) => rest.AtRest ? null : new(FindingKind.NeverAtRest, rest.Message ?? "");

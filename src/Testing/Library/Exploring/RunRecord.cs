@@ -36,4 +36,7 @@ internal sealed record RecordedWrite(Author Author, string User, TimeSpan Time, 
 internal sealed record RunRecord(IReadOnlyList<RecordedWrite> Writes, IReadOnlyList<string> Log)
 {
     public static RunRecord Empty { get; } = new([], []);
+
+    /// <summary>What <see cref="TestCluster.ScenarioOutput"/> has received.</summary>
+    public IReadOnlyList<string> ScenarioOutput { get; init; } = [];
 }

@@ -31,6 +31,8 @@ internal sealed class SecretValues
         }
     }
 
+    public void AddText(string value) => Add(Convert.ToBase64String(Encoding.UTF8.GetBytes(value)));
+
     public string Hide(string text)
     {
         lock (_texts)

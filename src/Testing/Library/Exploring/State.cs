@@ -1,13 +1,29 @@
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>An object as the host has normalized it.</summary>
-internal sealed record ObjectState(string Resource, string Namespace, string Name, Dictionary<string, string> Fields)
+internal sealed record ObjectState(string Resource, string Namespace, string Name, Dictionary<string, string> Fields, Origin? Origin = null)
 {
     /// <summary>Objects with generated names share it.</summary>
     public string Id => $"{Resource} {$"{Namespace}/{Name}".TrimStart('/')}";
 }
 
-/// <summary>A field that differs between runs without faults.</summary>
+/// <summary>What takes the place of a UID in a comparison.</summary>
+/// <param name="Step">How many steps the scenario had taken when the object was created.</param>
+/// <param name="Predecessors">How many older objects of its name are gone, of those that the operator has created or deleted.</param>
+/// <param name="Replaced">How many of those were deleted before it was created.</param>
+internal sealed record Origin(int Step, int Predecessors, int Replaced)
+{
+    public const string Path = "metadata.uid";
+
+    /// <summary>An operator that is late may skip a version of an object, but must not keep one that a step should have replaced.</summary>
+    public bool IsOlderThan(Origin expected) => Predecessors < expected.Predecessors && Step < expected.Step;
+
+    /// <summary>An operator that has made one object too many may delete either.</summary>
+    public bool IsNewerThan(Origin expected) =>
+        Predecessors > expected.Predecessors && (Replaced > expected.Replaced || Step > expected.Step);
+}
+
+/// <summary>A field that differs between runs without faults. A final <c>*</c> stands for a random key and all below it.</summary>
 internal readonly record struct NoisyField(string Id, string Path)
 {
     public override string ToString() => $"{Id}: {Path}";
@@ -16,21 +32,35 @@ internal readonly record struct NoisyField(string Id, string Path)
 /// <summary>All objects of a cluster at one time.</summary>
 internal sealed class State(IReadOnlyList<ObjectState> objects)
 {
-    private const int MaxValueLength = 120;
+    private const int MaxValueLength = 120, MinRandomLength = 5;
 
     private readonly ILookup<string, ObjectState> _objects = objects.ToLookup(item => item.Id);
 
+    public SecretValues Secrets { get; init; } = new();
+
+    /// <summary>Whether the operator may have missed a change that the scenario has taken back, and so had no reason to replace anything.
+    /// </summary>
+    public bool MayHaveSkipped { get; init; }
+
+    public bool HasReplacements => objects.Any(item => item.Origin?.Predecessors > 0);
+
     /// <summary>One line for each way in which this state differs from the expected one, in a fixed order.</summary>
     public List<string> DifferencesFrom(State expected, IReadOnlySet<NoisyField> noise) =>
-        [.. Ids(expected).SelectMany(id => Differences(id, [.. _objects[id]], [.. expected._objects[id]], noise))];
+    [
+        .. ChangesSince(expected, noise),
+        .. Ids(expected).Where(id => !noise.Contains(new(id, Origin.Path))).Select(id => OtherIdentity(id, expected)).OfType<string>(),
+    ];
+
+    /// <summary>The differences, apart from objects that were made again.</summary>
+    public List<string> ChangesSince(State earlier, IReadOnlySet<NoisyField>? noise) =>
+    [
+        .. Ids(earlier).SelectMany(id => Differences(id, [.. _objects[id]], [.. earlier._objects[id]], noise ?? new HashSet<NoisyField>())),
+    ];
 
     /// <summary>The fields that differ between objects that both states have equally often.</summary>
-    public IEnumerable<NoisyField> FieldsThatDiffer(State other) =>
-        from id in Ids(other)
-        where _objects[id].Count() == other._objects[id].Count()
-        from path in _objects[id].Concat(other._objects[id]).SelectMany(item => item.Fields.Keys).Distinct()
-        where !Values(id, path).SequenceEqual(other.Values(id, path))
-        select new NoisyField(id, path);
+    public IEnumerable<NoisyField> FieldsThatDiffer(State other) => Ids(other)
+        .Where(id => _objects[id].Count() == other._objects[id].Count())
+        .SelectMany(id => PathsThatDiffer(id, other).Select(path => new NoisyField(id, path)));
 
     /// <summary>Where each state has an object that the other lacks, and their names begin alike, they are taken to be random.</summary>
     /// <returns>The resources and the beginnings of the names, as <c>RESOURCE/PREFIX</c>.</returns>
@@ -41,13 +71,55 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
         where prefix is { Length: > 0 } && !other.Lacking(this).Any(item => (item.Resource, item.Name) == (own.Resource, own.Name))
         select $"{own.Resource}/{prefix}").Distinct();
 
+    private IEnumerable<string> PathsThatDiffer(string id, State other)
+    {
+        if ((OtherIdentity(id, other) ?? other.OtherIdentity(id, this)) is not null) yield return Origin.Path;
+        var (own, others) = (Paths(id), other.Paths(id));
+        foreach (var path in own.Union(others).Where(path => !Values(id, path).SequenceEqual(other.Values(id, path))))
+        {
+            var twins = !others.Contains(path) ? others.Except(own) : !own.Contains(path) ? own.Except(others) : [];
+            yield return twins.Select(twin => RandomKey(path, twin)).MaxBy(pattern => pattern?.Length ?? 0) ?? path;
+        }
+    }
+
+    /// <summary>The pattern for two paths that differ in one word with a digit, such as a hash. Otherwise null.</summary>
+    private static string? RandomKey(string path, string twin)
+    {
+        var start = path.AsSpan(0, path.AsSpan().CommonPrefixLength(twin)).LastIndexOfAny("-./[") + 1;
+        var (first, second) = (Word(path), Word(twin));
+        return Math.Min(first.Length, second.Length) >= MinRandomLength && (first + second).Any(char.IsAsciiDigit)
+            && path[(start + first.Length)..] == twin[(start + second.Length)..] ? $"{path[..start]}*" : null;
+
+        string Word(string text) => string.Concat(text.Skip(start).TakeWhile(char.IsAsciiLetterOrDigit));
+    }
+
+    private static bool IsNoise(IReadOnlySet<NoisyField> noise, string id, string path) => noise.Contains(new(id, path))
+        || noise.Any(field => field.Id == id && field.Path.EndsWith('*') && path.StartsWith(field.Path[..^1], StringComparison.Ordinal));
+
+    /// <summary>Objects with one generated name are compared in the order of their creation.</summary>
+    private string? OtherIdentity(string id, State expected)
+    {
+        if (_objects[id].Count() != expected._objects[id].Count()) return null;
+        var pairs = Origins(id).Zip(expected.Origins(id)).ToList();
+        return pairs.Exists(pair => pair.First.IsNewerThan(pair.Second))
+            ? $"{id} was replaced needlessly: it was deleted and made again ({Origin.Path})"
+            : !MayHaveSkipped && pairs.Exists(pair => pair.First.IsOlderThan(pair.Second))
+            ? $"{id} was not replaced: it should have been deleted and made again ({Origin.Path})"
+            : null;
+    }
+
+    private IEnumerable<Origin> Origins(string id) =>
+        _objects[id].Select(item => item.Origin).OfType<Origin>().OrderBy(origin => (origin.Step, origin.Predecessors, origin.Replaced));
+
+    private HashSet<string> Paths(string id) => [.. _objects[id].SelectMany(item => item.Fields.Keys)];
+
     private static string CommonWords(string first, string second)
     {
         var common = first[..first.AsSpan().CommonPrefixLength(second)];
         return common[..(common.AsSpan().LastIndexOfAny('-', '.') + 1)];
     }
 
-    private static List<string> Differences(string id, List<ObjectState> actual, List<ObjectState> expected, IReadOnlySet<NoisyField> noise)
+    private List<string> Differences(string id, List<ObjectState> actual, List<ObjectState> expected, IReadOnlySet<NoisyField> noise)
     {
         List<string> lines = actual.Count == expected.Count ? []
             : actual.Count == 0 ? [$"{id} is missing"]
@@ -68,11 +140,12 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
         return [.. lines.Distinct()];
     }
 
-    private static List<string> Fields(string id, ObjectState actual, ObjectState expected, IReadOnlySet<NoisyField> noise) =>
+    private List<string> Fields(string id, ObjectState actual, ObjectState expected, IReadOnlySet<NoisyField> noise) =>
     [
         .. actual.Fields.Keys.Union(expected.Fields.Keys)
             .Select(path => (Path: path, Is: actual.Fields.GetValueOrDefault(path), Was: expected.Fields.GetValueOrDefault(path)))
-            .Where(f => f.Is != f.Was && !noise.Contains(new(id, f.Path))).OrderBy(f => f.Path, StringComparer.Ordinal)
+            .Where(f => f.Is != f.Was && !IsNoise(noise, id, f.Path)).OrderBy(f => f.Path, StringComparer.Ordinal)
+            .Select(f => (f.Path, Is: f.Is is null ? null : Secrets.Hide(f.Is), Was: f.Was is null ? null : Secrets.Hide(f.Was)))
             .Select(f => $"{id}: {f.Path} is {Show(f.Is, f.Was) ?? "missing"}, expected {Show(f.Was, f.Is) ?? "nothing"}"),
     ];
 

@@ -1,28 +1,35 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 
 namespace MiniKube.Testing.Exploring;
 
-/// <summary>Keeps the operator of one run running, as a Deployment would.</summary>
-internal sealed class Supervisor(Experiment experiment, TestCluster cluster, TestUser user, Observer observer) : IAsyncDisposable
+/// <summary>Keeps the operator of one run running, as a Deployment would, and tells the host while it is not ready.</summary>
+internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Launcher launcher, Observer observer) : IAsyncDisposable
 {
-    private const int MaxLineLength = 400;
-
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100), MaxBackoff = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly Queue<string> _output = new();
+    /// <summary>How the runtimes of Go, Rust, Java and .NET begin the report of a crash.</summary>
+    private static readonly string[] Panics = ["panic: ", "fatal error: ", "thread '", "Exception in thread ", "Unhandled exception"];
+
     private Started? _started;
-    private int _starts, _exits;
+    private int _starts;
+    private volatile bool _isReady;
+    private volatile string? _panic, _lastLine;
 
-    /// <summary>How often the operator has ended by itself.</summary>
-    public int Exits => Volatile.Read(ref _exits);
+    public string User => launcher.User;
 
-    public IReadOnlyList<string> Output
-    {
-        get
-        {
-            lock (_output) return [.. _output];
-        }
-    }
+    public OutputLog Output { get; } = new();
+
+    /// <summary>For each time that the operator has ended by itself, the line that best says why.</summary>
+    public ConcurrentQueue<string> Exits { get; } = new();
+
+    /// <summary>Whether an instance runs, passes its probe, serves its webhooks, and watches what it usually does.</summary>
+    public bool IsReady => _isReady;
+
+    /// <summary>Null unless it is the pod that is not ready.</summary>
+    public string? WhyNotReady { get => field is null ? null : launcher.Pod?.WhyNotReady ?? field; private set; }
 
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
@@ -45,35 +52,76 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Tes
 
     public async ValueTask DisposeAsync() => await StopAsync();
 
+    /// <summary>Tells the host whether the operator is ready. This is never cancelled, so that reports arrive in order.</summary>
+    /// <returns>See <see cref="Experiment.DeadWebhooks"/>.</returns>
+    public Task<List<string>> ReportAsync() => observer.SetOperatorAsync(User, !_isReady, experiment.DeadWebhooks, CancellationToken.None);
+
     private async Task KeepRunningAsync(CancellationToken stop)
     {
         for (var backoff = FirstBackoff; ; backoff = backoff * 2 < MaxBackoff ? backoff * 2 : MaxBackoff)
         {
-            // What an instance has left running in the background ends with it.
-            using var instance = CancellationTokenSource.CreateLinkedTokenSource(stop);
             try
             {
-                if (_starts++ > 0) await PrepareRestartAsync(stop);
-                await experiment.Operator.RunAsync(user.KubeconfigPath, Add, instance.Token);
+                _panic = _lastLine = null;
+                await RunInstanceAsync(stop);
                 stop.ThrowIfCancellationRequested();
-                Add("(ended by itself)");
+                Output.Add("(ended by itself)");
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
                 Add($"(threw {e.GetType().Name}: {e.Message})");
             }
 
-            await instance.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Interlocked.Increment(ref _exits);
+            Exits.Enqueue(_panic ?? _lastLine ?? "(no output)");
             await Task.Delay(backoff, stop);
         }
+    }
+
+    private async Task RunInstanceAsync(CancellationToken stop)
+    {
+        // What an instance has left running in the background ends with it.
+        using var instance = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        if (_starts++ > 0) await PrepareRestartAsync(stop);
+        var readying = BecomeReadyAsync(await observer.ReadsAsync(User, stop), instance.Token);
+        try
+        {
+            await launcher.RunAsync(Add, instance.Token);
+        }
+        finally
+        {
+            await Task.WhenAll(instance.CancelAsync(), readying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _isReady = false;
+            await ReportAsync();
+        }
+    }
+
+    /// <summary>An operator that reads, but lacks one of its usual watches, is taken to be ready after the patience. It may open that
+    /// watch only when it needs it, or may poll.</summary>
+    /// <param name="before">The reads of earlier instances.</param>
+    private async Task BecomeReadyAsync(List<Reads> before, CancellationToken cancellationToken)
+    {
+        WhyNotReady = "its pod is not ready";
+        if (launcher.Pod is { } pod) await pod.WaitUntilReadyAsync(cancellationToken);
+        WhyNotReady = null;
+        for (var reading = new Stopwatch(); experiment.Watches != false && reading.Elapsed < experiment.Options.Patience;)
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+            var reads = await observer.ReadsAsync(User, cancellationToken);
+            var watched = reads.Where(r => r.OpenWatches > 0 && r.Watches > (before.Find(b => b.Resource == r.Resource)?.Watches ?? 0))
+                .Select(r => r.Resource).ToHashSet();
+            if (watched.Count > 0 && watched.IsSupersetOf(experiment.WatchedAtStart)) break;
+            if (watched.Count > 0 || (experiment.Watches is null && reads.Count > 0)) reading.Start();
+        }
+
+        _isReady = true;
+        await ReportAsync();
     }
 
     /// <summary>Deletes the Leases of the previous instance. In a real cluster they expire, and the next one waits for that.</summary>
     private async Task PrepareRestartAsync(CancellationToken cancellationToken)
     {
-        Add("(restarted)");
-        foreach (var lease in await observer.LeasesAsync(user.Name, cancellationToken))
+        Output.Add("(restarted)");
+        foreach (var lease in await observer.LeasesAsync(User, cancellationToken))
         {
             try
             {
@@ -88,11 +136,9 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Tes
 
     private void Add(string line)
     {
-        lock (_output)
-        {
-            if (_output.Count == Report.MaxLines) _output.Dequeue();
-            _output.Enqueue(line.Length > MaxLineLength ? line[..MaxLineLength] : line);
-        }
+        Output.Add(line);
+        if (Array.Exists(Panics, start => line.StartsWith(start, StringComparison.Ordinal))) _panic ??= line;
+        _lastLine = line.StartsWith("(exit code ", StringComparison.Ordinal) ? $"{line} {_lastLine}".TrimEnd() : line;
     }
 
     private sealed record Started(CancellationTokenSource Stop, Task Running);

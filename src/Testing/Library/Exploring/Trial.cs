@@ -1,37 +1,7 @@
 using System.IO.Enumeration;
+using System.Text.Json.Nodes;
 
 namespace MiniKube.Testing.Exploring;
-
-/// <summary>A write of the operator or the scenario, described so that another run can recognize it.</summary>
-/// <param name="Name">A final <c>*</c> stands for any text. Null if the name differs between runs; so is the namespace.</param>
-internal sealed record Point(string User, bool IsStep, string Verb, string Resource, string Subresource, string? Namespace, string? Name)
-{
-    /// <summary>Which of the matching writes it is, counted from 1.</summary>
-    public int Ordinal { get; init; } = 1;
-
-    public bool Matches(Write write) => write.Changed && IsAttempt(write);
-
-    /// <summary>Whether the request is like this write, whatever its result.</summary>
-    public bool IsAttempt(Write write) =>
-        (write.User, write.Verb, write.Resource, write.Subresource) == (User, Verb, Resource, Subresource)
-        && (Namespace is null || Namespace == write.Namespace)
-        && (Name is null || write.Name.Length == 0
-            || (Name.EndsWith('*') ? write.Name.StartsWith(Name[..^1], StringComparison.Ordinal) : write.Name == Name));
-
-    /// <summary>Makes a fault start at this write.</summary>
-    public Fault Starts(Fault fault) => fault
-        .AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", OrAny(Name), OrAny(Namespace), IsStep ? User : null).CountingOnlyChanges();
-
-    /// <summary>Makes a fault hit this write and no other.</summary>
-    /// <param name="after">An earlier point, after which this write is the next one that matches. Null to count the matching writes.</param>
-    public Fault IsHitBy(Fault fault, Point? after = null) =>
-        (after ?? this).Starts(fault.On($"{Resource}/{Subresource}", OrAny(Name), OrAny(Namespace)).ForVerbs(Verb));
-
-    public override string ToString() => $"{(IsStep ? "the scenario's " : "")}{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')} "
-        + $"{Namespace ?? "*"}/{Name ?? "*"}".Trim('/') + (Ordinal > 1 ? FormattableString.Invariant($" #{Ordinal}") : "");
-
-    private static string? OrAny(string? selector) => selector is "" ? null : selector;
-}
 
 /// <summary>What a run has to do about its fault. Faults that are easier to understand come first, and give a finding its title.
 /// </summary>
@@ -57,12 +27,37 @@ internal enum Handling
 }
 
 /// <summary>One run with a fault.</summary>
-/// <param name="Fault">Null for a rewind, because that needs a resource version of the run.</param>
+/// <param name="Fault">Without its point. Null for a rewind, because that needs a resource version of the run.</param>
 /// <param name="Resource">The watched resource that the fault is about.</param>
 internal sealed record Trial(string Name, Point Point, Handling Handling, Fault? Fault, string? Resource = null)
 {
     /// <summary>Whether another trial has the same effect. It then runs only if it is asked for by name.</summary>
     public bool IsRedundant { get; init; }
 
-    public bool Matches(string pattern) => FileSystemName.MatchesSimpleExpression(pattern, Name, ignoreCase: false);
+    /// <summary>An earlier point, after which the write to hit is the next one that matches. Null to count the matching writes.</summary>
+    public Point? After { get; init; }
+
+    /// <summary>Whether the fault lasts through the scenario's next pause.</summary>
+    public bool Spans { get; init; }
+
+    /// <summary>The name without the digest of the write.</summary>
+    public string ShortName => Name.Split(" (")[0];
+
+    public Trial ByNumber() => this with { Point = Point.ByNumber(), After = After?.ByNumber() };
+
+    public bool Matches(string pattern) => HasContentOf(pattern)
+        || Array.Exists([Name, ShortName], name => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+
+    /// <summary>Whether a name from another search means this trial, although the write had another number there.</summary>
+    public bool HasContentOf(string name) =>
+        name.EndsWith($" ({Point.Content})", StringComparison.Ordinal) && name.Split(" #")[0] == Name.Split(" #")[0];
+
+    /// <summary>The fault as the host takes it. It may name a resource that the operator has yet to define.</summary>
+    public JsonObject ToJson(string user)
+    {
+        var (hitsWrite, trigger) = (Handling is Handling.None or Handling.Restart, After ?? Point);
+        var body = trigger.Starts(hitsWrite ? Point.IsHitBy(Fault!) : Fault!).ToJson(user);
+        (body["allowUnserved"], body["atContent"], body["content"]) = (true, trigger.Content, hitsWrite ? Point.Content : null);
+        return body;
+    }
 }

@@ -16,15 +16,36 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     public List<Trial> Select(ExploreOptions options)
     {
         var all = All().DistinctBy(trial => trial.Name).ToList();
-        if (all.Find(trial => trial.Name == options.Only) is { } named) return [named];
+        if (options.Only is { } only && (all.Find(trial => trial.Name == only || trial.ShortName == only)
+            ?? all.FindLast(trial => trial.HasContentOf(only)) ?? all.Find(trial => trial.ShortName == only.Split(" (")[0])) is { } named)
+            return [named];
         var selected = all.FindAll(trial => !trial.IsRedundant && trial.Matches(options.Only ?? "*") && !options.Skip.Any(trial.Matches));
-        return selected.Count > 0 ? selected : throw new TestClusterException("Only and Skip leave no fault to run. The faults are:\n  "
+        return selected.Count > 0 ? selected : throw new TestClusterException($"{options.Wording.Option(nameof(options.Only))} and "
+            + $"{options.Wording.Option(nameof(options.Skip))} leave no fault to run. The faults are:\n  "
             + string.Join("\n  ", all.Where(trial => !trial.IsRedundant).Select(trial => trial.Name)));
+    }
+
+    /// <summary>The kinds of fault for which the runs have no place, each with the reason.</summary>
+    public IEnumerable<string> NotApplied()
+    {
+        var names = All().Where(trial => !trial.IsRedundant).Select(trial => trial.Name).ToList();
+        var noWatch = reference.Reads.Any(reads => reads.Watches > 0) ? null : "the operator watches nothing";
+        var noStep = _changes.Exists(write => write.IsStep(reference.User)) ? null : "the scenario writes nothing";
+        var streams = reference.Reads.Any(reads => reads.StreamsLists) ? "; its streaming lists are always current" : "";
+        (string Start, string Line)[] kinds =
+        [
+            ("conflict ", "conflict: no write of the operator names a resource version"),
+            ("operator down ", $"operator down: {noStep}"),
+            ("stale ", $"stale watch: {noWatch ?? "nothing changes that the operator watches"}"),
+            ("expired ", $"expired watch: {noWatch ?? noStep ?? "no step changes anything that the operator watches"}"),
+            ("restart ", $"restart with an old state: the operator reads none of the changed resources with resourceVersion=0{streams}"),
+        ];
+        return kinds.Where(kind => !names.Exists(name => name.StartsWith(kind.Start, StringComparison.Ordinal))).Select(kind => kind.Line);
     }
 
     private IEnumerable<Trial> All()
     {
-        var points = _changes.Where(write => write.User == reference.User || write.IsOfUser)
+        var points = _changes.Where(write => write.User == reference.User || write.OfUser)
             .Select(w => (Write: w, Point: PointOf(w))).ToList();
         foreach (var trial in points.SelectMany((p, i) => OfRequests(p.Write, p.Point, i > 0 ? points[i - 1] : null))) yield return trial;
         var watched = reference.Reads.Where(reads => reads.Watches > 0 && !Heartbeats.Contains(reads.Resource));
@@ -42,42 +63,60 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     {
         if (point.IsStep)
         {
-            yield return new($"operator down during {point}", point, Handling.RestartAtRest, point.Starts(Fault.CrashAfterWrite()));
+            yield return new($"operator down during {point}", point, Handling.RestartAtRest, Fault.CrashAfterWrite());
+            if (IsUndoneByNextStep(write))
+                yield return new($"operator down during {point} and the next step", point, Handling.RestartAtRest, Fault.CrashAfterWrite())
+                {
+                    Spans = true,
+                };
             yield break;
         }
 
-        yield return new($"crash after {point}", point, Handling.Restart, point.IsHitBy(Fault.CrashAfterWrite()));
-        yield return new($"lost response to {point}", point, Handling.None, point.IsHitBy(Fault.LoseResponse()));
+        yield return new($"crash after {point}", point, Handling.Restart, Fault.CrashAfterWrite());
+        yield return new($"lost response to {point}", point, Handling.None, Fault.LoseResponse());
 
         // A request is refused before it is known to change anything. If the operator also sends this one without need, the fault waits
         // for the previous point, so that it does not hit one of those.
-        var isRepeated = reference.Writes.Concat(second.Writes).Any(w => w is { Changed: false, Reason: null } && point.IsAttempt(w));
+        var isRepeated = (point.Content is null || point.Ordinal > 1 || point.Verb == "patch")
+            && reference.Writes.Concat(second.Writes).Any(w => w is { Changed: false, Reason: null } && point.IsAttempt(w));
         var after = isRepeated && previous is { } earlier && !point.IsAttempt(earlier.Write) ? earlier.Point : null;
-        yield return new($"error at {point}", point, Handling.None, point.IsHitBy(Fault.Unavailable(), after));
+        yield return new($"error at {point}", point, Handling.None, Fault.Unavailable()) { After = after };
         if (write.Conditional)
-            yield return new($"conflict at {point}", point, Handling.None, point.IsHitBy(Fault.Conflict(touch: true), after));
+            yield return new($"conflict at {point}", point, Handling.None, Fault.Conflict(touch: true)) { After = after };
     }
 
     /// <summary>If the resource does not change before the next point, a fault from there has the same effect.</summary>
     private IEnumerable<Trial> OfWatches(Reads reads, Write write, Point point, List<(Write Write, Point Point)> later)
     {
         var resource = reads.Resource;
-        yield return new($"stale {resource} from {point}", point, Handling.Release, point.Starts(Fault.LagWatches().On(resource)), resource)
+        yield return new($"stale {resource} from {point}", point, Handling.Release, Fault.LagWatches().On(resource), resource)
         {
             IsRedundant = !Changes(resource, write, later.FirstOrDefault().Write),
         };
         if (point.IsStep)
         {
-            var expiry = point.Starts(Fault.ExpireWatches().On(resource));
+            var expiry = Fault.ExpireWatches().On(resource);
             yield return new($"expired watch of {resource} from {point}", point, Handling.ReleaseAndRelist, expiry, resource)
             {
                 IsRedundant = !Changes(resource, write, later.Find(p => p.Point.IsStep).Write),
             };
+            if (write.Resource == resource && IsUndoneByNextStep(write))
+                yield return new($"expired watch of {resource} from {point} through the next step", point, Handling.ReleaseAndRelist,
+                    expiry, resource)
+                {
+                    Spans = true,
+                };
         }
 
         if (reads.AcceptsStale && write.Resource == resource)
             yield return new($"restart with {resource} from before {point}", point, Handling.Rewind, null, resource);
     }
+
+    /// <summary>Whether the scenario deletes the object after its next pause, or makes it again. Other steps are not merged, because a
+    /// correct operator may then leave out what it records of the state between them, such as a condition.</summary>
+    private bool IsUndoneByNextStep(Write step) => step.Code != 201 && _changes.Exists(next => next.IsStep(reference.User)
+        && next.Target == step.Target && (next.Verb == "delete" || step.Verb == "delete")
+        && reference.Pauses.Count(pause => pause.Sequence >= step.Sequence && pause.Sequence < next.Sequence) == 1);
 
     private bool Changes(string resource, Write from, Write? until) => _changes.Exists(write =>
         write.Resource == resource && write.Sequence >= from.Sequence && write.Sequence < (until?.Sequence ?? long.MaxValue));
@@ -92,6 +131,10 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
         var unnamed = point with { Name = null };
         Point[] candidates = [point, unnamed, point with { Namespace = null }, unnamed with { Namespace = null }];
         var repeated = Array.Find(candidates, candidate => second.Writes.Any(candidate.Matches)) ?? point;
-        return repeated with { Ordinal = _changes.Count(w => w.Sequence <= write.Sequence && repeated.Matches(w)) };
+        repeated = repeated with { Number = Count(repeated), IsOfStart = write.Sequence <= reference.ScenarioStart };
+        var exact = repeated with { Content = write.Content };
+        return second.Writes.Any(exact.Matches) ? exact with { Ordinal = Count(exact) } : repeated.ByNumber();
+
+        int Count(Point like) => _changes.Count(w => w.Sequence <= write.Sequence && like.Matches(w));
     }
 }

@@ -60,8 +60,8 @@ public sealed class StateTests
         Assert.Equal(["pods default/a-*: image is 3, expected 1"], Pods("2", "3").DifferencesFrom(Pods("1", "2"), NoNoise));
     }
 
-    private static Task<State> StateAsync(TestCluster cluster, params string[] ignore) =>
-        new Observer(cluster.Api, ignore).StateAsync([], default);
+    private static async Task<State> StateAsync(TestCluster cluster, params string[] ignore) =>
+        new(await new Observer(cluster.Api, ignore).ObjectsAsync([], null, 0, default));
 
     /// <summary>Ends with a ConfigMap that mentions a pod's name, UID, node, address and time.</summary>
     private static async Task DeployAsync(TestCluster cluster, params string[] images)

@@ -1,0 +1,74 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Grpc.Core;
+using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.Machinery.Api;
+using MiniKube.Testing.Host.Journal;
+
+namespace MiniKube.Testing.Host.Observation;
+
+internal sealed record FieldChange(string Path, string? Before, string? After);
+
+/// <param name="Name">The namespace and the name, without what is generated.</param>
+internal sealed record WriteEffect(long Sequence, string Name, List<FieldChange> Changes);
+
+/// <param name="Secrets">All values that Secrets have had, in Base64, so that a report can hide them.</param>
+internal sealed record History(List<WriteEffect> Items, HashSet<string> Secrets);
+
+/// <summary>Reads from the store's old revisions what each write of the journal has changed.</summary>
+internal sealed class WriteHistory(StorageParts storage, RequestJournal journal, ClusterState state)
+{
+    /// <summary>Later writes, as in an endless loop, are listed without their changes.</summary>
+    private const int MaxDetailed = 2000;
+
+    public async Task<History> ReadAsync(StateRequest request, CancellationToken cancellationToken)
+    {
+        var (objects, writes) = (await state.ObjectsAsync(cancellationToken), journal.Writes());
+        var masks = new TextMasks(objects, writes, request.RandomNames.Select(IgnoreRule.Parse));
+        var history = new History([], [.. objects.SelectMany(SecretValuesOf)]);
+        foreach (var write in writes.Where(write => write.Sequence > request.After && !write.Heartbeat))
+        {
+            var revision = history.Items.Count < MaxDetailed || write.Resource == "secrets" ? write.Revision : null;
+            var before = await ReadAsync(write, revision - 1, cancellationToken);
+            var after = await ReadAsync(write, revision, cancellationToken);
+            history.Secrets.UnionWith(SecretValuesOf(before).Concat(SecretValuesOf(after)));
+            var name = masks.Apply($"{write.Namespace}/{write.Name}");
+            history.Items.Add(new(write.Sequence, name, after is null ? [] : Changes(before, after, masks)));
+        }
+
+        return history;
+    }
+
+    private static List<FieldChange> Changes(SourceObject? before, SourceObject after, TextMasks masks)
+    {
+        var (old, now) = (before is null ? [] : new ObjectFields(before, masks).Read(), new ObjectFields(after, masks).Read());
+        return
+        [
+            .. old.Keys.Union(now.Keys).Order(StringComparer.Ordinal)
+                .Select(path => new FieldChange(path, old.GetValueOrDefault(path), now.GetValueOrDefault(path)))
+                .Where(change => change.Before != change.After),
+        ];
+    }
+
+    private static IEnumerable<string> SecretValuesOf(SourceObject? source) =>
+        source?.Resource == "secrets" && source.Document["data"] is JsonObject data ? data.Select(item => $"{item.Value}") : [];
+
+    private async Task<SourceObject?> ReadAsync(JournalEntry write, long? revision, CancellationToken cancellationToken)
+    {
+        if (revision is null || storage.Served.Current.All.FirstOrDefault(r => r.QualifiedResource == write.Resource) is not { } resource)
+            return null;
+        try
+        {
+            var key = storage.Keys.Key(resource, resource.Namespaced ? write.Namespace : "", write.Name);
+            return (await storage.Client.GetAsync(key, revision.Value, cancellationToken)).Value is { } stored
+                && JsonNode.Parse(stored.Value.Span, documentOptions: ApiJson.ReadingDocuments) is JsonObject document
+                ? new(write.Resource, resource.IsCustom, write.Namespace, write.Name, document)
+                : null;
+        }
+        catch (Exception e) when (e is RpcException or JsonException)
+        {
+            // The revision has been compacted, or the value is encrypted.
+            return null;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Faults;
+using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Host.Observation;
+
+namespace MiniKube.Testing.Host.Searching;
+
+/// <param name="IsDown">Whether the operator is stopped, or not yet ready.</param>
+/// <param name="DeadWebhooks">The URLs of webhooks that have been called, and have never answered.</param>
+internal sealed record OperatorState(string User, bool IsDown, IReadOnlyList<string> DeadWebhooks);
+
+/// <summary>With <c>PUT /testing/operator</c>, a search tells the cluster of a run about its operator. From then on, the operator's writes
+/// have a <see cref="WriteContent"/>, and calls of webhooks go through <see cref="WebhookRetries"/>.</summary>
+internal static class OperatorRoute
+{
+    public static void AddTo(TestingApi api, RequestJournal journal, FaultSet faults)
+    {
+        var retries = new WebhookRetries(journal, faults);
+        api.Map("PUT", "operator", async (exchange, _) =>
+        {
+            var state = retries.Operator = await TestingApi.ReadAsync<OperatorState>(exchange.Http);
+            api.Server.Services.GetRequiredService<WebhookClients>().Interception.Handler = retries.CallAsync;
+            return state with { DeadWebhooks = retries.Dead };
+        });
+        api.InsertBefore("routing", Stage.Of("contents of writes", exchange =>
+        {
+            if (exchange.User.Name == retries.Operator.User) exchange.Http.Features.Set(new WriteContent(new(() => DigestOf(exchange))));
+        }));
+    }
+
+    private static string? DigestOf(Exchange exchange) =>
+        exchange is { Verb: "update" or "patch", Context.Resource: { QualifiedResource: not "secrets" } resource }
+        && !ClientWrites.IsRoutine(exchange) && new ClientRequest(exchange).FromBody(body => ObjectFields.DigestOf(body,
+            resource.QualifiedResource, IsOfStatus(resource, exchange))) is { Length: > 0 } digest ? digest : null;
+
+    private static bool? IsOfStatus(ResourceDescriptor resource, Exchange exchange) =>
+        resource.Subresource("status") is null ? null : exchange.Info.Subresource == "status";
+}

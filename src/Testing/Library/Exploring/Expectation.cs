@@ -1,0 +1,12 @@
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>The state that runs without faults have at one place of the scenario, and the fields in which they differ there.</summary>
+internal sealed record Expectation(State State)
+{
+    public IReadOnlySet<NoisyField> Noise { get; private init; } = new HashSet<NoisyField>();
+
+    /// <param name="other">The state of another run without faults.</param>
+    public Expectation Learn(State other) => this with { Noise = Noise.Union(other.FieldsThatDiffer(State)).ToHashSet() };
+
+    public List<string> DifferencesOf(State? state) => state?.DifferencesFrom(State, Noise) ?? [];
+}

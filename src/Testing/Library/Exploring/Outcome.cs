@@ -1,0 +1,51 @@
+using System.Text;
+
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>The end of a run.</summary>
+/// <param name="User">That of the operator.</param>
+/// <param name="State">Null if the run did not get that far.</param>
+/// <param name="Failure">Anything but a difference, which depends on what is known about noise.</param>
+/// <param name="Writes">Those of all clients since the operator was first started.</param>
+internal sealed record Outcome(string User, bool Fired, State? State, Failure? Failure, IReadOnlyList<Write> Writes,
+    IReadOnlyList<Reads> Reads)
+{
+    /// <summary>The sequence number of the last write before the scenario.</summary>
+    public long ScenarioStart { get; init; }
+
+    public IReadOnlyList<Pause> Pauses { get; init; } = [];
+
+    public IReadOnlyList<string> WatchedAtStart { get; init; } = [];
+
+    public IReadOnlyList<string> DeadWebhooks { get; init; } = [];
+
+    public IReadOnlyList<SavedKey> Keys { get; init; } = [];
+
+    /// <summary>Why the operator has ended by itself after its start, while it was not cut off.</summary>
+    public IReadOnlyList<string> Exits { get; init; } = [];
+
+    /// <summary>Empty for a run with a fault in which all went well.</summary>
+    public RunRecord Record { get; init; } = RunRecord.Empty;
+
+    public TimeSpan Duration { get; init; }
+
+    public IReadOnlyList<string> Output => [.. Record.Log.TakeLast(Report.MaxLines).Select(Report.Shorten)];
+
+    /// <summary>Those of the operator and the scenario that changed something or were refused.</summary>
+    public IReadOnlyList<string> LastWrites =>
+    [
+        .. Writes.Where(write => (write.User == User || write.OfUser) && (write.Changed || write.Reason is not null))
+            .TakeLast(Report.MaxLines).Select(write => $"{(write.User == User ? "operator" : "scenario")}: {write}"),
+    ];
+
+    /// <summary>The error for a run after which the search cannot go on.</summary>
+    public TestClusterException Error(string message) => new(new StringBuilder(message).Append("\n\n")
+        .Section("The last writes", LastWrites).Section("The operator", Output).ToString().TrimEnd())
+    {
+        Run = Record,
+    };
+}
+
+/// <summary>The end of a call of <see cref="TestCluster.WaitBetweenStepsAsync"/>.</summary>
+/// <param name="State">Null if it is not to be compared.</param>
+internal sealed record Pause(long Sequence, State? State);

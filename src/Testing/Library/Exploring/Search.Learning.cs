@@ -1,0 +1,111 @@
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>What a search learns from runs without faults.</summary>
+internal sealed partial class Search
+{
+    private const string WithoutFaults = "without faults";
+
+    /// <summary>How often the runs without faults are repeated with more names masked.</summary>
+    private const int MaxRoundsOfNames = 3;
+
+    /// <summary>The further runs without faults that tell a difference from noise.</summary>
+    private const int Controls = 2;
+
+    /// <summary>With fewer trials, a <see cref="SavedKey"/> is not worth the run that tests it.</summary>
+    private const int MinTrialsForKeys = 10;
+
+    /// <summary>Runs the scenario twice without faults, and learns what differs anyway.</summary>
+    private async Task<(Outcome, Outcome)> RecordAsync(CancellationToken cancellationToken)
+    {
+        for (var round = 1; ; round++)
+        {
+            Options.Progress?.Invoke(new(SearchPhase.Recording, 0, 2));
+            var first = await RecordAsync(1, _experiment with { Expected = null, Pauses = [], Watches = null }, cancellationToken);
+            Expect(first);
+            var second = await RecordAsync(2, _experiment, cancellationToken);
+            var pairs = second.Pauses.Zip(first.Pauses, (own, other) => (Own: own.State, Other: other.State))
+                .Append((Own: second.State, Other: first.State));
+            List<string> names = [.. pairs.SelectMany(pair => pair.Own!.RandomNames(pair.Other!)).Except(_experiment.RandomNames)];
+            if (names.Count > 0 && round < MaxRoundsOfNames)
+            {
+                _experiment = _experiment with { RandomNames = [.. _experiment.RandomNames, .. names] };
+                continue;
+            }
+
+            LearnNoise(second);
+            RequireAlike(second);
+            _experiment = _experiment with { HoldPeriod = HoldPeriod(second) };
+            return (first, second);
+        }
+    }
+
+    private async Task<Outcome> RecordAsync(int number, Experiment settings, CancellationToken cancellationToken)
+    {
+        var run = await Run.ExecuteAsync(settings, null, () => { }, cancellationToken);
+        Tell(new(SearchPhase.Recording, number, 2), run);
+        return run.Failure is { } failure ? throw run.Error($"{Report.Title(failure.Kind)} even without faults: {failure.Problem}") : run;
+    }
+
+    private void Expect(Outcome first)
+    {
+        if (!first.Writes.Any(write => write.User == first.User && write.Changed))
+            throw first.Error("The operator changes nothing during the scenario, so there is no point for a fault.");
+        _experiment = _experiment with
+        {
+            Expected = new(first.State!),
+            Pauses = [.. first.Pauses.Select(pause => new Expectation(pause.State!))],
+            Watches = first.Reads.Any(reads => reads.Watches > 0),
+            WatchedAtStart = first.WatchedAtStart,
+            DeadWebhooks = first.DeadWebhooks,
+            UsualWrites = first.Writes.Count(write => write.Changed),
+        };
+    }
+
+    /// <summary>Longer than the operator's longest pause before a write, so that a fault lasts until it has reacted.</summary>
+    private TimeSpan HoldPeriod(Outcome run)
+    {
+        var changes = run.Writes.Where(write => write.Changed && write.Sequence > run.ScenarioStart).ToList();
+        var pauses = changes.Zip(changes.Skip(1)).Where(pair => pair.Second.User == run.User)
+            .Select(pair => pair.Second.Time - pair.First.Time);
+        var longest = pauses.DefaultIfEmpty().Max();
+        return TimeSpan.FromTicks(Math.Clamp((longest * 1.5).Ticks, Options.QuietPeriod.Ticks, Options.Patience.Ticks));
+    }
+
+    /// <summary>A state between two steps is no longer compared if this run has other objects there.</summary>
+    private void LearnNoise(Outcome run) => _experiment = _experiment with
+    {
+        Expected = _experiment.Expected!.Learn(run.State!),
+        Pauses =
+        [
+            .. _experiment.Pauses.Zip(run.Pauses, (expected, pause) =>
+                expected?.Learn(pause.State!) is { } learned && learned.DifferencesOf(pause.State) is [] ? learned : null),
+        ],
+    };
+
+    /// <exception cref="TestClusterException">The run has other objects than the first.</exception>
+    private void RequireAlike(Outcome run)
+    {
+        if (_experiment.Expected!.DifferencesOf(run.State) is [_, ..] differences)
+            throw run.Error("Two runs without faults end differently. The operator has a race, or the scenario must wait for it between "
+                + $"its steps. If this is intended, add the objects to {Options.Wording.Option(nameof(Options.Ignore))}.\n  "
+                + string.Join("\n  ", differences));
+    }
+
+    /// <summary>Gives later runs the keys of the first, if a run with them ends as expected.</summary>
+    private async Task AdoptKeysAsync(Outcome reference, CancellationToken cancellationToken)
+    {
+        if (reference.Keys.Count == 0) return;
+        var withKeys = _experiment with { Keys = reference.Keys };
+        var test = withKeys with { Options = Options with { Timeout = reference.Duration } };
+        if (FailureOf(await Run.ExecuteAsync(test, null, () => { }, cancellationToken)) is null) _experiment = withKeys;
+    }
+
+    /// <summary>Learns more noise from further runs without faults.</summary>
+    /// <returns>How they have gone wrong.</returns>
+    private async Task<List<string>> RunControlsAsync(CancellationToken cancellationToken)
+    {
+        var controls = await RunAllAsync(SearchPhase.Controlling, _experiment, new Trial?[Controls], cancellationToken);
+        foreach (var control in controls.Where(control => control.State is not null)) LearnNoise(control);
+        return [.. controls.Select(FailureOf).OfType<Failure>().Select(failure => failure.Problem).Distinct()];
+    }
+}
