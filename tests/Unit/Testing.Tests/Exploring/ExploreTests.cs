@@ -26,6 +26,8 @@ public sealed class ExploreTests(BareCluster shared) : IClassFixture<BareCluster
         Assert.Equal(["error at create secrets default/*"], result.Faults);
         Assert.Equal(["secrets default/a-*: data.random"], result.Noise);
         Assert.Empty(result.NotFired);
+        Assert.StartsWith("The operator ended by itself in the run with \"error at create secrets default/*\": (threw ",
+            Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

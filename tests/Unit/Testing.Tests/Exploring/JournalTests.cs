@@ -92,5 +92,26 @@ public sealed class JournalTests(BareCluster shared) : IClassFixture<BareCluster
         Assert.False(journal.Add(write, [10, 11]).Changed);
     }
 
+    [Fact]
+    public void A_write_that_repeats_the_last_change_after_a_pause_is_a_heartbeat()
+    {
+        var clock = new SetClock();
+        var journal = new RequestJournal(clock);
+        (int Pause, string? Content)[] writes = [(0, "a"), (5, "a"), (0, "a"), (5, "b"), (5, null), (5, "b")];
+
+        Assert.Equal([false, true, false, false, false, false], Array.ConvertAll(writes, write =>
+        {
+            clock.Now += TimeSpan.FromSeconds(write.Pause);
+            return journal.Add(new("u", "", "update", "pods", "", "default", "a") { Changed = true, Content = write.Content }).Heartbeat;
+        }));
+    }
+
     private Task<JsonNode> GetAsync(string route) => _cluster.Api.SendAsync(HttpMethod.Get, $"/testing/{route}", null, default);
+
+    private sealed class SetClock : TimeProvider
+    {
+        public DateTimeOffset Now { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => Now;
+    }
 }

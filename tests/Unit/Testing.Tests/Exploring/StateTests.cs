@@ -60,6 +60,30 @@ public sealed class StateTests
         Assert.Equal(["pods default/a-*: image is 3, expected 1"], Pods("2", "3").DifferencesFrom(Pods("1", "2"), NoNoise));
     }
 
+    [Fact]
+    public void A_random_key_is_learned_as_noise()
+    {
+        State With(string path) => new([new ObjectState("widgets", "", "a", new() { [path] = "1" })]);
+
+        var expected = new Expectation(With("status.members[m-3fa9c].up")).Learn(With("status.members[m-77b01].up"));
+
+        Assert.Empty(expected.DifferencesOf(With("status.members[m-c0de5].up")));
+        Assert.NotEmpty(expected.DifferencesOf(With("status.ready")));
+    }
+
+    [Theory]
+    [InlineData("a hunter\"2, b", "a <secret>, b")]
+    [InlineData("hunter\\\"2 hunter%222 aHVudGVyIjI=", "<secret> <secret> <secret>")]
+    [InlineData("true hunter", "true hunter")]
+    public void The_values_of_secrets_are_hidden_in_their_usual_forms(string text, string hidden)
+    {
+        var secrets = new SecretValues();
+        secrets.AddText("hunter\"2");
+        secrets.AddText("true");
+
+        Assert.Equal(hidden, secrets.Hide(text));
+    }
+
     private static async Task<State> StateAsync(TestCluster cluster, params string[] ignore) =>
         new(await new Observer(cluster.Api, ignore).ObjectsAsync([], null, 0, default));
 
