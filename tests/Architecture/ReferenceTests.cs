@@ -41,8 +41,8 @@ public sealed class ReferenceTests
         ["mk-simulator"] = ["Controllers", "Client", "Api", "Hosting", "Limits"],
         ["mk-testing-host"] =
         [
-            "mk-store", "mk-apiserver", "mk-scheduler", "mk-controller-manager", "mk-simulator",
-            "Cluster", "Controllers", "Client", "Api", "Protos", "Hosting", "Limits",
+            "mk-store", "mk-apiserver", "mk-scheduler", "mk-controller-manager", "mk-simulator", "mk-cloud-controller-manager",
+            "mk-kubelet", "Cluster", "Controllers", "Client", "Api", "Protos", "Hosting", "Limits",
         ],
         ["MiniKube.Testing"] = [],
         ["MiniKube.Generator"] = [],

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Objects;
+using MiniKube.Testing.Tuning;
 using MiniKube.Testing.Waiting;
 
 namespace MiniKube.Testing;
@@ -25,38 +26,48 @@ public sealed partial class TestCluster
         if (namespaceName == AllNamespaces) throw new ArgumentException("An object can only be in one namespace.", nameof(namespaceName));
         var files = await ManifestFiles.ReadAsync(source, cancellationToken).ConfigureAwait(false);
         var parsed = await Api.SendAsync(HttpMethod.Post, "/testing/manifests", files, cancellationToken).ConfigureAwait(false);
-        List<JsonNode> applied = [];
-        foreach (var item in parsed.Elements("items"))
-        {
-            var manifest = item["object"]!;
-            try
-            {
-                applied.Add(await ApplyObjectAsync(manifest, namespaceName, cancellationToken).ConfigureAwait(false));
-                var text = Json.Write(manifest);
-                _steps.Enqueue((copy, token) => copy.ApplyObjectAsync(Json.Parse(text), namespaceName, token));
-            }
-            catch (TestClusterException e) when (e.StatusCode is not null || e.Reason is not null)
-            {
-                var what = $"{manifest.Text("kind")} {manifest.Text("metadata", "name")}".TrimEnd();
-                throw new TestClusterException($"{item.Text("source")} ({what}): {e.Message}", e)
-                {
-                    StatusCode = e.StatusCode,
-                    Reason = e.Reason,
-                };
-            }
-        }
-
+        var manifests = parsed.Elements("items").Select(item => Manifest.Of(item.Text("source"), item["object"]!));
+        var applied = await ApplyAllAsync(manifests, namespaceName, cancellationToken).ConfigureAwait(false);
         return applied.Count > 0 ? applied : throw new TestClusterException($"There are no objects to apply in \"{source}\".");
     }
 
+    /// <summary>Applies the objects in the given order.</summary>
+    internal async Task<IReadOnlyList<JsonNode>> ApplyAllAsync(IEnumerable<Manifest> manifests, string? namespaceName,
+        CancellationToken cancellationToken)
+    {
+        List<JsonNode> applied = [];
+        foreach (var manifest in manifests)
+        {
+            try
+            {
+                applied.Add(await ApplyObjectAsync(Json.Parse(manifest.Text), namespaceName, cancellationToken).ConfigureAwait(false));
+                _steps.Enqueue(StoredCopy.Or(this, applied[^1],
+                    (copy, token) => copy.ApplyObjectAsync(Json.Parse(manifest.Text), namespaceName, token)));
+            }
+            catch (TestClusterException e) when (e.StatusCode is not null || e.Reason is not null)
+            {
+                throw manifest.Refused(e);
+            }
+        }
+
+        return applied;
+    }
+
     private async Task<JsonNode> ApplyObjectAsync(JsonNode manifest, string? namespaceName, CancellationToken cancellationToken)
+    {
+        await ProvideCertManagerAsync(manifest, cancellationToken).ConfigureAwait(false);
+        var target = await Selection.OfManifestAsync(Api, manifest, namespaceName, cancellationToken).ConfigureAwait(false);
+        return await StoreAsync(target, manifest, isNew: target.Name is null, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates or applies an object, and returns when others can depend on it.</summary>
+    private async Task<JsonNode> StoreAsync(Selection target, JsonNode manifest, bool isNew, CancellationToken cancellationToken)
     {
         const string Query = "?fieldManager=mk-testing&fieldValidation=Strict";
         foreach (var redirect in _redirects) redirect.ApplyTo(manifest);
         // An object that was read from a cluster has them, and the server refuses them in an apply.
         (manifest["metadata"] as JsonObject)?.Remove("managedFields");
-        var target = await Selection.OfManifestAsync(Api, manifest, namespaceName, cancellationToken).ConfigureAwait(false);
-        var (method, path, mediaType) = target.Name is null
+        var (method, path, mediaType) = isNew
             ? (HttpMethod.Post, target.CollectionPath + Query, "application/json")
             : (HttpMethod.Patch, $"{target.ObjectPath}{Query}&force=true", "application/apply-patch+yaml");
         var stored = await WriteAsync(method, path, manifest, mediaType, cancellationToken).ConfigureAwait(false);
@@ -78,7 +89,9 @@ public sealed partial class TestCluster
     private async Task<JsonNode> WaitUntilServedAsync(Selection definition, CancellationToken cancellationToken)
     {
         var (established, refused) = (Condition.Parse("Established"), Condition.Parse("NamesAccepted=False"));
-        var wait = new Wait(definition, "to be established", found => found.Any(d => established.Holds(d) || refused.Holds(d)));
+        // A definition with a placeholder for its webhook's authority is established later, when the real one is injected.
+        var wait = new Wait(definition, "to be established",
+            found => found.Any(d => established.Holds(d) || refused.Holds(d) || established.In(d).Text("reason") == "InvalidCABundle"));
         var stored = (await WaitAsync(wait, null, cancellationToken).ConfigureAwait(false))[0];
         if (refused.Holds(stored))
             throw new TestClusterException($"its names are not accepted: {refused.In(stored).Text("message")}") { Reason = "Conflict" };

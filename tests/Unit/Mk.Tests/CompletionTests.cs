@@ -32,6 +32,7 @@ public sealed class CompletionTests : ApiCommandTests
     [InlineData("-n other describe configmaps/", "configmaps/db\nconfigmaps/web\n")]
     [InlineData("get configmaps ", "")] // refused by the server
     [InlineData("get --context=", "--context=a\n")]
+    [InlineData("explore --scenario s -- bin/", ":files\n")]
     [InlineData("apply -f ", ":files\n")]
     public async Task Kinds_and_names_come_from_the_cluster(string typed, string expected)
     {

@@ -73,8 +73,9 @@ public static class CommandRunner
         var configuration = new InvocationConfiguration
         {
             EnableDefaultExceptionHandler = false,
-            ProcessTerminationTimeout =
-                parsed.CommandResult.Command is RepairingCommand ? RepairingCommand.Limit : TimeSpan.FromSeconds(5),
+            ProcessTerminationTimeout = parsed.CommandResult.Command is RepairingCommand or CommandWithFailureCode { CleansUp: true }
+                ? RepairingCommand.Limit
+                : TimeSpan.FromSeconds(5),
         };
         Admission.Admit(parsed, args, Environment.IsPrivilegedProcess);
         return parsed.InvokeAsync(configuration);

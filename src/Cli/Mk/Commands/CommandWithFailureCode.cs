@@ -6,4 +6,7 @@ namespace MiniKube.Cli.Mk.Commands;
 internal sealed class CommandWithFailureCode(string name, int failureCode, string description) : Command(name, description)
 {
     public int FailureCode => failureCode;
+
+    /// <summary>Whether it gets as much time after Ctrl+C as a <see cref="RepairingCommand"/>.</summary>
+    public bool CleansUp { get; init; }
 }

@@ -35,6 +35,9 @@ internal static class KindsPage
         - With `--endpoints`, `--data-dir`, `--backup-dir` or `--backup-url`, `mk store` uses what the flag names, whatever the kind.
         - [`mk explore`](../test/explore.md) needs neither a cluster nor root, because it starts simulated clusters of its own.
           [`mk local`](../test/local.md) needs a simulated cluster.
+        - In a simulated cluster, `exec`, `top` and the `logs` of a pod show
+          [what the pod was told](../test/simulated-nodes.md#logs-commands-and-usage). No container runs, so a Job that tests something
+          passes without running.
 
         """;
 

@@ -37,7 +37,7 @@ internal static class CompletionCommand
     public static async Task<int> AnswerAsync(RootCommand root, IReadOnlyList<string> words)
     {
         var line = PartialLine.Parse(root, words);
-        if (line.Option?.HelpName is "FILE" or "DIR")
+        if (line.Option?.HelpName is "FILE" or "DIR" || line is { IsAfterDashes: true, CommandName: "explore" or "local" })
         {
             await Console.Out.WriteLineAsync(":files");
             return 0;

@@ -35,7 +35,7 @@ internal sealed class PartialLine
     /// <summary>Whether a command or an argument of mk is being typed.</summary>
     public bool IsAtArgument => Option is null && !IsAfterDashes && !Current.StartsWith('-');
 
-    private bool IsAfterDashes { get; set; }
+    public bool IsAfterDashes { get; private set; }
 
     /// <param name="words">The last one is unfinished, and may be empty.</param>
     public static PartialLine Parse(RootCommand root, IReadOnlyList<string> words)

@@ -29,6 +29,9 @@ internal static class Kubectl
         return await ForegroundProgram.RunAsync(start);
     }
 
+    /// <summary>Null if kubectl is not installed, or is only a link to mk.</summary>
+    public static string? Find() => OnPath("kubectl").FirstOrDefault(file => !IsThisProgram(file));
+
     /// <summary>kubectl runs the program <c>kubectl-NAME</c> for a command that it does not have.</summary>
     private static string? Plugin(RootCommand root, IReadOnlyList<string> words)
     {

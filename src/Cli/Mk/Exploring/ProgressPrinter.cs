@@ -1,0 +1,70 @@
+using MiniKube.Cli.Mk.Exploring.Reports;
+using MiniKube.Cli.Mk.Printing;
+using MiniKube.Testing.Exploring;
+
+namespace MiniKube.Cli.Mk.Exploring;
+
+/// <summary>Shows how far a search is. A log gets a line for each run. On a terminal, the runs that pass only advance the last line.
+/// </summary>
+/// <param name="output">Must not escape control characters.</param>
+internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimeProvider time) : IDisposable
+{
+    private const int BarWidth = 20;
+
+    private readonly long _start = time.GetTimestamp();
+    private readonly Lock _gate = new();
+    private SearchProgress? _running;
+    private ITimer? _clock;
+
+    public static ProgressPrinter OfStandardError(TimeProvider time) => new(new StreamWriter(Console.OpenStandardError()),
+        !Console.IsErrorRedirected && Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb"), time);
+
+    public void Line(string text) => Draw(TerminalText.Line(text) + "\n");
+
+    public void Show(SearchProgress progress)
+    {
+        if (progress.Total == 0) return;
+        lock (_gate) _running = progress;
+        if (isTerminal) _clock ??= time.CreateTimer(_ => Draw(""), null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+        if (progress.Verdict is not { } verdict) Line(Title(progress));
+        else if (isTerminal && verdict == Verdict.Passed) Draw("");
+        else Line($"  [{progress.Done}/{progress.Total}] {progress.Fault ?? "without faults"}: {Describe(progress.Phase, verdict)}");
+    }
+
+    /// <summary>Removes the last line from a terminal.</summary>
+    public void Dispose()
+    {
+        _clock?.Dispose();
+        lock (_gate)
+        {
+            _running = null;
+            if (isTerminal) output.Write("\r\e[K");
+            output.Flush();
+        }
+    }
+
+    private static string Title(SearchProgress progress) => progress.Phase switch
+    {
+        SearchPhase.Recording => "Running the scenario without faults",
+        SearchPhase.Searching => $"Trying {Report.Count(progress.Total, "fault")}",
+        SearchPhase.Retrying => $"Retrying {Report.Count(progress.Total, "fault")} that did not fire",
+        SearchPhase.Controlling => "Running without faults again, to tell differences from noise",
+        _ => $"Repeating {Report.Count(progress.Total, "suspect run")}",
+    };
+
+    private static string Describe(SearchPhase phase, Verdict verdict) =>
+        verdict == Verdict.Failed && phase is SearchPhase.Searching or SearchPhase.Retrying ? "suspect" : SearchReport.Describe(verdict);
+
+    private void Draw(string lines)
+    {
+        lock (_gate)
+        {
+            output.Write(isTerminal && _running is { } progress ? $"\r\e[K{lines}{Bar(progress)}" : lines);
+            output.Flush();
+        }
+    }
+
+    private string Bar(SearchProgress progress) =>
+        $"  {new string('█', BarWidth * progress.Done / progress.Total).PadRight(BarWidth, '░')} "
+        + $"{progress.Done}/{progress.Total}  {Age.Short(time.GetElapsedTime(_start))}";
+}

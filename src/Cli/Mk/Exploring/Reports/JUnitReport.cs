@@ -1,0 +1,45 @@
+using MiniKube.Testing.Exploring;
+using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
+
+namespace MiniKube.Cli.Mk.Exploring.Reports;
+
+/// <summary>A search as JUnit XML, with a test case for each fault. System.Xml would add megabytes to the executable and the image.
+/// </summary>
+internal static class JUnitReport
+{
+    public static string Text(SearchReport report)
+    {
+        List<string> cases = report.Error is { } error
+            ? [Case(report, "the search", report.Duration, Problem("error", "SearchFailed", error.Split('\n')[0], error))]
+            : [.. report.Result.Results.Select(result => Case(report, result.Name, result.Duration, Outcome(result)))];
+        var totals = $"tests=\"{cases.Count}\" failures=\"{report.Count(Verdict.Failed)}\" errors=\"{(report.Error is null ? 0 : 1)}\" "
+            + $"time=\"{report.Duration.TotalSeconds:F3}\"";
+        var skipped = report.Count(Verdict.NotFired) + report.Count(Verdict.Unconfirmed);
+        var output = report.Notices.Concat(report.Error is null ? [report.Result.ToString()] : report.FailedRun.Log);
+        return $"""
+            <?xml version="1.0" encoding="UTF-8"?>
+            {ReportFolder.Mark}
+            <testsuites name="mk explore" {totals}>
+              <testsuite name="{Markup(report.Program)}" {totals} skipped="{skipped}" timestamp="{report.StartedAt.UtcDateTime:s}">
+            {string.Join('\n', cases)}
+                <system-out>{Markup(string.Join('\n', output))}</system-out>
+              </testsuite>
+            </testsuites>
+
+            """;
+    }
+
+    private static string Case(SearchReport report, string name, TimeSpan duration, string outcome) =>
+        $"    <testcase classname=\"{Markup(report.Program)}\" name=\"{Markup(name)}\" time=\"{duration.TotalSeconds:F3}\">"
+        + $"{outcome}</testcase>";
+
+    private static string Outcome(FaultResult result) => result switch
+    {
+        { Finding: { } finding } => Problem("failure", $"{finding.Kind}", finding.Problem.Split('\n')[0], finding.ToString()),
+        { Verdict: Verdict.Passed } => "",
+        _ => $"<skipped message=\"{SearchReport.Describe(result.Verdict)}\"/>",
+    };
+
+    private static string Problem(string element, string type, string message, string details) =>
+        $"<{element} type=\"{type}\" message=\"{Markup(message)}\">{Markup(details)}</{element}>";
+}

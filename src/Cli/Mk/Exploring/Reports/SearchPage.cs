@@ -1,0 +1,112 @@
+using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Hosting;
+using MiniKube.Testing;
+using MiniKube.Testing.Exploring;
+using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
+
+namespace MiniKube.Cli.Mk.Exploring.Reports;
+
+/// <summary>A search as a page that needs no other file and no script. Its style extends that of the drills' report.</summary>
+internal sealed class SearchPage(SearchReport report)
+{
+    private ExploreResult Result => report.Result;
+
+    private string Title => report.Error is not null ? "The search failed"
+        : Result.Findings.Count == 0 ? "No findings"
+        : Report.Count(Result.Findings.Count, "finding");
+
+    public string Text() => $"""
+        <!doctype html>
+        {ReportFolder.Mark}
+        <html lang="en">
+        <meta charset="utf-8">
+        <meta name="viewport" content="width=device-width">
+        <link rel="icon" href="data:,">
+        <title>{Title} · {Markup(report.Program)} · mk explore</title>
+        <style>
+        {typeof(SearchPage).Assembly.ReadText("report.css")}
+        {typeof(SearchPage).Assembly.ReadText("search.css")}
+        </style>
+        <main>
+        <p class="quiet">mk explore · {Markup(report.Program)} · {report.StartedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC</p>
+        <h1 id="verdict" class="{(report.ExitCode == 0 ? "passed" : "failed")}">{Title}</h1>
+        {(report.Error is { } error ? $"<pre class=\"problem\">{Markup(error)}</pre>{Logs(report.FailedRun, "log", "")}" : Overview())}
+        {string.Concat(Result.Findings.Select((finding, index) => Section(finding, index + 1)))}
+        {Reservations()}
+        {(report.Error is null ? Faults() : "")}
+        </main>
+        </html>
+
+        """;
+
+    private string Overview() => $"""
+        <dl>
+        {Number("faults tried", $"{Result.Results.Count}")}
+        {Number("passed", $"{report.Count(Verdict.Passed)}")}
+        {Number("failed", $"{report.Count(Verdict.Failed)}")}
+        {Number("did not fire", $"{report.Count(Verdict.NotFired)}")}
+        {Number("unconfirmed", $"{report.Count(Verdict.Unconfirmed)}")}
+        {Number("duration", Age.Short(report.Duration))}
+        </dl>
+        {(Result.Findings.Count > 1 ? $"<ol>{string.Concat(Result.Findings.Select(f => $"<li>{Link(f, f.Faults[0])}</li>"))}</ol>" : "")}
+        """;
+
+    private string Section(Finding finding, int number) => $"""
+        <section class="finding" id="finding-{number}">
+        <h2><small>Finding {number}</small> {Markup(finding.Faults[0])}</h2>
+        <p>{Report.Title(finding.Kind)}:</p>
+        <pre class="problem">{Markup(finding.Problem)}</pre>
+        {Folded("same", $"The same happens with {Report.Count(finding.Faults.Count - 1, "other fault")}", [.. finding.Faults.Skip(1)])}
+        <h3>To repeat it</h3>
+        <pre class="repeat">{Markup(finding.Repeat)}</pre>
+        <h3>The two runs</h3>
+        {new RunsTable(RunComparison.Of(Result.GoodRun, finding.BadRun, finding.Problem, Result.Noise), number).Text()}
+        {Logs(finding.BadRun, "log", " with the fault")}
+        {Logs(Result.GoodRun, "good-log", " without faults")}
+        </section>
+
+        """;
+
+    private static string Logs(RunRecord run, string style, string which) =>
+        Folded(style, $"The operator's log{which} ({Report.Count(run.Log.Count, "line")})", run.Log)
+        + Folded("output", $"The output of your commands{which}", run.ScenarioOutput);
+
+    private string Reservations() => string.Concat(
+        List("warnings", "Warnings", "These are not findings, but deserve a look.", Result.Warnings),
+        List("without-faults", "Failures without faults", "A finding like these may need no fault.", Result.FailuresWithoutFaults),
+        List("unconfirmed", "Unconfirmed", "These runs failed, but not when they were repeated.", Result.Unconfirmed),
+        List("not-fired", "Faults that never fired", "Their runs took another course, so they tested nothing.", Result.NotFired),
+        List("not-applicable", "Kinds of fault that did not apply", "These were not tried.", Result.NotApplied),
+        List("not-compared", "Not compared", "These differ even without faults, or you have left them out.",
+            [.. Result.Noise, .. report.Ignored.Select(rule => $"--ignore {rule}")]),
+        List("notices", "Notices", "These were printed during the search.", report.Notices));
+
+    private string Faults() => $"""
+        <section id="faults">
+        <h2>All faults</h2>
+        <table><tr><th>fault<th>result<th class="n">time</tr>
+        {string.Concat(Result.Results.Select(Row))}</table>
+        </section>
+        """;
+
+    private string Row(FaultResult result) => $"<tr><td>{Markup(result.Name)}" + result switch
+    {
+        { Finding: { } finding } => $"<td class=\"failed\">{Link(finding, $"finding {NumberOf(finding)}")}",
+        _ => $"<td class=\"{(result.Verdict == Verdict.Passed ? "passed" : "quiet")}\">{SearchReport.Describe(result.Verdict)}",
+    } + $"<td class=\"n\">{result.Duration.TotalSeconds:F1} s</tr>\n";
+
+    private string Link(Finding finding, string text) => $"<a href=\"#finding-{NumberOf(finding)}\">{Markup(text)}</a>";
+
+    private int NumberOf(Finding finding) => Result.Findings.TakeWhile(other => other != finding).Count() + 1;
+
+    private static string List(string id, string title, string meaning, IReadOnlyList<string> items) => items is [] ? "" : $"""
+        <section id="{id}"><h2>{title}</h2><p class="quiet">{meaning}</p>
+        <ul>{string.Concat(items.Select(item => $"<li>{Markup(item)}</li>"))}</ul></section>
+
+        """;
+
+    private static string Folded(string style, string title, IReadOnlyList<string> lines) => lines is [] ? ""
+        : $"<details class=\"{style}\"><summary>{title}</summary><pre>{Markup(string.Join('\n', lines))}</pre></details>\n";
+
+    private static string Number(string name, string value) => $"<div><dt>{name}</dt><dd>{value}</dd></div>";
+}

@@ -1,0 +1,37 @@
+using MiniKube.Testing;
+using MiniKube.Testing.Exploring;
+
+namespace MiniKube.Cli.Mk.Exploring.Reports;
+
+/// <summary>What the page, the JUnit file and the terminal say about a search. Secrets are hidden in its texts.</summary>
+/// <param name="Program">The name of the operator's program.</param>
+internal sealed record SearchReport(string Program, DateTimeOffset StartedAt)
+{
+    public TimeSpan Duration { get; init; }
+
+    /// <summary>Empty if there is an <see cref="Error"/>.</summary>
+    public ExploreResult Result { get; init; } = new();
+
+    /// <summary>Why the search could not begin or go on.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>The run that has led to the <see cref="Error"/>.</summary>
+    public RunRecord FailedRun { get; init; } = RunRecord.Empty;
+
+    public IReadOnlyList<string> Notices { get; init; } = [];
+
+    /// <summary>The rules of <c>--ignore</c>.</summary>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
+
+    public int ExitCode => Error is not null ? 2 : Result.Findings.Count > 0 ? 1 : 0;
+
+    public int Count(Verdict verdict) => Result.Results.Count(result => result.Verdict == verdict);
+
+    public static string Describe(Verdict verdict) => verdict switch
+    {
+        Verdict.Passed => "passed",
+        Verdict.Failed => "failed",
+        Verdict.NotFired => "did not fire",
+        _ => "failed, but not when it was repeated",
+    };
+}
