@@ -69,7 +69,7 @@ public sealed class FallbackTests : IDisposable
     /// <summary>Shows that the host has taken the fallbacks: otherwise this would be TLS 1.3.</summary>
     private async Task<SslProtocols> ProtocolOfAsync(Uri server, string authorityPem)
     {
-        using var authority = Certificates.Parse(authorityPem);
+        using var authority = Testing.Connecting.Certificates.Parse(authorityPem);
         using var connection = new TcpClient();
         await connection.ConnectAsync(server.Host, server.Port, _timeout.Token);
         await using var tls = new SslStream(connection.GetStream());
