@@ -15,7 +15,7 @@ namespace MiniKube.Testing.Host.Certificates;
 /// somebody else has defined the kinds.</summary>
 internal sealed class CertManagerStandIn(KubeClient admin, ILoggerFactory logs)
 {
-    private const string Advice = "the manifest expects cert-manager, which this cluster does not have; for a stand-in, "
+    private const string Advice = "The manifest expects cert-manager, which this cluster does not have; for a stand-in, "
         + "run `mk up --simulated --cert-manager` and apply the manifest again";
 
     private StorageParts _storage = null!;
