@@ -36,7 +36,8 @@ internal sealed class Exploration(ExploreInput input, ProgressPrinter progress, 
         catch (Exception e) when (e is TestClusterException or TimeoutException or ArgumentException
             || cancellationToken.IsCancellationRequested)
         {
-            report = report with { Error = _secrets.Hide(e.Message), FailedRun = (e as TestClusterException)?.Run ?? RunRecord.Empty };
+            var message = e.Message.Replace("workloads; choose one of", "workloads; choose one with --workload", StringComparison.Ordinal);
+            report = report with { Error = _secrets.Hide(message), FailedRun = (e as TestClusterException)?.Run ?? RunRecord.Empty };
         }
         finally
         {

@@ -14,14 +14,21 @@ internal sealed partial record RepeatLine(string Command, IReadOnlyList<(string 
     /// <summary>Whether a value of <c>--env</c> may be shown.</summary>
     public static bool IsPublic(string value) => value is "" or "true" or "false" or "default" or [>= '0' and <= '9'];
 
-    /// <param name="hide">Hides secret values in the arguments of the program.</param>
+    /// <param name="hide">Hides secret values in command lines, and in the arguments of the program.</param>
     public string For(string fault, Func<string, string> hide) => string.Join(' ',
     [
         Command, "explore",
-        .. Options.Where(option => option.Name is not ("--only" or "--skip" or "--output-dir")).Select(Format),
+        .. Options.Where(option => option.Name is not ("--only" or "--skip" or "--output-dir"))
+            .Select(option => option is ("--scenario" or "--scenario-command" or "--check", { } line)
+                ? Format((option.Name, WithoutSecrets(line, hide)))
+                : Format(option)),
         "--only", Quote(fault), "--output-dir", Quote(OutputFolder),
-        "--", .. Program.Select((word, index) => Quote(index == 0 || Path.Exists(word) ? word : hide(word))),
+        "--", .. Program.Select((word, index) => Quote(index == 0 ? word : WithoutSecrets(word, hide))),
     ]);
+
+    /// <summary>A shell would take the usual mark for redirections.</summary>
+    private static string WithoutSecrets(string word, Func<string, string> hide) =>
+        Path.Exists(word) || hide(word) == word ? word : hide(word).Replace("<secret>", "HIDDEN_SECRET", StringComparison.Ordinal);
 
     private static string Format((string Name, string? Value) option) => option switch
     {

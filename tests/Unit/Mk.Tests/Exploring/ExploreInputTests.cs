@@ -79,6 +79,12 @@ public sealed class ExploreInputTests : IDisposable
     }
 
     [Fact]
+    public void The_repeating_command_has_no_Secret() => Assert.Equal(
+        "mk explore --check 'login HIDDEN_SECRET' --only f --output-dir out -- manager HIDDEN_SECRET",
+        new RepeatLine("mk", [("--check", "login hunter2")], ["manager", "hunter2"], "out")
+            .For("f", HiddenValues.Of(["hunter2"], []).Hide));
+
+    [Fact]
     public async Task A_command_gets_the_cluster_and_no_cached_result_of_Go() =>
         Assert.Matches($"^{_files.At("kubeconfig")} .*-count=1$", await RunAsync("cat; echo $KUBECONFIG $GOFLAGS"));
 
