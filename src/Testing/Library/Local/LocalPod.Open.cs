@@ -25,6 +25,7 @@ internal sealed record PodSettings
 internal sealed partial class LocalPod
 {
     private const int MaxHostName = 63;
+    private const string CertificateFolder = "/tmp/k8s-webhook-server";
 
     /// <exception cref="TestClusterException">The program or the container is not found, or what it needs does not appear.</exception>
     public static Task<LocalPod> OpenAsync(TestCluster cluster, LocalProgram program, CancellationToken cancellationToken) =>
@@ -76,10 +77,7 @@ internal sealed partial class LocalPod
     {
         if (!HasOwnPaths)
         {
-            Notice(_namespaces.WhyNot!);
-            Notice($"The pod's files are below {_folder.PathOf("/")}. TMPDIR, and the paths in the pod's arguments and variables, lead "
-                + "there, but paths in code or in files do not. The program must use KUBECONFIG. If it cannot find its namespace, "
-                + $"set that to {Container.Namespace} with its own flag or variable, or turn off its leader election.");
+            SayWhatToSet();
             _sandbox = new PlainSandbox(_folder.Root);
             return;
         }
@@ -89,6 +87,17 @@ internal sealed partial class LocalPod
         HasOwnNetwork = _settings.PrefersHostNetwork ? conflict is not null : !_program.HostNetwork;
         _sandbox = await NamespaceSandbox.StartAsync(_namespaces, _folder, [.. Setup(path)], !_settings.UsesTerminal, cancellationToken)
             .ConfigureAwait(false);
+    }
+
+    private void SayWhatToSet()
+    {
+        Notice(_namespaces.WhyNot!);
+        Notice($"The pod's files are below {_folder.PathOf("/")}. TMPDIR, and the paths in the pod's arguments and variables, lead "
+            + "there, but paths in code or in files do not. The program must use KUBECONFIG. If it cannot find its namespace, "
+            + $"set that to {Container.Namespace} with its own flag or variable, or pass --leader-elect=false.");
+        if (OperatingSystem.IsWindows() || !Container.Mounts.Any(mount => PodCommand.IsInside(mount.Path, CertificateFolder))) return;
+        Notice($"If its code names {CertificateFolder}, it will not find its certificate. Then start it as: "
+            + """sh -c 'ln -sf "$TMPDIR/k8s-webhook-server" /tmp/ && exec "$@"' sh PROGRAM""");
     }
 
     private IEnumerable<string[]> Setup(string program)
