@@ -8,7 +8,7 @@ internal sealed class RunsTable(RunComparison runs, int number)
 {
     public string Text() => $"""
         <p>{Summary()}</p>
-        <p class="quiet">A shaded write does something that the other run does not. Open a write of the operator to see its fields.</p>
+        <p class="quiet">A shaded write does something that the other run does not. Open a write to see its fields.</p>
         {(runs.Rows.Any(row => row.IsOfKubernetes) ? Switch : "")}
         <table class="runs"><thead><tr><th>Without faults<th>With the fault</thead>
         {string.Concat(runs.Rows.Select(Row))}</table>
