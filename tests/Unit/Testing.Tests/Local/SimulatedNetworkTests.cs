@@ -123,7 +123,8 @@ public sealed class SimulatedNetworkTests : IAsyncLifetime
     /// <summary>Refuses every admission, converts every object, and answers other requests with their path.</summary>
     private static async Task AnswerAsync(HttpContext http)
     {
-        JsonNode answer = new JsonObject { ["path"] = http.Request.Path.Value, ["resources"] = new JsonArray() };
+        var answer = Json.Parse("""{"kind": "APIResourceList", "groupVersion": "local.example/v1", "resources": []}""");
+        answer["path"] = http.Request.Path.Value;
         if (http.Request.Method == "POST")
         {
             answer = (await JsonNode.ParseAsync(http.Request.Body, cancellationToken: http.RequestAborted))!;
