@@ -23,7 +23,7 @@ public sealed class ExploreResult
     /// <summary>The faults whose run failed, but not when it was repeated with more patience. They are not findings.</summary>
     public IReadOnlyList<string> Unconfirmed { get; internal init; } = [];
 
-    /// <summary>What went wrong in the further runs without faults that follow a failure. A finding like it may need no fault.</summary>
+    /// <summary>What went wrong in later runs without faults, or whose fault did not fire. A finding like it may need no fault.</summary>
     public IReadOnlyList<string> FailuresWithoutFaults { get; internal init; } = [];
 
     /// <summary>The fields that were not compared because they differ between runs without faults, such as a random password.</summary>

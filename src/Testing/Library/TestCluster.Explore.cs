@@ -51,7 +51,7 @@ public sealed partial class TestCluster
     /// <param name="cancellationToken">Cancels the search.</param>
     /// <returns>The findings. Call <see cref="ExploreResult.ThrowIfFound"/> to fail the test if there are any.</returns>
     /// <exception cref="TestClusterException">Without faults, the scenario fails or ends differently each time, or the operator does not
-    /// start or never writes. Or no fault that <see cref="ExploreOptions.Only"/> selects has fired.</exception>
+    /// start or never writes. Or no fault has fired.</exception>
     public Task<ExploreResult> ExploreAsync(TestOperator testOperator, Func<TestCluster, CancellationToken, Task> scenario,
         ExploreOptions? options = null, CancellationToken cancellationToken = default)
     {

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Composition;
@@ -36,7 +36,15 @@ internal sealed class WriteHistory(StorageParts storage, RequestJournal journal,
             history.Items.Add(new(write.Sequence, name, after is null ? [] : Changes(before, after, masks)));
         }
 
+        history.Secrets.UnionWith([.. history.Secrets.Select(value => Masked(value, masks))]);
         return history;
+    }
+
+    /// <summary>A value as it appears in other objects, where an address in it is masked. A bare mask needs no hiding.</summary>
+    private static string Masked(string base64, TextMasks masks)
+    {
+        var masked = masks.Apply(Encoding.UTF8.GetString(Convert.FromBase64String(base64)));
+        return masked.Trim() is ['<', .., '>'] ? base64 : Convert.ToBase64String(Encoding.UTF8.GetBytes(masked));
     }
 
     private static List<FieldChange> Changes(SourceObject? before, SourceObject after, TextMasks masks)
@@ -61,13 +69,14 @@ internal sealed class WriteHistory(StorageParts storage, RequestJournal journal,
         {
             var key = storage.Keys.Key(resource, resource.Namespaced ? write.Namespace : "", write.Name);
             return (await storage.Client.GetAsync(key, revision.Value, cancellationToken)).Value is { } stored
-                && JsonNode.Parse(stored.Value.Span, documentOptions: ApiJson.ReadingDocuments) is JsonObject document
+                && JsonNode.Parse(storage.Encryption.Decrypt(resource, stored).Value.Span, documentOptions: ApiJson.ReadingDocuments)
+                    is JsonObject document
                 ? new(write.Resource, resource.IsCustom, write.Namespace, write.Name, document)
                 : null;
         }
-        catch (Exception e) when (e is RpcException or JsonException)
+        catch (RpcException)
         {
-            // The revision has been compacted, or the value is encrypted.
+            // The revision has been compacted.
             return null;
         }
     }

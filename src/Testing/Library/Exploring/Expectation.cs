@@ -8,5 +8,9 @@ internal sealed record Expectation(State State)
     /// <param name="other">The state of another run without faults.</param>
     public Expectation Learn(State other) => this with { Noise = Noise.Union(other.FieldsThatDiffer(State)).ToHashSet() };
 
+    /// <summary>Also leaves out the objects that the two states do not have equally often.</summary>
+    public Expectation Tolerate(State other) =>
+        (this with { Noise = Noise.Union(other.ObjectsThatDiffer(State)).ToHashSet() }).Learn(other);
+
     public List<string> DifferencesOf(State? state) => state?.DifferencesFrom(State, Noise) ?? [];
 }

@@ -8,11 +8,14 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
     /// <summary>The state in which a run may end without waiting any longer. Null for the first.</summary>
     public Expectation? Expected { get; init; }
 
-    /// <summary>The same for each <see cref="Pause"/>. Null where runs without faults have different objects.</summary>
-    public IReadOnlyList<Expectation?> Pauses { get; init; } = [];
+    /// <summary>The same for each <see cref="Pause"/>.</summary>
+    public IReadOnlyList<Expectation> Pauses { get; init; } = [];
 
     /// <summary>The resources that the operator watches when it is ready.</summary>
     public IReadOnlyList<string> WatchedAtStart { get; init; } = [];
+
+    /// <summary>The objects that it changes before the scenario, as <see cref="Write.Target"/>.</summary>
+    public IReadOnlyList<string> WrittenAtStart { get; init; } = [];
 
     /// <summary>The URLs of the webhooks that nobody serves. The host does not wait for them.</summary>
     public IReadOnlyList<string> DeadWebhooks { get; init; } = [];
@@ -34,11 +37,17 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
     /// <summary>Whether a failure is being confirmed. The scenario's waits for rest then last as long as the patience.</summary>
     public bool IsConfirming { get; init; }
 
+    /// <summary>All that is not compared, at the end or between steps.</summary>
+    public IEnumerable<string> Noise => Expected!.Noise.Select(noisy => noisy.ToString()).Order(StringComparer.Ordinal).Concat(
+        Pauses.SelectMany((pause, i) => pause.Noise.Except(Expected.Noise).Select(noisy => AfterStep(i) + noisy)));
+
     /// <summary>A wrong state between two steps is reported only if the end is right.</summary>
     public Failure? FailureOf(Outcome run) => Different(Expected?.DifferencesOf(run.State), "") ?? run.Failure
-        ?? Pauses.Zip(run.Pauses, (expected, pause) => expected?.DifferencesOf(pause.State))
-            .Select((lines, i) => Different(lines, FormattableString.Invariant($"after step {i + 1}: ")))
+        ?? Pauses.Zip(run.Pauses, (expected, pause) => expected.DifferencesOf(pause.State))
+            .Select((lines, i) => Different(lines, AfterStep(i)))
             .FirstOrDefault(failure => failure is not null);
+
+    private static string AfterStep(int index) => FormattableString.Invariant($"after step {index + 1}: ");
 
     private static Failure? Different(List<string>? lines, string prefix) =>
         lines is [_, ..] ? new(FindingKind.DifferentState, string.Join('\n', lines.Select(line => prefix + line))) : null;

@@ -29,6 +29,9 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
 
     public TimeSpan Duration { get; init; }
 
+    public IEnumerable<string> WrittenAtStart =>
+        Writes.Where(write => write.User == User && write.Changed && write.Sequence <= ScenarioStart).Select(write => write.Target);
+
     public IReadOnlyList<string> Output => [.. Record.Log.TakeLast(Report.MaxLines).Select(Report.Shorten)];
 
     /// <summary>Those of the operator and the scenario that changed something or were refused.</summary>

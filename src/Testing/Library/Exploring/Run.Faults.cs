@@ -27,7 +27,6 @@ internal sealed partial class Run
     private InjectedFault? _fault;
     private Task _handling = Task.CompletedTask;
     private long _handledAt;
-    private bool _hasSpanned;
 
     private async Task<InjectedFault?> InjectAsync(CancellationToken cancellationToken) =>
         _trial?.Fault is { } fault ? await _cluster.InjectAsync(_user, fault, _trial.ToJson(_user), cancellationToken) : null;
@@ -61,7 +60,7 @@ internal sealed partial class Run
             await _observer.RestAsync(TimeSpan.FromMilliseconds(1), MaxAdmissionWait, watcher: null, maxWrites: 1, cancellationToken);
         if (restarts) await StopCutOffAsync();
         if (trial.Handling != Handling.Restart) await HoldAsync(cancellationToken);
-        if (trial.Spans && _nextStep.TrySetResult()) await HoldAsync(cancellationToken);
+        if (trial.Spans is not null && _nextStep.TrySetResult()) await HoldAsync(cancellationToken);
         var watches = trial.Handling == Handling.ReleaseAndRelist ? await WatchesAsync(trial.Resource, cancellationToken) : 0;
         await fault.ReleaseAsync(cancellationToken);
         if (restarts) await RestartAsync(cancellationToken);
@@ -72,12 +71,12 @@ internal sealed partial class Run
     /// <summary>Whether the fault lasts through this pause. If so, returns when the cluster is at rest.</summary>
     private async Task<bool> SpansPauseAsync(CancellationToken cancellationToken)
     {
-        if (_trial?.Spans != true || _hasSpanned || (await _fault!.GetStatusAsync(cancellationToken)).IsWaiting) return false;
-        _hasSpanned = true;
-        await HoldAsync(cancellationToken);
-        if (!await HasFiredAsync(cancellationToken)) return false;
-        await _nextStep.Task.WaitAsync(cancellationToken);
-        return !_handling.IsCompleted;
+        if (_trial?.Spans != _pauses.Count) return false;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task unfired = _observer.RestAsync(Options.Patience + _experiment.HoldPeriod, Options.Patience, null, null, stop.Token);
+        await Task.WhenAny(_nextStep.Task, unfired);
+        await Task.WhenAll(stop.CancelAsync(), unfired).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _nextStep.Task.IsCompleted && !_handling.IsCompleted;
     }
 
     /// <summary>An operator may end by itself when it is cut off, so its exits do not count.</summary>

@@ -8,7 +8,7 @@ internal sealed partial class Run
         var writes = await _observer.WritesAsync(_start, cancellationToken);
 
         // A step that did not wait for the operator may rightly fail.
-        var isTooEarly = _trial?.Spans == true && failure?.Kind == FindingKind.ScenarioFailed;
+        var isTooEarly = _trial?.Spans is not null && failure?.Kind == FindingKind.ScenarioFailed;
         var fired = await HasFiredAsync(cancellationToken) && !HasMissed(writes) && !isTooEarly;
         var outcome = new Outcome(_user, fired, state, failure, writes, await _observer.ReadsAsync(_user, cancellationToken))
         {

@@ -83,10 +83,24 @@ internal sealed partial class Run
     private async Task<Failure?> StartAsync(CancellationToken cancellationToken)
     {
         if (_watches is null) await LearnStartAsync(cancellationToken);
+        else if (_trial is not { Point.IsOfStart: true }) await StartWritesAsync(cancellationToken);
         if (NeverAtRest(await SettleAsync(Options.QuietPeriod, Options.Timeout, cancellationToken)) is { } failure) return failure;
         _supervisor.Exits.Clear();
         _scenarioStart = await _observer.SequenceAsync(cancellationToken);
         return null;
+    }
+
+    /// <summary>An operator can be ready while it still makes a certificate. Gives it the patience for its usual writes.</summary>
+    private async Task StartWritesAsync(CancellationToken cancellationToken)
+    {
+        var usual = _experiment.WrittenAtStart.Except(_experiment.Keys.Select(key => $"secrets {key.Namespace}/{key.Name}")).ToHashSet();
+        if (usual.Count == 0 || await ReadyAsync(MaxExitsAtStart, cancellationToken) is not null) return;
+        for (var waited = TimeSpan.Zero; waited < Options.Patience; waited += Options.QuietPeriod)
+        {
+            var writes = await _observer.WritesAsync(_start, cancellationToken);
+            if (usual.IsSubsetOf(writes.Where(write => write.User == _user && write.Changed).Select(write => write.Target))) return;
+            await Task.Delay(Options.QuietPeriod, cancellationToken);
+        }
     }
 
     /// <summary>The first run gives the operator time to win its election and open all its watches. Later runs wait for those.</summary>

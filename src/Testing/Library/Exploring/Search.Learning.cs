@@ -34,7 +34,11 @@ internal sealed partial class Search
 
             LearnNoise(second);
             RequireAlike(second);
-            _experiment = _experiment with { HoldPeriod = HoldPeriod(second) };
+            _experiment = _experiment with
+            {
+                HoldPeriod = HoldPeriod(second),
+                WrittenAtStart = [.. first.WrittenAtStart.Intersect(second.WrittenAtStart)],
+            };
             return (first, second);
         }
     }
@@ -56,6 +60,7 @@ internal sealed partial class Search
             Pauses = [.. first.Pauses.Select(pause => new Expectation(pause.State!))],
             Watches = first.Reads.Any(reads => reads.Watches > 0),
             WatchedAtStart = first.WatchedAtStart,
+            WrittenAtStart = [.. first.WrittenAtStart],
             DeadWebhooks = first.DeadWebhooks,
             UsualWrites = first.Writes.Count(write => write.Changed),
         };
@@ -71,15 +76,10 @@ internal sealed partial class Search
         return TimeSpan.FromTicks(Math.Clamp((longest * 1.5).Ticks, Options.QuietPeriod.Ticks, Options.Patience.Ticks));
     }
 
-    /// <summary>A state between two steps is no longer compared if this run has other objects there.</summary>
     private void LearnNoise(Outcome run) => _experiment = _experiment with
     {
         Expected = _experiment.Expected!.Learn(run.State!),
-        Pauses =
-        [
-            .. _experiment.Pauses.Zip(run.Pauses, (expected, pause) =>
-                expected?.Learn(pause.State!) is { } learned && learned.DifferencesOf(pause.State) is [] ? learned : null),
-        ],
+        Pauses = [.. _experiment.Pauses.Zip(run.Pauses, (expected, pause) => expected.Tolerate(pause.State!))],
     };
 
     /// <exception cref="TestClusterException">The run has other objects than the first.</exception>

@@ -42,8 +42,8 @@ internal sealed partial class Search(Experiment experiment)
             Unconfirmed = [.. results.Where(result => result.Verdict == Verdict.Unconfirmed).Select(result => result.Name)],
             NotApplied = [.. plan.NotApplied()],
             Warnings = [.. Warnings.Of([(WithoutFaults, reference), .. runs.Select(run => ($"with \"{run.Trial.Name}\"", run.Outcome))])],
-            FailuresWithoutFaults = controls,
-            Noise = [.. _experiment.Expected!.Noise.Select(field => field.ToString()).Order(StringComparer.Ordinal)],
+            FailuresWithoutFaults = [.. controls.Union(FailuresBeforeFaults(runs))],
+            Noise = [.. _experiment.Noise],
             GoodRun = reference.Record,
             Secrets = Options.Secrets,
         };
@@ -58,7 +58,7 @@ internal sealed partial class Search(Experiment experiment)
 
     /// <summary>Runs each trial, and again if its fault did not fire. The last attempt finds its write by number instead of content.
     /// </summary>
-    /// <exception cref="TestClusterException">None of the faults that the user has asked for fires.</exception>
+    /// <exception cref="TestClusterException">No fault fires.</exception>
     private async Task<List<Attempt>> TryAsync(List<Trial> trials, CancellationToken cancellationToken)
     {
         var outcomes = await RunAllAsync(SearchPhase.Searching, _experiment, trials, cancellationToken);
@@ -71,10 +71,14 @@ internal sealed partial class Search(Experiment experiment)
             foreach (var (i, trial, outcome) in open.Zip(again, outcomes)) runs[i] = new(trial, outcome);
         }
 
-        return Options.Only is null || runs.Exists(run => run.Outcome.Fired) ? runs : throw runs[0].Outcome.Error(
-            $"No fault that {Options.Wording.Option(nameof(Options.Only))} selects has fired in {Report.Count(Retries + 1, "attempt")}, "
-            + $"so nothing was tested:\n  {string.Join("\n  ", trials.Select(trial => trial.Name))}");
+        var selected = Options.Only is null ? "" : $" that {Options.Wording.Option(nameof(Options.Only))} selects";
+        return runs.Exists(run => run.Outcome.Fired) ? runs : throw runs[0].Outcome.Error(
+            $"No fault{selected} has fired in {Report.Count(Retries + 1, "attempt")}, so nothing was tested:\n  "
+            + string.Join("\n  ", trials.Select(trial => trial.Name).Concat(FailuresBeforeFaults(runs))));
     }
+
+    private IEnumerable<string> FailuresBeforeFaults(List<Attempt> runs) => runs.Where(run => !run.Outcome.Fired && run.Trial.Spans is null)
+        .Select(run => FailureOf(run.Outcome)?.Problem).OfType<string>().Distinct();
 
     private Failure? FailureOf(Outcome run) => _experiment.FailureOf(run);
 

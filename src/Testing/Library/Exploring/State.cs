@@ -23,7 +23,7 @@ internal sealed record Origin(int Step, int Predecessors, int Replaced)
         Predecessors > expected.Predecessors && (Replaced > expected.Replaced || Step > expected.Step);
 }
 
-/// <summary>A field that differs between runs without faults. A final <c>*</c> stands for a random key and all below it.</summary>
+/// <summary>A field that differs between runs without faults. A final <c>*</c> stands for any text.</summary>
 internal readonly record struct NoisyField(string Id, string Path)
 {
     public override string ToString() => $"{Id}: {Path}";
@@ -48,14 +48,18 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
     public List<string> DifferencesFrom(State expected, IReadOnlySet<NoisyField> noise) =>
     [
         .. ChangesSince(expected, noise),
-        .. Ids(expected).Where(id => !noise.Contains(new(id, Origin.Path))).Select(id => OtherIdentity(id, expected)).OfType<string>(),
+        .. Ids(expected).Where(id => !IsNoise(noise, id, Origin.Path)).Select(id => OtherIdentity(id, expected)).OfType<string>(),
     ];
 
     /// <summary>The differences, apart from objects that were made again.</summary>
     public List<string> ChangesSince(State earlier, IReadOnlySet<NoisyField>? noise) =>
     [
-        .. Ids(earlier).SelectMany(id => Differences(id, [.. _objects[id]], [.. earlier._objects[id]], noise ?? new HashSet<NoisyField>())),
+        .. Ids(earlier).Where(id => noise?.Contains(new(id, "*")) != true)
+            .SelectMany(id => Differences(id, [.. _objects[id]], [.. earlier._objects[id]], noise ?? new HashSet<NoisyField>())),
     ];
+
+    public IEnumerable<NoisyField> ObjectsThatDiffer(State other) =>
+        Ids(other).Where(id => _objects[id].Count() != other._objects[id].Count()).Select(id => new NoisyField(id, "*"));
 
     /// <summary>The fields that differ between objects that both states have equally often.</summary>
     public IEnumerable<NoisyField> FieldsThatDiffer(State other) => Ids(other)

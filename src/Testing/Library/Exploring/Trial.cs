@@ -37,8 +37,8 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     /// <summary>An earlier point, after which the write to hit is the next one that matches. Null to count the matching writes.</summary>
     public Point? After { get; init; }
 
-    /// <summary>Whether the fault lasts through the scenario's next pause.</summary>
-    public bool Spans { get; init; }
+    /// <summary>The index of the scenario's pause through which the fault lasts, or null.</summary>
+    public int? Spans { get; init; }
 
     /// <summary>The name without the digest of the write.</summary>
     public string ShortName => Name.Split(" (")[0];

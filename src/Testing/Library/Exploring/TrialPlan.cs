@@ -63,12 +63,9 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     {
         if (point.IsStep)
         {
-            yield return new($"operator down during {point}", point, Handling.RestartAtRest, Fault.CrashAfterWrite());
-            if (IsUndoneByNextStep(write))
-                yield return new($"operator down during {point} and the next step", point, Handling.RestartAtRest, Fault.CrashAfterWrite())
-                {
-                    Spans = true,
-                };
+            var down = new Trial($"operator down during {point}", point, Handling.RestartAtRest, Fault.CrashAfterWrite());
+            yield return down;
+            if (IsUndoneByNextStep(write)) yield return Spanning(down, write, "and");
             yield break;
         }
 
@@ -89,23 +86,18 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     private IEnumerable<Trial> OfWatches(Reads reads, Write write, Point point, List<(Write Write, Point Point)> later)
     {
         var resource = reads.Resource;
-        yield return new($"stale {resource} from {point}", point, Handling.Release, Fault.LagWatches().On(resource), resource)
-        {
-            IsRedundant = !Changes(resource, write, later.FirstOrDefault().Write),
-        };
+        var stale = new Trial($"stale {resource} from {point}", point, Handling.Release, Fault.LagWatches().On(resource), resource);
+        yield return stale with { IsRedundant = !Changes(resource, write, later.FirstOrDefault().Write) };
+
+        // An operator that handles the next step without its new object in the cache may make a second one.
+        if (!point.IsStep && write.GeneratedName && write.Resource == resource && NextPause(write) < reference.Pauses.Count)
+            yield return Spanning(stale, write, "through");
         if (point.IsStep)
         {
             var expiry = Fault.ExpireWatches().On(resource);
-            yield return new($"expired watch of {resource} from {point}", point, Handling.ReleaseAndRelist, expiry, resource)
-            {
-                IsRedundant = !Changes(resource, write, later.Find(p => p.Point.IsStep).Write),
-            };
-            if (write.Resource == resource && IsUndoneByNextStep(write))
-                yield return new($"expired watch of {resource} from {point} through the next step", point, Handling.ReleaseAndRelist,
-                    expiry, resource)
-                {
-                    Spans = true,
-                };
+            var expired = new Trial($"expired watch of {resource} from {point}", point, Handling.ReleaseAndRelist, expiry, resource);
+            yield return expired with { IsRedundant = !Changes(resource, write, later.Find(p => p.Point.IsStep).Write) };
+            if (write.Resource == resource && IsUndoneByNextStep(write)) yield return Spanning(expired, write, "through");
         }
 
         if (reads.AcceptsStale && write.Resource == resource)
@@ -116,7 +108,12 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     /// correct operator may then leave out what it records of the state between them, such as a condition.</summary>
     private bool IsUndoneByNextStep(Write step) => step.Code != 201 && _changes.Exists(next => next.IsStep(reference.User)
         && next.Target == step.Target && (next.Verb == "delete" || step.Verb == "delete")
-        && reference.Pauses.Count(pause => pause.Sequence >= step.Sequence && pause.Sequence < next.Sequence) == 1);
+        && NextPause(next) == NextPause(step) + 1);
+
+    private Trial Spanning(Trial trial, Write write, string word) =>
+        trial with { Name = $"{trial.Name} {word} the next step", Spans = NextPause(write) };
+
+    private int NextPause(Write write) => reference.Pauses.Count(pause => pause.Sequence < write.Sequence);
 
     private bool Changes(string resource, Write from, Write? until) => _changes.Exists(write =>
         write.Resource == resource && write.Sequence >= from.Sequence && write.Sequence < (until?.Sequence ?? long.MaxValue));

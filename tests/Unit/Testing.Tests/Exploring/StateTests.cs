@@ -84,6 +84,27 @@ public sealed class StateTests
         Assert.Equal(hidden, secrets.Hide(text));
     }
 
+    [Fact]
+    public async Task The_history_has_the_values_of_deleted_secrets_also_as_they_are_masked()
+    {
+        await using var cluster = await Clusters.StartBareAsync();
+        await cluster.ApplyAsync("{apiVersion: v1, kind: Secret, metadata: {name: gone}, stringData: {url: 'hunter2@10.0.0.5/db'}}");
+        await cluster.DeleteAsync("secret/gone");
+        var secrets = new SecretValues();
+
+        (await new Observer(cluster.Api, []).HistoryAsync([], 0, default)).Secrets.ForEach(secrets.Add);
+
+        Assert.Equal("<secret> <secret>", secrets.Hide("hunter2@10.0.0.5/db hunter2@<address>/db"));
+    }
+
+    [Fact]
+    public void Between_steps_only_the_objects_that_vary_are_left_out()
+    {
+        State With(params string[] names) => new([.. names.Select(name => new ObjectState("pods", "", name, []))]);
+
+        Assert.Equal(["pods a is missing"], new Expectation(With("a", "b")).Tolerate(With("a")).DifferencesOf(With()));
+    }
+
     private static async Task<State> StateAsync(TestCluster cluster, params string[] ignore) =>
         new(await new Observer(cluster.Api, ignore).ObjectsAsync([], null, 0, default));
 
