@@ -41,6 +41,8 @@ public sealed partial class SimulatedPodTests
         using var refused = await UpgradeAsync(client, "shell/exec?command=rm&stdout=true");
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
         Assert.Contains("the annotation simulator.mk.dev/exec=", await refused.Content.ReadAsStringAsync(), Exactly);
+        Assert.Contains("has no answer", await RefusalAsync($"{Pods}/shell/exec?command=rm&stdout=true"), Exactly);
+        Assert.Equal("Upgrade request required", await RefusalAsync($"{Pods}/shell/exec?command=ls&stdout=true"));
 
         using var accepted = await UpgradeAsync(client, "shell/exec?command=ls&stdout=true");
         await using var stream = await accepted.Content.ReadAsStreamAsync();

@@ -20,8 +20,11 @@ internal sealed class SessionRequest(string node, string url) : KubeletRequest(n
     public static Task RunAsync(SubresourceRequest request, PodTarget target, string url, CancellationToken cancellationToken)
     {
         IHeaderDictionary headers = request.Http.Request.Headers;
-        if (!(UpgradesTo(headers, Spdy) || UpgradesTo(headers, "websocket"))
-            || request.Http.Features.Get<IHttpUpgradeFeature>() is not { IsUpgradableRequest: true })
+        bool isUpgrade = (UpgradesTo(headers, Spdy) || UpgradesTo(headers, "websocket"))
+            && request.Http.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true };
+
+        // A stand-in checks this last: clients that cannot read a refused handshake ask again without an upgrade to get the reason.
+        if (!isUpgrade && request.Http.Features.Get<KubeletStandIn>() is null)
             throw ApiErrors.BadRequest("Upgrade request required");
         return target.ForwardAsync(request, new SessionRequest(target.Node, url), cancellationToken);
     }
