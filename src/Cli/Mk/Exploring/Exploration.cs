@@ -1,9 +1,7 @@
-using System.Diagnostics;
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Testing;
 using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Local;
 using MiniKube.Testing.Objects;
 
 namespace MiniKube.Cli.Mk.Exploring;
@@ -103,12 +101,7 @@ internal sealed class Exploration(ExploreInput input, ProgressPrinter progress, 
         if (plan.HasWorkload || program is not { Workload: null, Container: null }) return TestOperator.FromLocalProgram(program);
         Notice("The manifests have no workload, so the program runs as an administrator with KUBECONFIG set, on this machine's network. "
             + "If it listens on a fixed port, turn that off or add --parallelism 1.");
-        return TestOperator.FromCommand(_ =>
-        {
-            var start = new ProcessStartInfo(ProgramFile.Find(program), program.Arguments);
-            foreach (var (name, value) in program.Environment) start.Environment[name] = value;
-            return start;
-        });
+        return TestOperator.FromCommand(kubeconfig => ProgramWithoutPod.Describe(program, kubeconfig));
     }
 
     private void Notice(string what, IReadOnlyList<Manifest> objects)

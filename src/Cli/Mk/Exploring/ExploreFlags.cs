@@ -110,6 +110,8 @@ internal sealed class ExploreFlags
     private TestClusterOptions Cluster(ParseResult result) => new()
     {
         Nodes = Number(result, _nodes, min: 0) ?? 1,
+        // A wait for a deletion ends before the scenario's time is up, so that it can say what holds the object.
+        WaitTimeout = (Duration(result, _timeout, maxHours: 10) ?? Usual.Timeout) / 2,
         LoadBalancerPool = result.GetValue(_pool),
         CertManager = result.GetValue(_certManager),
         ApiServerFlags = Values(result, _gates) is [_, ..] gates ? [$"{_gates.Name}={string.Join(',', gates)}"] : [],

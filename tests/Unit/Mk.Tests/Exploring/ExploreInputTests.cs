@@ -85,6 +85,18 @@ public sealed class ExploreInputTests : IDisposable
             .For("f", HiddenValues.Of(["hunter2"], []).Hide));
 
     [Fact]
+    public async Task A_program_without_a_pod_does_not_get_the_real_cluster()
+    {
+        _files.Write("home/.kube/config", "real");
+        _files.Write("home/.settings", "mine");
+        var input = await _files.ReadAsync("--scenario-command=true", $"--env=HOME={_files.At("home")}", "--", "true");
+
+        var home = ProgramWithoutPod.Describe(input.Program, _files.Write("kubeconfig", "simulated")).Environment["HOME"];
+
+        Assert.Equal("simulatedmine", await RunAsync($"cat {home}/.kube/config {home}/.settings"));
+    }
+
+    [Fact]
     public async Task A_command_gets_the_cluster_and_no_cached_result_of_Go() =>
         Assert.Matches($"^{_files.At("kubeconfig")} .*-count=1$", await RunAsync("cat; echo $KUBECONFIG $GOFLAGS"));
 
