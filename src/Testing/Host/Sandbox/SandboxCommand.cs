@@ -86,7 +86,7 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
     {
         switch (request)
         {
-            case ["keep", var path]: _root.Keep(path); break;
+            case ["keep" or "require", var path]: _root.Keep(path, isRequired: request[0] == "require"); break;
             case ["mount" or "scratch", var source, var path]: _root.Add(source, path, isScratch: request[0] == "scratch"); break;
             case ["isolate", var port]: SandboxNetwork.Isolate(int.Parse(port, CultureInfo.InvariantCulture)); break;
             case ["capture"]: _isCaptured = true; break;

@@ -9,32 +9,41 @@ internal sealed class SandboxRoot(string root)
     public const string Machine = "/.machine";
 
     private readonly string _temporary = SandboxCalls.Resolve("/tmp");
-    private readonly List<string> _needed = [], _private = [];
+    private readonly List<string> _needed = [], _required = [], _private = [];
     private readonly List<Mount> _mounts = [];
 
     public bool IsEntered { get; private set; }
 
-    /// <summary>Names a path that no mount may hide. Call it before adding mounts.</summary>
-    public void Keep(string path)
+    /// <summary>Names a path that stays as it is on the machine, unless a mount hides it.</summary>
+    /// <param name="isRequired">A mount that hides it is an error.</param>
+    public void Keep(string path, bool isRequired)
     {
-        _needed.Add(path);
-        _needed.Add(SandboxCalls.Resolve(path));
+        string[] names = [path, SandboxCalls.Resolve(path)];
+        _needed.AddRange(names);
+        if (isRequired) _required.AddRange(names);
     }
 
     /// <summary>A mount must be added before those inside it.</summary>
-    /// <param name="isScratch">The program only needs to write there, so the machine's entries can stay if they are needed.</param>
+    /// <param name="isScratch">The program only needs to write there, so the machine's entries can stay if it is <c>/tmp</c>.
+    /// No other volume shows them, because a program may clear its volume.</param>
     public void Add(string source, string path, bool isScratch)
     {
         var outer = _mounts.Find(mount => IsInside(source, mount.Source));
         if (outer is not null) return; // the sources are nested as the mounts are
         var target = SandboxCalls.Resolve(path);
-        if (isScratch && (target == _temporary || _needed.Exists(needed => IsInside(needed, target)))) _private.Add(target);
-        else _mounts.Add(new Mount(source, target, Directory.Exists(source)));
+        if (isScratch && target == _temporary) return;
+        _mounts.Add(new Mount(source, target, Directory.Exists(source)));
     }
 
     /// <summary>Makes it the root of this process.</summary>
     public void Enter()
     {
+        foreach (var mount in _mounts)
+        {
+            if (_required.Find(path => IsInside(path, mount.Target)) is { } hidden)
+                throw new IOException($"the volume at {mount.Target} would hide {hidden}. Move that, or change the volume's mountPath.");
+        }
+
         _private.Add(_temporary);
         foreach (var mount in _mounts.FindAll(mount => !mount.HasPointIn(""))) _private.Add(Path.GetDirectoryName(mount.Target)!);
         Directory.CreateDirectory(root);

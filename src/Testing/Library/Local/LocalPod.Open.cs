@@ -102,7 +102,10 @@ internal sealed partial class LocalPod
 
     private IEnumerable<string[]> Setup(string program)
     {
-        foreach (var path in NeededPaths(program)) yield return ["keep", path];
+        string[] required =
+            [program, ProgramFile.WorkingFolder(_program), _folder.Root, _namespaces.Host, RuntimeEnvironment.GetRuntimeDirectory()];
+        foreach (var path in Normalized(required)) yield return ["require", path];
+        foreach (var path in Normalized(MentionedPaths())) yield return ["keep", path];
         var hostName = string.Concat(Container.Environment["HOSTNAME"].Take(MaxHostName));
         if (File.Exists("/etc/hosts"))
         {
@@ -118,22 +121,17 @@ internal sealed partial class LocalPod
         yield return ["enter", hostName, _folder.Socket];
     }
 
-    /// <summary>The paths of the machine that an empty volume must not hide.</summary>
-    private IEnumerable<string> NeededPaths(string program)
-    {
-        string[] required = [program, ProgramFile.WorkingFolder(_program), _folder.Root, _namespaces.Host];
-        foreach (var mount in Container.Mounts.Where(mount => !mount.IsScratch))
-        {
-            if (Array.Find(required, path => PodCommand.IsInside(path, mount.Path)) is { } hidden)
-                throw new TestClusterException($"The pod's volume at {mount.Path} would hide {hidden}. Move that to another folder.");
-        }
+    private static IEnumerable<string> Normalized(IEnumerable<string> paths) =>
+        paths.Where(Path.Exists).Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))).Distinct();
 
+    /// <summary>The paths of the machine that the program is likely to use.</summary>
+    private IEnumerable<string> MentionedPaths()
+    {
         string?[] texts =
         [
-            .. _program.Arguments, .. _program.Environment.Values, RuntimeEnvironment.GetRuntimeDirectory(),
+            .. _program.Arguments, .. _program.Environment.Values,
             Environment.GetEnvironmentVariable("HOME"), Environment.GetEnvironmentVariable("PATH"),
         ];
-        return texts.SelectMany(PodCommand.PathsIn).Where(Path.Exists).Concat(required)
-            .Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))).Distinct();
+        return texts.SelectMany(PodCommand.PathsIn);
     }
 }

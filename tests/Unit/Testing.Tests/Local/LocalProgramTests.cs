@@ -112,6 +112,32 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
         Assert.EndsWith("no licence\n  (exit code 3)", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_program_that_clears_its_volume_deletes_nothing_of_the_machine()
+    {
+        var home = Directory.CreateDirectory($"{_folder}/data/home").FullName;
+        await File.WriteAllTextAsync($"{home}/notes", "mine");
+        var program = await InstallAsync("ls -A data; rm -rf data/*", scratch: $"{_folder}/data");
+        await using var pod = await OpenAsync(program with { Environment = new Dictionary<string, string> { ["HOME"] = home } }, true);
+
+        Assert.Equal(["(exit code 0)"], await OutputAsync(pod));
+        Assert.Equal("mine", await File.ReadAllTextAsync($"{home}/notes"));
+    }
+
+    [Theory]
+    [InlineData("data")]
+    [InlineData("link")]
+    public async Task A_volume_that_would_hide_the_working_folder_is_refused(string volume)
+    {
+        var checkout = Directory.CreateDirectory($"{_folder}/data/checkout").FullName;
+        File.CreateSymbolicLink($"{_folder}/link", "data");
+        var program = await InstallAsync("true", scratch: $"{_folder}/{volume}") with { WorkingDirectory = checkout };
+
+        var error = await Assert.ThrowsAsync<TestClusterException>(() => OpenAsync(program, hasNamespaces: true));
+
+        Assert.Contains($"would hide {checkout}", error.Message, StringComparison.Ordinal);
+    }
+
     private Task<LocalPod> OpenAsync(LocalProgram program, bool hasNamespaces)
     {
         if (hasNamespaces) Assert.Null(LocalPod.WhyOneAtATime(program));
@@ -126,7 +152,7 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
         return [.. lines];
     }
 
-    private async Task<LocalProgram> InstallAsync(string script, string probe = "")
+    private async Task<LocalProgram> InstallAsync(string script, string probe = "", string scratch = "/tmp")
     {
         var name = $"n{Guid.NewGuid():N}";
         await shared.Cluster.ApplyAsync($$"""
@@ -153,7 +179,7 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
                     env: [{name: FILE, value: /mk-local-test.yaml}]
                     {{probe}}
                     volumeMounts:
-                    - {name: tmp, mountPath: /tmp}
+                    - {name: tmp, mountPath: {{scratch}} }
                     - {name: settings, mountPath: /etc/mk-local-test}
                     - {name: settings, mountPath: /tmp/k8s-webhook-server/serving-certs}
                     - {name: settings, mountPath: /mk-local-test.yaml, subPath: a}
