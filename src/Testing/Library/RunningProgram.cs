@@ -4,7 +4,7 @@ using MiniKube.Testing.Waiting;
 namespace MiniKube.Testing;
 
 /// <summary>A <see cref="LocalProgram"/> that has been started. It is killed with its children when it is disposed, when its cluster
-/// stops, or when this process ends. It is not restarted.</summary>
+/// stops, or when this process ends. If it ends by itself, it is restarted only if its mounted files have changed.</summary>
 public sealed class RunningProgram : IAsyncDisposable
 {
     private const int MaxLinesInErrors = 40;
@@ -62,7 +62,8 @@ public sealed class RunningProgram : IAsyncDisposable
 
     private async Task<int> RunAsync()
     {
-        await using (_pod.ConfigureAwait(false)) return await _pod.RunAsync(Remember, CancellationToken.None).ConfigureAwait(false);
+        await using (_pod.ConfigureAwait(false))
+            return await _pod.RunWithRestartsAsync(Remember, _ => Task.CompletedTask, CancellationToken.None).ConfigureAwait(false);
     }
 
     private void Remember(string line)

@@ -16,24 +16,13 @@ internal static class LocalRun
     public static async Task<int> RunAsync(LocalPod pod, LocalProgram program, CancellationToken cancellationToken)
     {
         Describe(pod, program);
-        await pod.SetReadyAsync(false, cancellationToken);
         using var kill = new CancellationTokenSource();
         var interrupts = 0;
         using var interrupt = Forward(PosixSignal.SIGINT, StopSignal.Interrupt);
         using var terminate = Forward(PosixSignal.SIGTERM, StopSignal.Terminate);
         using var grace = cancellationToken.Register(() => kill.CancelAfter(GracePeriod));
         cancellationToken.ThrowIfCancellationRequested();
-        var running = pod.RunAsync(_ => { }, kill.Token);
-        var reporting = ReportReadinessAsync(pod, kill.Token);
-        try
-        {
-            return await running;
-        }
-        finally
-        {
-            await kill.CancelAsync();
-            await reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        return await pod.RunWithRestartsAsync(_ => { }, ended => ReportReadinessAsync(pod, ended), kill.Token);
 
         PosixSignalRegistration Forward(PosixSignal received, StopSignal sent) => PosixSignalRegistration.Create(received, context =>
         {
@@ -60,6 +49,7 @@ internal static class LocalRun
 
     private static async Task ReportReadinessAsync(LocalPod pod, CancellationToken cancellationToken)
     {
+        await pod.SetReadyAsync(false, cancellationToken);
         var ready = pod.WaitUntilReadyAsync(cancellationToken);
         await ready.WaitAsync(SlowStart, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!ready.IsCompleted) Say($"The program is not ready yet: {pod.WhyNotReady}");

@@ -19,6 +19,7 @@ internal sealed partial class LocalPod : IAsyncDisposable
     private Task _following = Task.CompletedTask, _instance = Task.CompletedTask;
     private volatile Exception? _failure;
     private volatile bool _isRunning;
+    private volatile StopSignal _lastSignal;
     private int _disposed;
 
     private LocalPod(LocalProgram program, PodSettings settings, Namespaces namespaces)
@@ -68,7 +69,11 @@ internal sealed partial class LocalPod : IAsyncDisposable
     /// <summary>Sets the readiness of the workload's simulated pods.</summary>
     public Task SetReadyAsync(bool isReady, CancellationToken cancellationToken) => _session!.SetReadyAsync(isReady, cancellationToken);
 
-    public void Send(StopSignal signal) => _sandbox!.Send(signal);
+    public void Send(StopSignal signal)
+    {
+        _lastSignal = signal;
+        _sandbox!.Send(signal);
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -111,6 +116,7 @@ internal sealed partial class LocalPod : IAsyncDisposable
         _folder.Write(Container, isStart: true);
         var running = _sandbox!.RunAsync(_command.For(Container), _settings.UsesTerminal ? null : output, cancellationToken);
         _isRunning = true;
+        if (_lastSignal != default) _sandbox.Send(_lastSignal); // it came between two instances
         return running;
     }
 

@@ -63,6 +63,9 @@ internal sealed partial class PodFolder : IDisposable
         }
     }
 
+    public static bool AreSame(IReadOnlyList<PodFile> one, IReadOnlyList<PodFile> other) =>
+        one.Count == other.Count && one.Zip(other, AreEqual).All(isEqual => isEqual);
+
     private static bool AreEqual(PodFile one, PodFile other) =>
         one.Path == other.Path && one.Mode == other.Mode && one.Content.AsSpan().SequenceEqual(other.Content);
 
@@ -85,7 +88,7 @@ internal sealed partial class PodFolder : IDisposable
     private void Write(PodMount mount)
     {
         var (path, before) = (PathOf(mount.Path), _written.GetValueOrDefault(mount.Path));
-        if (before?.Count == mount.Files.Count && before.Zip(mount.Files, AreEqual).All(isEqual => isEqual)) return;
+        if (before is not null && AreSame(before, mount.Files)) return;
         if (mount.IsScratch) Directory.CreateDirectory(path);
         else if (mount.IsFile) Overwrite(path, mount.Files[0]);
         else if (OperatingSystem.IsWindows()) ReplaceEach(path, before ?? [], mount.Files);

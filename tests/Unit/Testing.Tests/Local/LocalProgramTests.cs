@@ -138,6 +138,28 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
         Assert.Contains($"would hide {checkout}", error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false, 4)]
+    [InlineData(true, 143)]
+    public async Task A_program_whose_files_have_changed_starts_again_unless_it_is_stopped(bool isStopped, int code)
+    {
+        var program = await InstallAsync($$"""
+            [ "$(cat "$FILE")" = new ] && exit 4
+            echo started; until [ "$(cat "${1#*=}")" = new ]; do sleep 0.05; done
+            echo changed; exec sleep {{(isStopped ? 600 : 0)}}
+            """);
+        var lines = Channel.CreateUnbounded<string>();
+        await using var running = await shared.Cluster.RunLocalAsync(program with { Output = line => lines.Writer.TryWrite(line) });
+        Assert.Equal("started", await lines.Reader.ReadAsync(_patience.Token));
+
+        await shared.Cluster.PatchAsync("configmap/settings", """{"data": {"a": "new"}}""", program.Namespace);
+
+        Assert.Equal("changed", await lines.Reader.ReadAsync(_patience.Token));
+        Assert.Equal(code, await (isStopped ? running.StopAsync(_patience.Token) : running.WaitForExitAsync(_patience.Token)));
+        Assert.Equal(!isStopped, await lines.Reader.ReadAsync(_patience.Token) == "(exit code 0)");
+        Assert.Equal(!isStopped, lines.Reader.TryRead(out _));
+    }
+
     private Task<LocalPod> OpenAsync(LocalProgram program, bool hasNamespaces)
     {
         if (hasNamespaces) Assert.Null(LocalPod.WhyOneAtATime(program));
