@@ -66,14 +66,14 @@ internal sealed class CertManagerStandIn(KubeClient admin, ILoggerFactory logs)
         var missing = secretNames.Where(name => view.Secret(ns, name) is null).ToList();
         if (missing.Select(name => view.CertificateOf(ns, name)).FirstOrDefault(c => c?.IsReady() == false) is { Ready: { } ready } waiting)
             return $"Certificate \"{waiting.Metadata.Name}\" is not ready: {ready.Message}";
-        return missing.Count > 0 && NeedsOption && injections.Exists(target => target.Certificate is not null) ? Advice : null;
+        return missing.Count > 0 && NeedsOption && injections.Exists(target => target.NamesCertificate) ? Advice : null;
     }
 
     /// <summary>kubectl refuses a Certificate without sending it, so the warning goes with the objects that refer to one.</summary>
     private void Advise(Exchange exchange)
     {
         if (exchange.Body.Length > 0 && Injection.Resources.Contains((exchange.Info.Group, exchange.Info.ResourceName)) && NeedsOption
-            && exchange.Body.AsSpan().IndexOf("\"cert-manager.io/inject-ca-from\""u8) >= 0)
+            && Injection.NamesCertificateIn(exchange.Body))
             exchange.Context?.AddWarning(Advice);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
@@ -17,8 +18,10 @@ internal sealed record BundleField(string Parent, byte[]? Value, string? Url)
 }
 
 /// <summary>An object whose annotations ask cert-manager's injector for an authority.</summary>
-internal sealed record Injection(string Kind, ObjectMeta Metadata, IReadOnlyList<BundleField> Fields)
+internal sealed partial record Injection(string Kind, ObjectMeta Metadata, IReadOnlyList<BundleField> Fields)
 {
+    private const string Reference = "[a-z0-9-]+/[a-z0-9.-]+";
+
     public static IReadOnlyList<(string Group, string Plural)> Resources { get; } =
     [
         ("admissionregistration.k8s.io", "mutatingwebhookconfigurations"),
@@ -32,6 +35,12 @@ internal sealed record Injection(string Kind, ObjectMeta Metadata, IReadOnlyList
 
     /// <summary>As NAMESPACE/NAME.</summary>
     public string? Secret => Metadata.Annotations?.GetValueOrDefault("cert-manager.io/inject-ca-from-secret");
+
+    /// <summary>False for a placeholder, which manifests keep when their option for cert-manager is off.</summary>
+    public bool NamesCertificate => WholeReference().IsMatch(Certificate ?? "");
+
+    /// <summary><see cref="NamesCertificate"/> for an object or a patch in JSON.</summary>
+    public static bool NamesCertificateIn(ReadOnlySpan<byte> json) => Annotation().IsMatch(Encoding.UTF8.GetString(json));
 
     /// <summary>Searches the text first, because definitions are large.</summary>
     public static IEnumerable<Injection> In(ClusterView view) => Resources.SelectMany(resource => view.All(resource.Plural)
@@ -74,4 +83,12 @@ internal sealed record Injection(string Kind, ObjectMeta Metadata, IReadOnlyList
 
     private static BundleField OfWebhook(int index, AdmissionClientConfig? client) =>
         new($"/webhooks/{index}/clientConfig", client?.CaBundle, client?.Url);
+
+    [GeneratedRegex($"^{Reference}$")]
+    private static partial Regex WholeReference();
+
+    [GeneratedRegex($"""
+        "cert-manager\.io/inject-ca-from"\s*:\s*"{Reference}"
+        """)]
+    private static partial Regex Annotation();
 }
