@@ -12,6 +12,7 @@ internal static class ProgramWithoutPod
     public static ProcessStartInfo Describe(LocalProgram program, string kubeconfig)
     {
         var start = new ProcessStartInfo(ProgramFile.Find(program), program.Arguments);
+        PodCommand.Unbuffer(start);
         foreach (var (name, value) in program.Environment) start.Environment[name] = value;
         var home = $"{kubeconfig}.home";
         if (!Directory.Exists(home))

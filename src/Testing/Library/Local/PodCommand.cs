@@ -21,6 +21,7 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
         };
         var variables = command.Environment;
         foreach (var name in variables.Keys.Where(name => NotInherited().IsMatch(name)).ToList()) variables.Remove(name);
+        Unbuffer(command);
         // controller-runtime looks for its certificate in the temporary folder.
         if (!hasOwnPaths) variables["TMPDIR"] = variables["TMP"] = Directory.CreateDirectory(folder.PathOf("/tmp")).FullName;
         // The pod's PATH is that of its image.
@@ -43,6 +44,9 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
         string Locate(string text) => hasOwnPaths ? text : AbsolutePath().Replace(text, path =>
             container.Mounts.Any(mount => IsInside(path.Value, mount.Path)) ? folder.PathOf(path.Value) : path.Value);
     }
+
+    /// <summary>Python holds back what it prints to a pipe, and loses it when it is killed.</summary>
+    public static void Unbuffer(ProcessStartInfo command) => command.Environment.TryAdd("PYTHONUNBUFFERED", "1");
 
     public static bool IsInside(string path, string parent) => $"{path}/".StartsWith($"{parent}/", StringComparison.Ordinal);
 

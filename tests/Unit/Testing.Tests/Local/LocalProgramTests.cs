@@ -160,6 +160,14 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
         Assert.Equal(!isStopped, lines.Reader.TryRead(out _));
     }
 
+    [Fact]
+    public async Task Python_is_told_not_to_hold_back_its_output()
+    {
+        await using var pod = await OpenAsync(await InstallAsync("echo ${PYTHONUNBUFFERED:+set}"), hasNamespaces: false);
+
+        Assert.Equal(["set", "(exit code 0)"], await OutputAsync(pod));
+    }
+
     private Task<LocalPod> OpenAsync(LocalProgram program, bool hasNamespaces)
     {
         if (hasNamespaces) Assert.Null(LocalPod.WhyOneAtATime(program));
