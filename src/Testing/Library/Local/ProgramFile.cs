@@ -1,13 +1,42 @@
+using System.Text;
+
 namespace MiniKube.Testing.Local;
 
 /// <summary>Finds a program as a shell does.</summary>
 internal static class ProgramFile
 {
+    private const int MaxFirstLine = 256;
     private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Returns the full path of the program.</summary>
-    /// <exception cref="TestClusterException">The program or its working folder is missing, or the file is not executable.</exception>
+    /// <exception cref="TestClusterException">The program, its interpreter or its folder is missing, or it is not executable.</exception>
     public static string Find(LocalProgram program)
+    {
+        var path = Locate(program);
+        var line = OperatingSystem.IsWindows() ? "" : InterpreterLine(path);
+        if (line.Split(' ', '\t')[0] is not ['/', ..] interpreter || File.Exists(interpreter)) return path;
+        throw new TestClusterException(interpreter.EndsWith('\r')
+            ? $"The script {path} has Windows line endings. Convert them to LF."
+            : $"The script {path} needs {interpreter}, which does not exist. Correct its first line.");
+    }
+
+    /// <summary>What follows <c>#!</c>, or empty.</summary>
+    private static string InterpreterLine(string path)
+    {
+        try
+        {
+            using var file = File.OpenRead(path);
+            var start = new byte[MaxFirstLine];
+            var lines = Encoding.UTF8.GetString(start, 0, file.Read(start)).Split('\n');
+            return lines is [['#', '!', .. var line], _, ..] ? line.TrimStart() : "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return ""; // a program need not be readable
+        }
+    }
+
+    private static string Locate(LocalProgram program)
     {
         var (name, folder) = (program.Program, WorkingFolder(program));
         if (!Directory.Exists(folder)) throw new TestClusterException($"The working folder {folder} does not exist.");

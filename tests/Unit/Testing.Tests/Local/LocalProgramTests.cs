@@ -168,6 +168,19 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
         Assert.Equal(["set", "(exit code 0)"], await OutputAsync(pod));
     }
 
+    [Theory]
+    [InlineData("#! /gone/venv/python -u\n", "needs /gone/venv/python, which does not exist")]
+    [InlineData("#!/bin/sh\r\n", "has Windows line endings")]
+    public void A_script_that_cannot_start_is_refused_with_the_reason(string script, string reason)
+    {
+        File.WriteAllText($"{_folder}/op", script);
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode($"{_folder}/op", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        var error = Assert.Throws<TestClusterException>(() => ProgramFile.Find(new LocalProgram($"{_folder}/op")));
+
+        Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+    }
+
     private Task<LocalPod> OpenAsync(LocalProgram program, bool hasNamespaces)
     {
         if (hasNamespaces) Assert.Null(LocalPod.WhyOneAtATime(program));
