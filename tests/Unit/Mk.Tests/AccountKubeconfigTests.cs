@@ -11,6 +11,7 @@ public sealed class AccountKubeconfigTests
     [InlineData("robot", "shop", "shop")]
     [InlineData("shop/robot", null, "shop")]
     [InlineData("shop:robot", "shop", "shop")]
+    [InlineData("system:serviceaccount:shop:robot", null, "shop")]
     public void An_account_is_named_with_or_without_its_namespace(string account, string? selected, string expected) =>
         Assert.Equal((expected, "robot"), AccountKubeconfig.Parse(account, selected));
 

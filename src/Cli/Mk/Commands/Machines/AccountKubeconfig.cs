@@ -14,7 +14,7 @@ namespace MiniKube.Cli.Mk.Commands.Machines;
 /// <summary>The options of <c>mk kubeconfig</c> that put a service account in the administrator's place.</summary>
 internal sealed class AccountKubeconfig
 {
-    private const string DefaultDuration = "720h";
+    private const string DefaultDuration = "720h", UserPrefix = "system:serviceaccount:";
 
     private readonly Option<string?> _account = new("--service-account", "--serviceaccount")
     {
@@ -54,9 +54,10 @@ internal sealed class AccountKubeconfig
         return WithToken(admin, ns, name, issued.Status!.Token!);
     }
 
-    /// <summary>Also reads NAMESPACE:NAME, as kubectl's <c>--serviceaccount</c> does.</summary>
+    /// <summary>Also reads NAMESPACE:NAME, as kubectl's <c>--serviceaccount</c> does, and the account's user name.</summary>
     internal static (string Namespace, string Name) Parse(string account, string? selected)
     {
+        if (account.StartsWith(UserPrefix, StringComparison.Ordinal)) account = account[UserPrefix.Length..];
         var (ns, name) = account.Split(['/', ':'], 2) is [var first, var second] ? (first, second) : (selected ?? "default", account);
         if (selected is not null && selected != ns)
             throw new CommandException($"the namespace of \"{account}\" does not match --namespace \"{selected}\"");
@@ -68,7 +69,7 @@ internal sealed class AccountKubeconfig
     /// <summary>Replaces all users, and selects the account's namespace in each context.</summary>
     internal static string WithToken(string admin, string ns, string name, string token)
     {
-        var (config, user) = (YamlDocuments.Parse(admin)[0], $"system:serviceaccount:{ns}:{name}");
+        var (config, user) = (YamlDocuments.Parse(admin)[0], $"{UserPrefix}{ns}:{name}");
         config["users"] = new JsonArray(new JsonObject { ["name"] = user, ["user"] = new JsonObject { ["token"] = token } });
         foreach (var context in config["contexts"]!.AsArray().Select(entry => entry!["context"]!))
             (context["user"], context["namespace"]) = (user, ns);
