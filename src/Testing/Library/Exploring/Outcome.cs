@@ -24,6 +24,8 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
     /// <summary>Why the operator has ended by itself after its start, while it was not cut off.</summary>
     public IReadOnlyList<string> Exits { get; init; } = [];
 
+    public string? RecoveredPanic { get; init; }
+
     /// <summary>Empty for a run with a fault in which all went well.</summary>
     public RunRecord Record { get; init; } = RunRecord.Empty;
 

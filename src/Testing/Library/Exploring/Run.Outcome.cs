@@ -19,7 +19,7 @@ internal sealed partial class Run
             DeadWebhooks = _trial is null ? await _supervisor.ReportAsync() : [],
             Duration = DateTimeOffset.UtcNow - _begun,
         };
-        if (_trial is not null && _supervisor.Exits.IsEmpty && _experiment.FailureOf(outcome) is null)
+        if (_trial is not null && _supervisor is { Exits.IsEmpty: true, RecoveredPanic: null } && _experiment.FailureOf(outcome) is null)
             return outcome with { State = null, Pauses = [] };
 
         var history = await _observer.HistoryAsync(_experiment.RandomNames, _start, cancellationToken);
@@ -28,6 +28,7 @@ internal sealed partial class Run
         {
             Record = RecordOf(writes, history),
             Failure = failure is null ? null : failure with { Problem = Options.Secrets.Hide(failure.Problem) },
+            RecoveredPanic = _supervisor.RecoveredPanic is { } panic ? Report.Shorten(Options.Secrets.Hide(panic)) : null,
             Exits = [.. _supervisor.Exits.Select(Options.Secrets.Hide).Select(Report.Shorten)],
         };
     }

@@ -25,6 +25,9 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     /// <summary>For each time that the operator has ended by itself, the line that best says why.</summary>
     public ConcurrentQueue<string> Exits { get; } = new();
 
+    /// <summary>The first line with which controller-runtime or client-go has reported a panic. They may go on after it.</summary>
+    public string? RecoveredPanic { get; private set; }
+
     /// <summary>Whether an instance runs, passes its probe, serves its webhooks, and watches what it usually does.</summary>
     public bool IsReady => _isReady;
 
@@ -138,7 +141,9 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     {
         Output.Add(line);
         if (Array.Exists(Panics, start => line.StartsWith(start, StringComparison.Ordinal))) _panic ??= line;
-        _lastLine = line.StartsWith("(exit code ", StringComparison.Ordinal) ? $"{line} {_lastLine}".TrimEnd() : line;
+        if (line.Contains("Observed a panic", StringComparison.Ordinal)) RecoveredPanic ??= line;
+        var isStackFrame = line is [] or [' ' or '\t', ..] || (_lastLine is not null && !line.Any(char.IsWhiteSpace) && line[0] != '{');
+        if (!isStackFrame) _lastLine = line.StartsWith("(exit code ", StringComparison.Ordinal) ? $"{line} {_lastLine}".TrimEnd() : line;
     }
 
     private sealed record Started(CancellationTokenSource Stop, Task Running);

@@ -24,6 +24,7 @@ internal static class Warnings
     private static IEnumerable<(string What, string Detail)> RemarksOn(Outcome run) =>
     [
         .. run.Exits.Select(line => ("The operator ended by itself", line)),
+        .. new[] { run.RecoveredPanic }.OfType<string>().Select(line => ("The operator panicked", line)),
         .. run.Writes.Where(write => write.User == run.User && write.LacksPermission)
             .Select(write => ("The operator lacked a permission", (write with { Name = "", Namespace = "" }).Request)),
     ];

@@ -127,6 +127,7 @@ public sealed class ExploreTests(BareCluster shared) : IClassFixture<BareCluster
 
         Assert.StartsWith("The operator keeps ending", error.Message, StringComparison.Ordinal);
         Assert.Contains("no licence\n  (exit code 3)", error.Message, StringComparison.Ordinal);
+        Assert.Contains("killed.\n  (exit code 3) no licence\n", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
