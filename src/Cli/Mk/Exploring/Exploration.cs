@@ -57,6 +57,8 @@ internal sealed class Exploration(ExploreInput input, ProgressPrinter progress, 
         var unknown = await cluster.InstallAsync(plan, input.Program.Namespace, cancellationToken);
         Notice("Left out, because nothing defines their kinds", unknown);
         Notice("Left out, because these hooks of Helm are not for an install or need a container", plan.Hooks);
+        Notice("Left out, because another workload would serve them",
+            await UnservedExtensions.RemoveAsync(cluster, plan, input.Program, cancellationToken));
         Notice("Applied when the operator runs, because they need its webhook", plan.Deferred);
         var steps = await StepsAsync(cluster, plan, cancellationToken);
         var options = input.Options with

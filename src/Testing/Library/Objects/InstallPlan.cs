@@ -30,7 +30,9 @@ internal sealed record InstallPlan(IReadOnlyList<Manifest> First, IReadOnlyList<
     /// <summary>A line break in Base64. A definition that has it is not served until an authority is injected.</summary>
     private const string PlaceholderBundle = "Cg==";
 
-    public bool HasWorkload => First.Any(item => item.Kind is "Deployment" or "StatefulSet" or "DaemonSet" or "Pod");
+    public bool HasWorkload => Workloads > 0;
+
+    public int Workloads => First.Count(item => item.Kind is "Deployment" or "StatefulSet" or "DaemonSet" or "Pod");
 
     /// <param name="manifests">In the order of <see cref="TestCluster.SortAsync"/>, which is kept.</param>
     /// <param name="namespaceName">That of the objects that name none.</param>
