@@ -11,6 +11,7 @@ internal static class OperatorProcess
         CancellationToken cancellationToken)
     {
         command.Environment["KUBECONFIG"] = kubeconfig;
+        PodCommand.Unbuffer(command);
 
         // If the test runs in a pod, these would lead many clients to the real cluster.
         command.Environment.Remove("KUBERNETES_SERVICE_HOST");
