@@ -47,11 +47,14 @@ public sealed class Finding
     /// <summary>The run with the first of <see cref="Faults"/>. Compare it with <see cref="ExploreResult.GoodRun"/>.</summary>
     internal RunRecord BadRun { get; init; } = RunRecord.Empty;
 
+    /// <summary>For a different state, how long it has lasted and what that means. Otherwise empty.</summary>
+    internal string Note { get; init; } = "";
+
     internal Wording Wording { get; init; } = Wording.CSharp;
 
     /// <summary>Returns the finding as a part of the report.</summary>
     public override string ToString() => new StringBuilder(Faults[0]).Append('\n')
-        .Section(Report.Title(Kind), Problem.Split('\n'), max: 60)
+        .Section(Report.Title(Kind), Problem.Split('\n'), max: 60).Append(Note).Append(Note is "" ? "" : "\n")
         .Section("The last writes", LastWrites).Section("The operator", Output)
         .Section("The same happens with", [.. Faults.Skip(1)])
         .Section(Wording.RepeatTitle, [Repeat]).ToString().TrimEnd();

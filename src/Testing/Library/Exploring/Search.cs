@@ -20,6 +20,8 @@ internal sealed partial class Search(Experiment experiment)
 
     private ExploreOptions Options => _experiment.Options;
 
+    private TimeSpan ConfirmingPatience => Options.Patience * 2;
+
     public async Task<ExploreResult> RunAsync(CancellationToken cancellationToken)
     {
         LimitParallelism();
@@ -95,17 +97,20 @@ internal sealed partial class Search(Experiment experiment)
         return new(failure.Kind, failure.Problem, names, outcome.LastWrites, outcome.Output)
         {
             BadRun = outcome.Record,
+            Note = failure.Kind != FindingKind.DifferentState ? ""
+                : FormattableString.Invariant($"It stayed so for at least {ConfirmingPatience.TotalSeconds:0.#} s. ")
+                + $"If the operator repairs it on a longer timer, raise {Options.Wording.Option(nameof(Options.Patience))}.",
             Wording = Options.Wording,
         };
     }
 
     /// <summary>Repeats runs of each group with more patience, now that the load of the search is over. The fault must fire again, and
     /// the run must fail in the same kind of way.</summary>
-    /// <returns>For each group, the run that was repeated with that result, or null.</returns>
+    /// <returns>For each group, that repetition, or null. Like the first run, it has begun without saved keys.</returns>
     private async Task<Attempt?[]> ConfirmAsync(List<List<Attempt>> groups, CancellationToken cancellationToken)
     {
         var confirmed = new Attempt?[groups.Count];
-        var options = Options with { Timeout = Options.Timeout * 2, Patience = Options.Patience * 2 };
+        var options = Options with { Timeout = Options.Timeout * 2, Patience = ConfirmingPatience };
         var patient = _experiment with { IsConfirming = true, Options = options, Keys = [] };
         for (var attempt = 0; attempt < MaxConfirmations; attempt++)
         {
@@ -113,7 +118,7 @@ internal sealed partial class Search(Experiment experiment)
             var runs = open.ConvertAll(i => groups[i][attempt % groups[i].Count]);
             var outcomes = await RunAllAsync(SearchPhase.Confirming, patient, runs.ConvertAll(run => run.Trial), cancellationToken);
             foreach (var (i, run, again) in open.Zip(runs, outcomes))
-                if (again.Fired && FailureOf(again)?.Kind == FailureOf(run.Outcome)!.Kind) confirmed[i] = run;
+                if (again.Fired && FailureOf(again)?.Kind == FailureOf(run.Outcome)!.Kind) confirmed[i] = run with { Outcome = again };
         }
 
         return confirmed;

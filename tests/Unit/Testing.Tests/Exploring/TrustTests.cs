@@ -48,6 +48,7 @@ public sealed class TrustTests : IAsyncLifetime
 
         Assert.StartsWith("configmaps default/head was not replaced", Assert.Single(result.Findings).Problem, StringComparison.Ordinal);
         Assert.Equal(["conflict: no write of the operator names a resource version"], result.NotApplied);
+        Assert.Contains("(metadata.uid)\nIt stayed so for at least 3 s.", result.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -56,6 +56,7 @@ internal sealed class SearchPage(SearchReport report)
         <h2><small>Finding {number}</small> {Markup(finding.Faults[0])}</h2>
         <p>{Report.Title(finding.Kind)}:</p>
         <pre class="problem">{Markup(finding.Problem)}</pre>
+        {(finding.Note is "" ? "" : $"<p class=\"quiet\">{Markup(finding.Note)}</p>")}
         {Folded("same", $"The same happens with {Report.Count(finding.Faults.Count - 1, "other fault")}", [.. finding.Faults.Skip(1)])}
         <h3>To repeat it</h3>
         <pre class="repeat">{Markup(finding.Repeat)}</pre>
