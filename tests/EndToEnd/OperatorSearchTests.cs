@@ -13,7 +13,7 @@ public sealed class OperatorSearchTests : IAsyncLifetime
     private const string Markup = "</pre></td><img id=injected src=x>]]>&amp;", Password = "correct-horse-battery-staple";
     private const string Crash = "crash after create secrets default/orders";
 
-    /// <summary>Leaves one fault for each bug.</summary>
+    /// <summary>Leaves one fault for each bug, and one that does no harm.</summary>
     private const string Search = "mk explore -f config -f install.yaml --scenario scenario --patience 4s --timeout 5m "
         + "--skip 'lost *' --skip 'error *' --skip 'conflict *' --skip 'expired *' --skip 'restart *' --skip 'stale databases*' "
         + "--skip '* patch *' --skip '* update *' --skip '* create * default/billing*' --skip 'crash after create pods *' "
