@@ -5,7 +5,7 @@ using MiniKube.Testing.Host.Clusters;
 
 namespace MiniKube.Testing.Host.Tuning;
 
-/// <summary>Passes the keys and certificates of a cluster that has stopped on to a new one, because generating them is half of the start of
+/// <summary>Passes the keys and certificates of a cluster that has stopped on to a new one, because generating them slows the start of
 /// a control plane. Running clusters never share them, so a client that reaches the wrong port is still refused.</summary>
 internal sealed class CredentialPool
 {

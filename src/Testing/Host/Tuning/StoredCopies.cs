@@ -9,7 +9,7 @@ namespace MiniKube.Testing.Host.Tuning;
 internal sealed record CopyRequest(string From, string ApiVersion, string Kind, string Namespace, string Name, long Revision);
 
 /// <summary>Copies objects from the store of one cluster to that of another, without decoding and validating them again. Applying a large
-/// definition costs more than starting a cluster.</summary>
+/// definition costs about as much as starting a cluster.</summary>
 internal sealed class StoredCopies(StorageParts storage)
 {
     /// <summary>A search lasts longer than the store keeps its history.</summary>
