@@ -26,7 +26,11 @@ internal sealed record StateRequest
 
 /// <summary>One object without what differs between any two clusters. Objects with generated names can have the same name here.</summary>
 /// <param name="Fields">Values in JSON, by their paths.</param>
-internal sealed record ObjectState(string Resource, string Namespace, string Name, SortedDictionary<string, string> Fields, Origin? Origin);
+internal sealed record ObjectState(string Resource, string Namespace, string Name, SortedDictionary<string, string> Fields, Origin? Origin)
+{
+    /// <inheritdoc cref="OldRevisions.EndedPhasesAsync"/>
+    public List<string>? EndedPhases { get; init; }
+}
 
 /// <summary>An object as it is stored.</summary>
 internal sealed record SourceObject(string Resource, bool IsCustom, string Namespace, string Name, JsonObject Document);
@@ -45,7 +49,8 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
     {
         var rules = request.Ignore.Select(IgnoreRule.Parse).ToList();
         var objects = await ObjectsAsync(cancellationToken);
-        var masks = new TextMasks(objects, journal.Writes(), request.RandomNames.Select(IgnoreRule.Parse));
+        var (writes, revisions) = (journal.Writes(), new OldRevisions(storage));
+        var masks = new TextMasks(objects, writes, request.RandomNames.Select(IgnoreRule.Parse));
         var origins = request.Operator is { } user ? new Origins(journal, objects, masks, user, request.After) : null;
         var states = new List<ObjectState>();
         foreach (var source in objects)
@@ -55,7 +60,10 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
             var fields = new ObjectFields(source, masks).Read();
             foreach (var path in fields.Keys.Where(path => own.Exists(rule => rule.Covers(path))).ToList()) fields.Remove(path);
             var origin = own.Exists(rule => rule.Covers(Origins.Path)) ? null : origins?.Of(source);
-            states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields, origin));
+            states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields, origin)
+            {
+                EndedPhases = source.IsCustom ? await revisions.EndedPhasesAsync(source, writes, cancellationToken) : null,
+            });
         }
 
         return states;

@@ -1,8 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Composition;
-using MiniKube.Machinery.Api;
 using MiniKube.Testing.Host.Journal;
 
 namespace MiniKube.Testing.Host.Observation;
@@ -21,6 +19,8 @@ internal sealed class WriteHistory(StorageParts storage, RequestJournal journal,
     /// <summary>Later writes, as in an endless loop, are listed without their changes.</summary>
     private const int MaxDetailed = 2000;
 
+    private readonly OldRevisions _revisions = new(storage);
+
     public async Task<History> ReadAsync(StateRequest request, CancellationToken cancellationToken)
     {
         var (objects, writes) = (await state.ObjectsAsync(cancellationToken), journal.Writes());
@@ -29,8 +29,8 @@ internal sealed class WriteHistory(StorageParts storage, RequestJournal journal,
         foreach (var write in writes.Where(write => write.Sequence > request.After && !write.Heartbeat))
         {
             var revision = history.Items.Count < MaxDetailed || write.Resource == "secrets" ? write.Revision : null;
-            var before = await ReadAsync(write, revision - 1, cancellationToken);
-            var after = await ReadAsync(write, revision, cancellationToken);
+            var before = await _revisions.ReadAsync(write, revision - 1, cancellationToken);
+            var after = await _revisions.ReadAsync(write, revision, cancellationToken);
             history.Secrets.UnionWith(SecretValuesOf(before).Concat(SecretValuesOf(after)));
             var name = masks.Apply($"{write.Namespace}/{write.Name}");
             history.Items.Add(new(write.Sequence, name, after is null ? [] : Changes(before, after, masks)));
@@ -60,24 +60,4 @@ internal sealed class WriteHistory(StorageParts storage, RequestJournal journal,
 
     private static IEnumerable<string> SecretValuesOf(SourceObject? source) =>
         source?.Resource == "secrets" && source.Document["data"] is JsonObject data ? data.Select(item => $"{item.Value}") : [];
-
-    private async Task<SourceObject?> ReadAsync(JournalEntry write, long? revision, CancellationToken cancellationToken)
-    {
-        if (revision is null || storage.Served.Current.All.FirstOrDefault(r => r.QualifiedResource == write.Resource) is not { } resource)
-            return null;
-        try
-        {
-            var key = storage.Keys.Key(resource, resource.Namespaced ? write.Namespace : "", write.Name);
-            return (await storage.Client.GetAsync(key, revision.Value, cancellationToken)).Value is { } stored
-                && JsonNode.Parse(storage.Encryption.Decrypt(resource, stored).Value.Span, documentOptions: ApiJson.ReadingDocuments)
-                    is JsonObject document
-                ? new(write.Resource, resource.IsCustom, write.Namespace, write.Name, document)
-                : null;
-        }
-        catch (RpcException)
-        {
-            // The revision has been compacted.
-            return null;
-        }
-    }
 }

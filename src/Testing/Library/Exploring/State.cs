@@ -5,6 +5,14 @@ internal sealed record ObjectState(string Resource, string Namespace, string Nam
 {
     /// <summary>Objects with generated names share it.</summary>
     public string Id => $"{Resource} {$"{Namespace}/{Name}".TrimStart('/')}";
+
+    /// <summary>The types of the conditions that are false and were true.</summary>
+    public IReadOnlyList<string>? EndedPhases { get; init; }
+
+    /// <summary>Whether a field records a phase that is over, and that the other object never entered. A late operator may skip one.
+    /// </summary>
+    public bool IsSkippedBy(ObjectState other, string path) => EndedPhases?.Select(type => $"status.conditions[{type}].")
+        .Any(start => path.StartsWith(start, StringComparison.Ordinal) && !other.Fields.ContainsKey($"{start}type")) == true;
 }
 
 /// <summary>What takes the place of a UID in a comparison.</summary>
@@ -147,6 +155,7 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
     private List<string> Fields(string id, ObjectState actual, ObjectState expected, IReadOnlySet<NoisyField> noise) =>
     [
         .. actual.Fields.Keys.Union(expected.Fields.Keys)
+            .Where(path => !actual.IsSkippedBy(expected, path) && !expected.IsSkippedBy(actual, path))
             .Select(path => (Path: path, Is: actual.Fields.GetValueOrDefault(path), Was: expected.Fields.GetValueOrDefault(path)))
             .Where(f => f.Is != f.Was && !IsNoise(noise, id, f.Path)).OrderBy(f => f.Path, StringComparer.Ordinal)
             .Select(f => (f.Path, Is: f.Is is null ? null : Secrets.Hide(f.Is), Was: f.Was is null ? null : Secrets.Hide(f.Was)))
