@@ -55,6 +55,9 @@ public sealed record ExploreOptions
     /// <summary>Hidden in reports. The search adds the values of its runs.</summary>
     internal SecretValues Secrets { get; init; } = new();
 
+    /// <summary>How long the run that confirms a wrong state waits at least, so that the operator's timers can repair it.</summary>
+    internal TimeSpan Horizon { get; init; }
+
     internal Wording Wording { get; init; } = Wording.CSharp;
 
     internal void Validate()

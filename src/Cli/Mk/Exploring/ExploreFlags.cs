@@ -126,6 +126,8 @@ internal sealed class ExploreFlags
             Skip = Values(result, _skip),
             Ignore = Values(result, _ignore),
             Patience = Duration(result, _patience, maxHours: 1) ?? Usual.Patience,
+            // Many operators poll or requeue every 30 or 60 seconds. Whoever sets the patience knows the operator's timers.
+            Horizon = TimeSpan.FromSeconds(result.GetValue(_patience) is null ? 70 : 0),
             QuietPeriod = Duration(result, _quiet, maxHours: 1) ?? Usual.QuietPeriod,
             Timeout = Duration(result, _timeout, maxHours: 10) ?? Usual.Timeout,
             Parallelism = Number(result, _parallelism, min: 1) ?? Usual.Parallelism,

@@ -49,7 +49,7 @@ internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimePr
         SearchPhase.Searching => $"Trying {Report.Count(progress.Total, "fault")}",
         SearchPhase.Retrying => $"Retrying {Report.Count(progress.Total, "fault")} that did not fire",
         SearchPhase.Controlling => "Running without faults again, to tell differences from noise",
-        _ => $"Repeating {Report.Count(progress.Total, "suspect run")}",
+        _ => "Repeating the suspect runs with more patience",
     };
 
     private static string Describe(SearchPhase phase, Verdict verdict) =>

@@ -5,6 +5,14 @@ internal sealed record Expectation(State State)
 {
     public IReadOnlySet<NoisyField> Noise { get; private init; } = new HashSet<NoisyField>();
 
+    /// <summary>What a run without faults has come to after the <see cref="ExploreOptions.Horizon"/>. It is right too.</summary>
+    public State? Later { get; init; }
+
+    /// <summary>Whether a run without faults is to wait here, to learn <see cref="Later"/>.</summary>
+    public bool IsDoubted { get; private init; }
+
+    public Expectation DoubtedBy(IEnumerable<State?> states) => this with { IsDoubted = states.Any(s => DifferencesOf(s) is not []) };
+
     /// <param name="other">The state of another run without faults.</param>
     public Expectation Learn(State other) => this with { Noise = Noise.Union(other.FieldsThatDiffer(State)).ToHashSet() };
 
@@ -12,5 +20,6 @@ internal sealed record Expectation(State State)
     public Expectation Tolerate(State other) =>
         (this with { Noise = Noise.Union(other.ObjectsThatDiffer(State)).ToHashSet() }).Learn(other);
 
-    public List<string> DifferencesOf(State? state) => state?.DifferencesFrom(State, Noise) ?? [];
+    public List<string> DifferencesOf(State? state) =>
+        state is null || (Later is not null && state.DifferencesFrom(Later, Noise) is []) ? [] : state.DifferencesFrom(State, Noise);
 }

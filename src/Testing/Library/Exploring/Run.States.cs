@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>How a run waits for the states that it should reach.</summary>
@@ -25,7 +27,8 @@ internal sealed partial class Run
     {
         State? state = null;
         var (sequence, unchanged, waited, isExpected) = (-1L, TimeSpan.Zero, TimeSpan.Zero, false);
-        while (unchanged < Options.Patience)
+        var (begun, lingers) = (Stopwatch.StartNew(), _trial is null && expected?.IsDoubted == true);
+        while (unchanged < Options.Patience || (_experiment.IsConfirming && (lingers || !isExpected) && begun.Elapsed < Options.Horizon))
         {
             var rest = await SettleAsync(Options.QuietPeriod, Options.Timeout, cancellationToken);
             if (!rest.AtRest) return (null, NeverAtRest(rest));
@@ -37,10 +40,10 @@ internal sealed partial class Run
                 isExpected = expected?.DifferencesOf(state) is [] && (!isEnd || await CheckAsync(cancellationToken) is null);
             }
 
-            if (isExpected && (!isEnd || await HasReactedAsync(waited, cancellationToken))) return (state, null);
+            if (isExpected && !lingers && (!isEnd || await HasReactedAsync(waited, cancellationToken))) return (state, null);
             if (isEnd) _idle();
             if (previous is null || previous == state || state.ChangesSince(previous, expected?.Noise) is not [_, ..] changes) continue;
-            if (waited > Options.Timeout)
+            if (waited > Options.Timeout + Options.Horizon)
                 return (null, new(FindingKind.NeverAtRest, $"the state keeps changing:\n  {string.Join("\n  ", changes)}"));
             unchanged = TimeSpan.Zero;
         }

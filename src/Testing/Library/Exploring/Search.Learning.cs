@@ -46,7 +46,7 @@ internal sealed partial class Search
     private async Task<Outcome> RecordAsync(int number, Experiment settings, CancellationToken cancellationToken)
     {
         var run = await Run.ExecuteAsync(settings, null, () => { }, cancellationToken);
-        Tell(new(SearchPhase.Recording, number, 2), run);
+        Tell(new(SearchPhase.Recording, number, 2), run, settings);
         return run.Failure is { } failure ? throw run.Error($"{Report.Title(failure.Kind)} even without faults: {failure.Problem}") : run;
     }
 

@@ -9,9 +9,6 @@ internal sealed partial class Search(Experiment experiment)
     /// <summary>How often a fault that did not fire is tried again.</summary>
     private const int Retries = 2;
 
-    /// <summary>How many runs of a group are repeated before the group counts as unconfirmed.</summary>
-    private const int MaxConfirmations = 3;
-
     /// <summary>A run spends much of its time waiting, even while it is not idle.</summary>
     private const int ActiveRunsPerProcessor = 3;
 
@@ -19,8 +16,6 @@ internal sealed partial class Search(Experiment experiment)
     private Experiment _experiment = experiment;
 
     private ExploreOptions Options => _experiment.Options;
-
-    private TimeSpan ConfirmingPatience => Options.Patience * 2;
 
     public async Task<ExploreResult> RunAsync(CancellationToken cancellationToken)
     {
@@ -31,9 +26,7 @@ internal sealed partial class Search(Experiment experiment)
         if (trials.Count >= MinTrialsForKeys) await AdoptKeysAsync(reference, cancellationToken);
         var runs = await TryAsync(trials, cancellationToken);
         var controls = runs.Exists(HasFailed) ? await RunControlsAsync(cancellationToken) : [];
-        var groups = runs.Where(HasFailed).OrderBy(run => run.Trial.Handling).GroupBy(run => FailureOf(run.Outcome)!.Group)
-            .Select(group => group.ToList()).ToList();
-        List<Finding> findings = [.. groups.Zip(await ConfirmAsync(groups, cancellationToken), FindingOf).OfType<Finding>()];
+        var findings = await FindingsAsync(runs.FindAll(HasFailed), cancellationToken);
         var results = runs.ConvertAll(run => ResultOf(run, findings.Find(finding => finding.Faults.Contains(run.Trial.Name))));
         return new ExploreResult
         {
@@ -90,40 +83,6 @@ internal sealed partial class Search(Experiment experiment)
         finding is not null ? Verdict.Failed : HasFailed(run) ? Verdict.Unconfirmed : run.Outcome.Fired ? Verdict.Passed : Verdict.NotFired,
         run.Outcome.Duration, finding);
 
-    private Finding? FindingOf(List<Attempt> group, Attempt? confirmed)
-    {
-        if (confirmed is not var (trial, outcome) || FailureOf(outcome) is not { } failure) return null;
-        List<string> names = [.. group.Select(run => run.Trial.Name).OrderBy(name => name != trial.Name)];
-        return new(failure.Kind, failure.Problem, names, outcome.LastWrites, outcome.Output)
-        {
-            BadRun = outcome.Record,
-            Note = failure.Kind != FindingKind.DifferentState ? ""
-                : FormattableString.Invariant($"It stayed so for at least {ConfirmingPatience.TotalSeconds:0.#} s. ")
-                + $"If the operator repairs it on a longer timer, raise {Options.Wording.Option(nameof(Options.Patience))}.",
-            Wording = Options.Wording,
-        };
-    }
-
-    /// <summary>Repeats runs of each group with more patience, now that the load of the search is over. The fault must fire again, and
-    /// the run must fail in the same kind of way.</summary>
-    /// <returns>For each group, that repetition, or null. Like the first run, it has begun without saved keys.</returns>
-    private async Task<Attempt?[]> ConfirmAsync(List<List<Attempt>> groups, CancellationToken cancellationToken)
-    {
-        var confirmed = new Attempt?[groups.Count];
-        var options = Options with { Timeout = Options.Timeout * 2, Patience = ConfirmingPatience };
-        var patient = _experiment with { IsConfirming = true, Options = options, Keys = [] };
-        for (var attempt = 0; attempt < MaxConfirmations; attempt++)
-        {
-            var open = Enumerable.Range(0, groups.Count).Where(i => confirmed[i] is null).ToList();
-            var runs = open.ConvertAll(i => groups[i][attempt % groups[i].Count]);
-            var outcomes = await RunAllAsync(SearchPhase.Confirming, patient, runs.ConvertAll(run => run.Trial), cancellationToken);
-            foreach (var (i, run, again) in open.Zip(runs, outcomes))
-                if (again.Fired && FailureOf(again)?.Kind == FailureOf(run.Outcome)!.Kind) confirmed[i] = run with { Outcome = again };
-        }
-
-        return confirmed;
-    }
-
     /// <summary>Runs that only wait make room for others, up to <see cref="ExploreOptions.Parallelism"/>.</summary>
     private async Task<Outcome[]> RunAllAsync(SearchPhase phase, Experiment settings, IReadOnlyList<Trial?> trials,
         CancellationToken cancellationToken)
@@ -139,7 +98,7 @@ internal sealed partial class Search(Experiment experiment)
             try
             {
                 outcomes[i] = await Run.ExecuteAsync(settings, trials[i], () => _ = leave.Value, token);
-                lock (_logging) Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i]);
+                lock (_logging) Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i], settings);
             }
             finally
             {
@@ -149,10 +108,11 @@ internal sealed partial class Search(Experiment experiment)
         return outcomes;
     }
 
-    private void Tell(SearchProgress progress, Outcome outcome)
+    private void Tell(SearchProgress progress, Outcome outcome, Experiment settings)
     {
         var (verdict, text) = progress.Fault is not null && !outcome.Fired ? (Verdict.NotFired, "did not fire")
-            : (progress.Fault is null ? outcome.Failure : FailureOf(outcome)) is { } failure ? (Verdict.Failed, failure.Kind.ToString())
+            : (progress.Fault is null ? outcome.Failure : settings.FailureOf(outcome)) is { } failure
+            ? (Verdict.Failed, failure.Kind.ToString())
             : (Verdict.Passed, "ok");
         Options.Log?.Invoke($"{progress.Fault ?? WithoutFaults}: {text}");
         Options.Progress?.Invoke(progress with { Verdict = verdict });

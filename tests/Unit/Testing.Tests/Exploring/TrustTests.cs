@@ -145,6 +145,27 @@ public sealed class TrustTests : IAsyncLifetime
             Assert.Single(result.Findings).Faults);
     }
 
+    [Fact]
+    public async Task A_state_that_a_timer_brings_about_with_and_without_the_fault_is_right()
+    {
+        var isLate = false;
+        var polling = Operator(async (client, _) =>
+        {
+            await Task.WhenAny(SetAsync(client, "seen"));
+            if (Volatile.Read(ref isLate)) await SetAsync(client, "polled");
+        });
+
+        var result = await _cluster.ExploreAsync(polling, (run, stop) => run.ApplyAsync(Member, null, stop), _options with
+        {
+            Only = "error at *",
+            Horizon = TimeSpan.FromSeconds(1),
+            Progress = progress => Volatile.Write(ref isLate, progress.Phase == SearchPhase.Confirming),
+        });
+
+        Assert.Empty(result.Findings);
+        Assert.Equal(["error at patch configmaps default/head"], result.Unconfirmed);
+    }
+
     private static TestOperator Operator(React react) => TestOperator.InProcess((kubeconfig, stop) => RunAsync(kubeconfig, react, stop));
 
     private static async Task RunAsync(string kubeconfig, React react, CancellationToken stop)

@@ -1,0 +1,80 @@
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>How runs that have failed become findings.</summary>
+internal sealed partial class Search
+{
+    /// <summary>How many runs of a group are repeated before the group counts as unconfirmed.</summary>
+    private const int MaxConfirmations = 3;
+
+    private TimeSpan ConfirmingPatience => Options.Patience * 2;
+
+    private async Task<List<Finding>> FindingsAsync(List<Attempt> suspects, CancellationToken cancellationToken)
+    {
+        var groups = suspects.OrderBy(run => run.Trial.Handling).GroupBy(run => FailureOf(run.Outcome)!.Group)
+            .Select(group => group.ToList()).ToList();
+        var confirmed = await ConfirmAsync(Patient(suspects), groups, cancellationToken);
+
+        // Groups that differed at first can end alike when they are repeated.
+        return
+        [
+            .. groups.Zip(confirmed).Where(pair => pair.Second is not null).GroupBy(pair => FailureOf(pair.Second!.Outcome)!.Group)
+                .Select(same => FindingOf(same.SelectMany(pair => pair.First), same.First().Second!)),
+        ];
+    }
+
+    private Experiment Patient(List<Attempt> suspects) => _experiment with
+    {
+        IsConfirming = true,
+        Options = Options with { Timeout = Options.Timeout * 2, Patience = ConfirmingPatience },
+        Keys = [],
+        Expected = _experiment.Expected!.DoubtedBy(suspects.Select(run => run.Outcome.State)),
+        Pauses = [.. _experiment.Pauses.Select((pause, i) => pause.DoubtedBy(suspects.Select(run => StateAt(run.Outcome, i))))],
+    };
+
+    /// <summary>Repeats runs of each group with more patience, now that the load of the search is over. The fault must fire again, and
+    /// the run must fail in the same kind of way. Timers also change a right state, so a run without faults waits as long.</summary>
+    /// <returns>For each group, that repetition, or null. Like the first run, it has begun without saved keys.</returns>
+    private async Task<Attempt?[]> ConfirmAsync(Experiment patient, List<List<Attempt>> groups, CancellationToken cancellationToken)
+    {
+        var confirmed = new Attempt?[groups.Count];
+        for (var attempt = 0; attempt < MaxConfirmations; attempt++)
+        {
+            var open = Enumerable.Range(0, groups.Count).Where(i => confirmed[i] is null).ToList();
+            var runs = open.ConvertAll(i => groups[i][attempt % groups[i].Count]);
+            List<Trial?> trials = [.. runs.Select(run => run.Trial)];
+            if (attempt == 0 && runs.Count > 0 && Options.Horizon > TimeSpan.Zero) trials.Add(null);
+            var outcomes = await RunAllAsync(SearchPhase.Confirming, patient, trials, cancellationToken);
+            if (trials is [.., null]) patient = WithLaterStates(patient, outcomes[^1]);
+            foreach (var (i, run, again) in open.Zip(runs, outcomes))
+            {
+                if (again.Fired && patient.FailureOf(again)?.Kind == FailureOf(run.Outcome)!.Kind)
+                    confirmed[i] = run with { Outcome = again };
+            }
+        }
+
+        return confirmed;
+    }
+
+    private static Experiment WithLaterStates(Experiment settings, Outcome control) => settings with
+    {
+        Expected = settings.Expected! with { Later = control.State },
+        Pauses = [.. settings.Pauses.Select((pause, i) => pause with { Later = StateAt(control, i) })],
+    };
+
+    private static State? StateAt(Outcome run, int pause) => run.Pauses.ElementAtOrDefault(pause)?.State;
+
+    private Finding FindingOf(IEnumerable<Attempt> group, Attempt confirmed)
+    {
+        var (outcome, failure) = (confirmed.Outcome, FailureOf(confirmed.Outcome)!);
+        List<string> names = [.. group.Select(run => run.Trial.Name).OrderBy(name => name != confirmed.Trial.Name)];
+        var seconds = Math.Max(ConfirmingPatience.TotalSeconds, Options.Horizon.TotalSeconds);
+        return new(failure.Kind, failure.Problem, names, outcome.LastWrites, outcome.Output)
+        {
+            BadRun = outcome.Record,
+            Note = failure.Kind != FindingKind.DifferentState ? ""
+                : FormattableString.Invariant($"It stayed so for at least {seconds:0.#} s. ")
+                + $"If the operator repairs it on a longer timer, raise {Options.Wording.Option(nameof(Options.Patience))}.",
+            Wording = Options.Wording,
+        };
+    }
+}
