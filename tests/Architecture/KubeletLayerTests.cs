@@ -6,7 +6,8 @@ public sealed class KubeletLayerTests() : LayerTests(Root, Layers)
     private const string Root = "src/Node/Kubelet";
 
     private static readonly (string Folder, string[] MayUse)[] Layers = InOrder(
-        "Files", "Model", "Resources", "Runtime", "Planning", "Images", "Volumes", "Recovery", "Status", "Probes", "Containers", "Pods",
+        "Files", "Model", "Resources", "Runtime", "Planning", "Images", "Volumes", "Devices", "Recovery", "Status", "Probes",
+        "Containers", "Pods",
         "Eviction", "Stats", "Cleanup", "StaticPods", "Registration", "Shutdown", "Certificates", "Server", "Protections", "Composition");
 
     protected override IReadOnlyDictionary<string, string> InlineChecks { get; } = new Dictionary<string, string>
