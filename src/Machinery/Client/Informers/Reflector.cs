@@ -14,6 +14,9 @@ public interface IReflectorSink<T>
     /// <param name="unreadable">Keys of objects that exist but cannot be decoded. Their last known state stays valid.</param>
     void Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable);
 
+    /// <summary>A list arrived that shows the state at this resourceVersion.</summary>
+    void Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable, string version) => Replace(items, unreadable);
+
     /// <summary>Returns the cached instance of a listed object if the version is the same, so that listing again does not double the
     /// memory use.</summary>
     T Reuse(T item) => item;
@@ -140,7 +143,7 @@ public sealed class Reflector<T>
         _version = page.ResourceVersion;
         _presence.Seen();
         ClientLog.Listed(_log, Kind, items.Count, _version);
-        _sink.Replace(items, unreadable);
+        _sink.Replace(items, unreadable, _version);
         _listed = true;
         _listedAt = _time.GetTimestamp();
     }
