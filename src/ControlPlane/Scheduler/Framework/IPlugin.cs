@@ -100,9 +100,11 @@ public interface IPermitPlugin : IPlugin
 /// <summary>Does work that must be complete before the pod is bound.</summary>
 public interface IPreBindPlugin : IPlugin
 {
-    /// <summary>Skip if there is nothing to do for this pod. Pods with work to do are bound beside all others, because it may take long.
-    /// </summary>
+    /// <summary>Skip if there is nothing to do for this pod.</summary>
     PluginStatus PreBindPreFlight(CycleState state, PodInfo pod, string node) => PluginStatus.Success;
+
+    /// <summary>Whether PreBind may wait for another component. Such pods do not count towards the limit of running bindings.</summary>
+    bool MayWait(CycleState state, PodInfo pod, string node) => !PreBindPreFlight(state, pod, node).IsSkip;
 
     ValueTask<PluginStatus> PreBindAsync(CycleState state, PodInfo pod, string node, CancellationToken cancellationToken);
 }
