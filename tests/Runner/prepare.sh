@@ -26,6 +26,7 @@ fetch_programs() {
   mapfile -t users < <(planned_projects; ! has_lint || echo Lint; ! has_group Compose || echo Compose)
   install_packages "${users[@]}" || return 1
   ! has_project EndToEnd || tests/EndToEnd/Stock/kubectl "${programs:?}" || return 1
+  ! has_group EndToEnd || tests/EndToEnd/Stock/containerd "$programs/cdi" || return 1
   ! has_group EndToEnd || { nice tests/EndToEnd/Pepr/build || nice tests/EndToEnd/Pepr/build; } >artifacts/pepr.log 2>&1 &
   ! has_group 'Packages|Machines' || nice tests/EndToEnd/Machines/rootfs >artifacts/stock.log 2>&1 &
   ! has_group Compose || nice deploy/images/base rootfs >artifacts/image.log 2>&1 &
