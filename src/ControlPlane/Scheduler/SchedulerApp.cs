@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Cycle;
+using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Preemption;
@@ -40,7 +41,8 @@ public static class SchedulerApp
             Burst = options.Burst,
             WriteRight = elector is null ? null : () => elector.WriteRight,
         });
-        var informers = new InformerFactory(client, logs, time, NeededFields.Reader);
+        var informers = new InformerFactory(client, logs, time, NeededFields.ReaderFor(configuration));
+        using var extenders = configuration.Extenders.Count > 0 ? new ExtenderChain(configuration.Extenders, log) : null;
         var metrics = new SchedulerMetrics(new MetricRegistry());
         var recorder = new EventRecorder(client, ProfileConfiguration.DefaultName, null, time, log);
         var status = new PodStatusWriter(client, time, log);
@@ -53,6 +55,7 @@ public static class SchedulerApp
         var context = new PluginContext
         {
             Binder = new PodBinder(client),
+            Extenders = extenders,
             Preemption = writer,
             Nominated = queue.Nominated,
             NamespaceLabels = name => namespaces.Get(name)?.Labels ?? ImmutableDictionary<string, string>.Empty,
@@ -78,7 +81,7 @@ public static class SchedulerApp
         };
         metrics.Watch(queue);
         new ClusterWatch(parts.Cache, queue, pod => ProfileOf(pod) is not null, log).Attach(informers.For<Node>(),
-            informers.For<Pod, PodInfo>(PodInfo.Of));
+            informers.For<Pod, PodInfo>(NeededFields.PodsFor(configuration)));
         await using var health = await HealthPort.StartAsync(options, informers, elector, metrics.Registry, logs, cancellationToken);
         Task Lead(CancellationToken leading) => LeadAsync(parts, recorder, status, leading);
         await new LoopGroup(time).Add("informers", informers.RunAsync).RunAsync(

@@ -10,6 +10,9 @@ internal static partial class SchedulerLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Unable to schedule pod {pod}: {reason}")]
     public static partial void Unschedulable(ILogger log, string pod, string reason);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Skipping extender {extender} for pod {pod}: {reason}")]
+    public static partial void ExtenderSkipped(ILogger log, string extender, string pod, string reason);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "Scheduling pod {pod} failed")]
     public static partial void CycleFailed(ILogger log, Exception error, string pod);
 

@@ -82,7 +82,7 @@ public sealed class ConfigurationTests
     [InlineData("leaderElection: {resourceLock: endpoints}", "\"endpoints\" is not supported, only \"leases\"")]
     [InlineData("leaderElection: {leaseDuration: soon}", "invalid duration \"soon\"")]
     [InlineData("enableProfiling: true", "enableProfiling: \"true\" is not supported")]
-    [InlineData("extenders: [{urlPrefix: http://x}]", "unknown field \"extenders\"")]
+    [InlineData("extenders: [{url: http://x}]", "unknown field \"extenders[0].url\"")]
     [InlineData("parallelism: 0", "should be an integer value greater than zero")]
     [InlineData("profiles: [{pluginConfig: [{name: VolumeBinding, args: {bindTimeoutSeconds: -1}}]}]", "should not be a negative value")]
     [InlineData("profiles: [{pluginConfig: [{name: VolumeBinding, args: {shape: []}}]}]", "args.shape\"")]
@@ -94,7 +94,7 @@ public sealed class ConfigurationTests
         Assert.Contains(message, Assert.Throws<ConfigurationException>(() => Read(body)).Message);
 
     [Fact]
-    public void A_profile_can_have_its_own_percentage_of_nodes_to_score()
+    public async Task A_profile_can_have_its_own_percentage_of_nodes_to_score()
     {
         var configuration = Read("""
             percentageOfNodesToScore: 100
@@ -108,7 +108,7 @@ public sealed class ConfigurationTests
         world.Nodes([.. Enumerable.Range(0, 300).Select(i => Make.Node($"n{i}"))]);
         var pod = Make.Info(Make.Pod("p"));
         var search = new NodeSearch(world.Queue.Nominated, percentageOfNodes: 100, new Random(1));
-        Assert.Equal(150, search.Select(world.Profile, new CycleState(), pod, world.Cache.Snapshot()).Feasible);
+        Assert.Equal(150, (await search.SelectAsync(world.Profile, new CycleState(), pod, world.Cache.Snapshot(), default)).Feasible);
     }
 
     [Theory]

@@ -14,28 +14,28 @@ public sealed class NodeSearchTests
     private readonly NodeSearch _search = new(new NominatedPods(), percentageOfNodes: 30, new Random(1));
 
     [Fact]
-    public void Each_search_compares_the_next_feasible_nodes()
+    public async Task Each_search_compares_the_next_feasible_nodes()
     {
         var plugin = new Recorder(node => node % 2 == 1);
-        Assert.Equal(1200, Select(plugin).Evaluated);
+        Assert.Equal(1200, (await SelectAsync(plugin)).Evaluated);
         Assert.Equal(Enumerable.Range(0, 600).Select(i => (2 * i) + 1), plugin.Scored);
         plugin.Scored.Clear();
-        Select(plugin);
+        await SelectAsync(plugin);
         Assert.Equal(Enumerable.Range(600, 600).Select(i => ((2 * i) + 1) % 2000), plugin.Scored);
     }
 
     [Fact]
-    public void The_only_feasible_node_is_found_wherever_it_is()
+    public async Task The_only_feasible_node_is_found_wherever_it_is()
     {
         foreach (var only in (int[])[0, 599, 600, 1111, 1112, 1999])
-            Assert.Equal($"{only:D4}", Select(new Recorder(node => node == only)).Node);
+            Assert.Equal($"{only:D4}", (await SelectAsync(new Recorder(node => node == only))).Node);
     }
 
     [Fact]
-    public void If_no_node_is_feasible_each_is_evaluated_once_and_reported()
+    public async Task If_no_node_is_feasible_each_is_evaluated_once_and_reported()
     {
         var plugin = new Recorder(_ => false);
-        Assert.Equal("0/2000 nodes are available: 2000 no.", Select(plugin).Diagnosis!.Describe());
+        Assert.Equal("0/2000 nodes are available: 2000 no.", (await SelectAsync(plugin)).Diagnosis!.Describe());
         Assert.Equal(Enumerable.Range(0, 2000), plugin.Filtered.Order());
     }
 
@@ -52,9 +52,9 @@ public sealed class NodeSearchTests
         Assert.Empty(Cluster.NodesWithAffinity);
     }
 
-    private NodeChoice Select(Recorder plugin) => _search.Select(
+    private ValueTask<NodeChoice> SelectAsync(Recorder plugin) => _search.SelectAsync(
         new Profile("test") { QueueSort = new PrioritySort(), Filter = [plugin], Score = [new WeightedScore(plugin, 1)] },
-        new CycleState(), Make.Info(Make.Pod("p")), Cluster);
+        new CycleState(), Make.Info(Make.Pod("p")), Cluster, CancellationToken.None);
 
     private sealed class Recorder(Func<int, bool> isFeasible) : IFilterPlugin, IScorePlugin
     {

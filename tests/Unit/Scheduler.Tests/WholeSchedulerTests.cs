@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Scheduler.Tests.Extenders;
 
 namespace MiniKube.Scheduler.Tests;
 
@@ -56,6 +57,27 @@ public sealed class WholeSchedulerTests : IDisposable
         await stop.CancelAsync();
         await Task.WhenAny(run);
         Assert.Equal("a", (string?)cluster.Get($"{Pods}/p")!["status"]!["nominatedNodeName"]);
+    }
+
+    [Fact]
+    public async Task Extenders_get_the_parts_of_pods_nodes_and_victims_that_no_plugin_needs()
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+        await using var extender = await FakeExtender.StartAsync();
+        var node = Make.Node("a");
+        cluster.Put("/api/v1/nodes", node with { Status = node.Status! with { NodeInfo = new() { Architecture = "arm64" } } });
+        foreach (var pod in new[] { Make.Pod("low", cpu: "3", node: "a"), Make.Pod("high", cpu: "3", priority: 9), Make.Pod("small") })
+            cluster.Put(Pods, pod with { Spec = pod.Spec! with { SecurityContext = new() { RunAsUser = 7 } } });
+        var config = Path.Combine(_folder, "scheduler.yaml");
+        File.WriteAllText(config, $"{FakeExtender.Head}extenders: [{{urlPrefix: '{extender.Url}', filterVerb: f, preemptVerb: p}}]");
+        using var stop = new CancellationTokenSource();
+        var run = SchedulerApp.RunAsync(Options(cluster) with { Config = config }, NullLoggerFactory.Instance, stop.Token);
+        await UntilAsync(() => extender.Requests.Count == 2);
+        await stop.CancelAsync();
+        await run;
+        var (filter, victim) = (extender.Requests["f"], extender.Requests["p"]["NodeNameToVictims"]!["a"]!["Pods"]![0]);
+        Assert.Equal("arm64", (string?)filter["Nodes"]!["items"]![0]!["status"]!["nodeInfo"]!["architecture"]);
+        Assert.All([filter["Pod"], victim], pod => Assert.Equal(7, (int?)pod!["spec"]!["securityContext"]!["runAsUser"]));
     }
 
     private SchedulerOptions Options(FakeCluster cluster)

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Cycle;
+using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Preemption;
@@ -32,7 +33,8 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         Failures = new FailedEvictions(Time);
         Storage = new FakeStorage(Cache.Storage);
         Storage.Watch = new StorageWatch(Cache.Storage, Queue, Storage.Signal);
-        var context = Context();
+        var extenders = configuration.Extenders.Count > 0 ? new ExtenderChain(configuration.Extenders, NullLogger.Instance) : null;
+        var context = Context() with { Extenders = extenders };
         foreach (var profile in configuration.Profiles)
             _profiles[profile.SchedulerName] = ProfileBuilder.Build(profile, context, plugins);
         Parts = new SchedulingParts
@@ -157,6 +159,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
     {
         Queue.Dispose();
         _slots.Dispose();
+        Profile.Extenders?.Dispose();
     }
 
     public PluginContext Context() => new()

@@ -50,15 +50,29 @@ public static class ConfigurationReader
         root.Expect("enableProfiling", "false");
         root.Expect("enableContentionProfiling", "false");
         root.Expect("delayCacheUntilActive", "false");
+        var extenders = ExtenderConfiguration.ReadAll(root.List("extenders"));
         var configuration = new SchedulerConfiguration
         {
+            Profiles = [.. profiles.DefaultIfEmpty(new()).Select(profile => WithIgnoredResources(profile, extenders))],
+            Extenders = extenders,
             Queue = queue,
             PercentageOfNodesToScore = ReadPercentage(root) ?? 0,
             Parallelism = ReadParallelism(root),
             Process = ProcessSettings.Read(root.Object("clientConnection"), root.Object("leaderElection")),
         };
         root.RefuseOthers();
-        return profiles.Count == 0 ? configuration : configuration with { Profiles = profiles };
+        return configuration;
+    }
+
+    /// <summary>As in Kubernetes, the resources that extenders want ignored replace the profile's <c>ignoredResources</c>.</summary>
+    private static ProfileConfiguration WithIgnoredResources(ProfileConfiguration profile, List<ExtenderConfiguration> extenders)
+    {
+        var ignored = extenders.SelectMany(e => e.ManagedResources).Where(r => r.IgnoredByScheduler).Select(r => r.Name).ToHashSet();
+        if (ignored.Count == 0) return profile;
+        var arguments = profile.Arguments.ToDictionary();
+        var fit = (FitArguments)arguments.GetValueOrDefault(NodeResourcesFit.PluginName, FitArguments.Default);
+        arguments[NodeResourcesFit.PluginName] = fit with { Ignored = ignored };
+        return profile with { Arguments = arguments };
     }
 
     private static int ReadParallelism(YamlObject root)

@@ -29,7 +29,7 @@ public static class ProfileBuilder
         var multi = configuration.Plugins.GetValueOrDefault(MultiPoint, PluginSet.Empty);
         var chosen = Chosen(registry ?? PluginRegistry.All, configuration, multi);
         var plugins = chosen.Select(row => (Row: row, Plugin: row.Create(services))).ToList();
-        made = Assemble(configuration, multi, plugins);
+        made = Assemble(configuration, multi, plugins) with { Extenders = context.Extenders };
         return made;
     }
 

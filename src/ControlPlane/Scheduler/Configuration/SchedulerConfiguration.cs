@@ -7,6 +7,9 @@ public sealed record SchedulerConfiguration
 {
     public IReadOnlyList<ProfileConfiguration> Profiles { get; init; } = [new()];
 
+    /// <summary>They apply to all profiles.</summary>
+    public IReadOnlyList<ExtenderConfiguration> Extenders { get; init; } = [];
+
     public QueueOptions Queue { get; init; } = new();
 
     /// <summary>The percentage of nodes that are enough to choose from. 0 computes it from the size of the cluster.</summary>

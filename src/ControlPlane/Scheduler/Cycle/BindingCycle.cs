@@ -78,15 +78,24 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
     private static async ValueTask<PluginStatus> BindAsync(Profile profile, CycleState state, PodInfo pod, string node,
         CancellationToken cancellationToken)
     {
+        var status = profile.Extenders is { } extenders ? await extenders.BindAsync(pod, node, cancellationToken) : PluginStatus.Skip;
+        if (status.IsSkip) status = await RunBindPluginsAsync(profile, state, pod, node, cancellationToken);
+        else state.Timer?.Start();
+        if (!status.IsSuccess) return status;
+        foreach (var after in profile.PostBind) after.PostBind(state, pod, node);
+        state.Timer?.Ran("PostBind");
+        return status;
+    }
+
+    private static async ValueTask<PluginStatus> RunBindPluginsAsync(Profile profile, CycleState state, PodInfo pod, string node,
+        CancellationToken cancellationToken)
+    {
         foreach (var plugin in profile.Bind)
         {
             var status = await plugin.BindAsync(state, pod, node, cancellationToken);
             if (status.IsSkip) continue;
             state.Timer?.Ran("Bind", status);
-            if (!status.IsSuccess) return status with { Plugin = plugin.Name };
-            foreach (var after in profile.PostBind) after.PostBind(state, pod, node);
-            state.Timer?.Ran("PostBind");
-            return status;
+            return status.IsSuccess ? status : status with { Plugin = plugin.Name };
         }
 
         return PluginStatus.Error("no plugin bound the pod");

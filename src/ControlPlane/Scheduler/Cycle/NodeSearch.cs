@@ -15,7 +15,8 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
     private readonly ParallelOptions _parallel = new() { MaxDegreeOfParallelism = parallelism };
     private int _start;
 
-    public NodeChoice Select(Profile profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot)
+    public async ValueTask<NodeChoice> SelectAsync(Profile profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot,
+        CancellationToken cancellationToken)
     {
         if (snapshot.Nodes.Count == 0) return new NodeChoice(null, new FilterDiagnosis(snapshot), null);
         using var step = TraceStep.Current?.Begin("filter", "Filters the nodes.");
@@ -23,14 +24,15 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         var (diagnosis, nodes, fault) = PreFilter(profile, state, pod, snapshot);
         state.Timer?.Ran("PreFilter", fault ?? (nodes.Count == 0 ? diagnosis.Absent : null));
         if (fault is not null) return new NodeChoice(null, null, fault);
-        var (feasible, evaluated, broken) = Filter(profile, state, pod, nodes, diagnosis);
-        if (nodes.Count > 0) state.Timer?.Ran("Filter", broken);
+        var (feasible, evaluated, broken) = await FindFeasibleAsync(profile, state, pod, nodes, diagnosis, cancellationToken);
         if (broken is not null) return new NodeChoice(null, null, broken);
         step?.Filtered(pod, feasible, diagnosis);
         step?.Dispose();
         if (feasible.Count == 0) return new NodeChoice(null, diagnosis, null, evaluated);
         if (feasible.Count == 1) return new NodeChoice(feasible[0].Name, null, null, evaluated, 1);
-        return Best(profile, state, pod, feasible, snapshot) with { Evaluated = evaluated, Feasible = feasible.Count };
+        var extended = profile.Extenders is { } extenders ? await extenders.PrioritizeAsync(pod, feasible, cancellationToken) : [];
+        state.Timer?.Start();
+        return Best(profile, state, pod, feasible, snapshot, extended) with { Evaluated = evaluated, Feasible = feasible.Count };
     }
 
     private static (FilterDiagnosis Diagnosis, IReadOnlyList<NodeInfo> Nodes, PluginStatus? Fault) PreFilter(Profile profile,
@@ -70,16 +72,30 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         return (diagnosis, [.. snapshot.Nodes.Where(n => only.Contains(n.Name))], null);
     }
 
-    private (List<NodeInfo> Feasible, int Evaluated, PluginStatus? Fault) Filter(Profile profile, CycleState state, PodInfo pod,
-        IReadOnlyList<NodeInfo> nodes, FilterDiagnosis diagnosis)
+    private async ValueTask<(List<NodeInfo> Feasible, int Evaluated, PluginStatus? Fault)> FindFeasibleAsync(Profile profile,
+        CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, FilterDiagnosis diagnosis, CancellationToken cancellationToken)
     {
         // If the pod fits on its nominated node, no other node has to be evaluated.
         if (nominated.NodeOf(pod.Uid) is { } reserved && nodes.FirstOrDefault(n => n.Name == reserved) is { } own
             && FilterRunner.RunWithNominated(profile, state, pod, own, nominated).IsSuccess)
         {
-            return ([own], 1, null);
+            state.Timer?.Ran("Filter");
+            List<NodeInfo> only = [own];
+            if (await AskExtendersAsync(only) is null && only.Count == 1) return (only, 1, null);
+            state.Timer?.Start();
         }
 
+        var (feasible, evaluated, fault) = Filter(profile, state, pod, nodes, diagnosis);
+        if (nodes.Count > 0) state.Timer?.Ran("Filter", fault);
+        return (feasible, evaluated, fault ?? await AskExtendersAsync(feasible));
+
+        async ValueTask<PluginStatus?> AskExtendersAsync(List<NodeInfo> left) =>
+            profile.Extenders is { } extenders ? await extenders.FilterAsync(pod, left, diagnosis, cancellationToken) : null;
+    }
+
+    private (List<NodeInfo> Feasible, int Evaluated, PluginStatus? Fault) Filter(Profile profile, CycleState state, PodInfo pod,
+        IReadOnlyList<NodeInfo> nodes, FilterDiagnosis diagnosis)
+    {
         var enough = Enough(nodes.Count, profile.PercentageOfNodesToScore ?? percentageOfNodes);
 
         // Starts where the last search ended, so that every node is considered from time to time although not all are evaluated.
@@ -131,10 +147,11 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         return percentage >= 100 ? nodes : Math.Max(FewNodes, nodes * percentage / 100);
     }
 
-    private NodeChoice Best(Profile profile, CycleState state, PodInfo pod, List<NodeInfo> nodes, ClusterSnapshot snapshot)
+    private NodeChoice Best(Profile profile, CycleState state, PodInfo pod, List<NodeInfo> nodes, ClusterSnapshot snapshot,
+        (string Extender, long[] Points)[] extended)
     {
         using var step = TraceStep.Current?.Begin("score", "Scores the nodes.");
-        List<(string, long[])>? points = step is null ? null : [];
+        List<(string, long[])>? points = step is null ? null : [.. extended];
         foreach (var plugin in profile.PreScore)
         {
             var status = plugin.PreScore(state, pod, nodes, snapshot);
@@ -156,6 +173,11 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         }
 
         state.Timer?.Ran("Score");
+        foreach (var (_, added) in extended)
+        {
+            for (var i = 0; i < nodes.Count; i++) totals[i] += added[i];
+        }
+
         var best = IndexOfBest(totals);
         step?.Scored(nodes, best, totals, points!);
         return new NodeChoice(nodes[best].Name, null, null);

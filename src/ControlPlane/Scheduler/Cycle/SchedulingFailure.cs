@@ -14,7 +14,8 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
     private static readonly HashSet<string> NoNodes = ["NoNodes"];
 
     /// <summary>The returned task ends when the pod is back in the queue, and never throws.</summary>
-    public Task NoNodeAsync(Profile profile, CycleState state, QueuedPod queued, NodeChoice choice, CancellationToken cancellationToken)
+    public async ValueTask<Task> NoNodeAsync(Profile profile, CycleState state, QueuedPod queued, NodeChoice choice,
+        CancellationToken cancellationToken)
     {
         if (choice.Diagnosis is not { } diagnosis)
         {
@@ -23,7 +24,7 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
         }
 
         var hasNodes = diagnosis.Snapshot.Nodes.Count > 0;
-        var room = hasNodes ? MakeRoom(profile, state, queued.Pod, diagnosis, cancellationToken) : null;
+        var room = hasNodes ? await MakeRoomAsync(profile, state, queued.Pod, diagnosis, cancellationToken) : null;
         if (room?.NominatedNode is { } node) parts.Queue.Nominate(queued, node);
         if (room?.Writes is { IsCompleted: false }) parts.Queue.Waits(queued);
         return PutBackAfterAsync(room, queued, hasNodes ? diagnosis.Plugins : NoNodes, diagnosis.Describe(), cancellationToken);
@@ -37,7 +38,7 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
             status.Plugin.Length > 0 ? $"running {status.Plugin} plugin: {status.Message}" : status.Message, null);
     }
 
-    private PostFilterResult? MakeRoom(Profile profile, CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
+    private async ValueTask<PostFilterResult?> MakeRoomAsync(Profile profile, CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
         CancellationToken cancellationToken)
     {
         if (profile.PostFilter.Count == 0) return null;
@@ -45,7 +46,7 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
         state.Timer?.Start();
         foreach (var plugin in profile.PostFilter)
         {
-            var result = plugin.PostFilter(state, pod, diagnosis, cancellationToken);
+            var result = await plugin.PostFilterAsync(state, pod, diagnosis, cancellationToken);
             if (result.Status.Reasons.Count > 0) diagnosis.PostFilterMessage = result.Status.Message;
             if (!result.Status.IsSuccess && result.NominatedNode is null) continue;
             state.Timer?.Ran("PostFilter", result.Status);

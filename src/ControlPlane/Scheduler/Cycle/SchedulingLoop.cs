@@ -57,11 +57,11 @@ public sealed class SchedulingLoop
         using var step = queued.Cause?.Begin("scheduling", $"Takes Pod {queued.Pod.Name} from the queue.", StepKind.Frame);
         var began = _parts.Time.GetTimestamp();
         var state = new CycleState { Timer = _parts.Metrics.TimerFor(profile.SchedulerName, _parts.Time) };
-        var choice = _search.Select(profile, state, queued.Pod, _parts.Cache.Snapshot());
+        var choice = await _search.SelectAsync(profile, state, queued.Pod, _parts.Cache.Snapshot(), cancellationToken);
         _parts.Metrics.Searched(_parts.Time.GetElapsedTime(began));
         if (choice.Node is not { } node)
         {
-            var preemption = _failure.NoNodeAsync(profile, state, queued, choice, cancellationToken);
+            var preemption = await _failure.NoNodeAsync(profile, state, queued, choice, cancellationToken);
             _parts.Metrics.Attempted(choice.Fault is null ? "unschedulable" : "error", profile.SchedulerName,
                 _parts.Time.GetElapsedTime(began));
             return preemption.IsCompleted ? preemption : Remember(preemption);
@@ -97,7 +97,7 @@ public sealed class SchedulingLoop
     {
         try
         {
-            // The call returns when the attempt has ended or waits for the API server. Until then, it has only computed.
+            // The call returns when the attempt has ended or waits for a server. Until then, it has only computed.
             var attempt = ScheduleOneAsync(pod, slots, cancellationToken);
             _parts.Queue.Charge();
 

@@ -13,6 +13,7 @@ public enum ClusterEvent
     NodeLabel = 4,
     NodeTaint = 8,
     NodeCondition = 16,
+    NodeAnnotation = 1 << 30,
 
     /// <summary>A pod was scheduled.</summary>
     PodAssigned = 32,
@@ -54,6 +55,7 @@ public sealed record ClusterChange(ClusterEvent Event, Node? Node = null, PodInf
         if (!Same(before.Status?.Allocatable, after.Status?.Allocatable, (a, b) => a.Text == b.Text))
             change |= ClusterEvent.NodeAllocatable;
         if (!Same(before.Metadata?.Labels, after.Metadata?.Labels, string.Equals)) change |= ClusterEvent.NodeLabel;
+        if (!Same(before.Metadata?.Annotations, after.Metadata?.Annotations, string.Equals)) change |= ClusterEvent.NodeAnnotation;
         if ((before.Spec?.Unschedulable ?? false) != (after.Spec?.Unschedulable ?? false) || !SameTaints(before, after))
             change |= ClusterEvent.NodeTaint;
         if (!Conditions(before).SequenceEqual(Conditions(after))) change |= ClusterEvent.NodeCondition;

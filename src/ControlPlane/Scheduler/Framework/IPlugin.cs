@@ -55,7 +55,8 @@ public interface IFilterPlugin : IPlugin
 /// <summary>Tries to make the pod schedulable, for example by preemption. Called if no node can run it.</summary>
 public interface IPostFilterPlugin : IPlugin
 {
-    PostFilterResult PostFilter(CycleState state, PodInfo pod, FilterDiagnosis diagnosis, CancellationToken cancellationToken);
+    ValueTask<PostFilterResult> PostFilterAsync(CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
+        CancellationToken cancellationToken);
 }
 
 /// <param name="NominatedNode">The node on which the pod will fit soon. Null if there is none, empty to clear an earlier

@@ -23,7 +23,7 @@ public sealed class PodInfo : IKubeObject
     private static readonly PodSpec NoSpec = new();
     private static readonly PodStatus NoStatus = new();
 
-    private PodInfo(Pod pod)
+    private PodInfo(Pod pod, bool isWhole = false)
     {
         (Metadata, Spec, Status) = (pod.Metadata ?? new ObjectMeta(), pod.Spec ?? NoSpec, pod.Status ?? NoStatus);
         Key = pod.Key;
@@ -43,6 +43,7 @@ public sealed class PodInfo : IKubeObject
         Claims = PodClaim.Of(pod);
         HasAffinity = Spec.Affinity is { } affinity && (affinity.PodAffinity is not null || affinity.PodAntiAffinity is not null)
             && !pod.Annotations.ContainsKey(MirrorPod.Annotation);
+        if (isWhole && !IsTerminal) return;
         if (NodeName is not null || IsTerminal) (Metadata, Spec, Status) = (Shorten(Metadata), Shorten(Spec), NoStatus);
     }
 
@@ -110,6 +111,9 @@ public sealed class PodInfo : IKubeObject
 
     /// <exception cref="FormatException">A quantity of the pod is invalid.</exception>
     public static PodInfo Of(Pod pod) => new(pod);
+
+    /// <summary>Keeps all of the pod even if it has a node, for extenders that get the victims of a preemption.</summary>
+    public static PodInfo Whole(Pod pod) => new(pod, isWhole: true);
 
     private static ObjectMeta Shorten(ObjectMeta metadata) => new()
     {

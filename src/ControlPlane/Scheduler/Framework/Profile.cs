@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.Scheduler.Extenders;
+
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>The plugins for one scheduler name by extension point, in the order in which they run.</summary>
@@ -26,6 +28,9 @@ public sealed record Profile(string SchedulerName)
     public IReadOnlyList<IBindPlugin> Bind { get; init; } = [];
 
     public IReadOnlyList<IPostBindPlugin> PostBind { get; init; } = [];
+
+    /// <summary>Null if the scheduler has none.</summary>
+    public ExtenderChain? Extenders { get; init; }
 
     /// <summary>The percentage of nodes that are enough to choose from. Null for that of the scheduler.</summary>
     public int? PercentageOfNodesToScore { get; init; }

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
+using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.ControlPlane.Scheduler.Queue;
@@ -14,6 +15,8 @@ public sealed record PluginContext
     public IReadOnlyDictionary<string, object> Arguments { get; init; } = new Dictionary<string, object>();
 
     public required IPodBinder Binder { get; init; }
+
+    public ExtenderChain? Extenders { get; init; }
 
     public required IPreemptionWriter Preemption { get; init; }
 

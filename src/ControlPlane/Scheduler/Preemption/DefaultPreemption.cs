@@ -16,13 +16,21 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
 
     public string Name => PluginName;
 
-    public PostFilterResult PostFilter(CycleState state, PodInfo pod, FilterDiagnosis diagnosis, CancellationToken cancellationToken)
+    public async ValueTask<PostFilterResult> PostFilterAsync(CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
+        CancellationToken cancellationToken)
     {
         if (WhyNotEligible(pod, diagnosis) is { } why) return Refused($"not eligible due to {why}.", null);
         var answers = new FilterDiagnosis(diagnosis.Snapshot) { Absent = PluginStatus.Unresolvable(NotHelpful) };
         var candidates = Candidates(state, pod,
             [.. diagnosis.Snapshot.Nodes.Where(n => diagnosis.For(n.Name).Code == PluginCode.Unschedulable)], answers);
         if (candidates.Count == 0) return Refused(answers.Describe(), "");
+        if (context.Extenders is { } extenders)
+        {
+            var (accepted, fault) = await extenders.PreemptAsync(pod, candidates, diagnosis.Snapshot, cancellationToken);
+            if (accepted.Count == 0) return Refused(fault?.Message ?? "no candidate node for preemption", null);
+            candidates = accepted.ConvertAll(c => c with { Penalty = c.Victims.Max(context.Preemption.Failures.PenaltyOf) });
+        }
+
         var best = CandidateChoice.Best(candidates);
         var evictions = context.Preemption.EvictAsync(best.Victims, pod, best.Node, cancellationToken);
         var withdrawals = DisplaceAsync(pod, best.Node, cancellationToken);
@@ -89,7 +97,9 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
             if (budgeted.Contains(candidate)) violations++;
         }
 
-        var penalty = victims.Select(context.Preemption.Failures.PenaltyOf).DefaultIfEmpty().Max();
+        // The pod fits as far as the plugins know, so an extender has rejected the node.
+        if (victims.Count == 0) return (null, PluginStatus.Unresolvable(NoVictims));
+        var penalty = victims.Max(context.Preemption.Failures.PenaltyOf);
         return (new Candidate(node.Name, [.. CandidateChoice.ByImportance(victims)], violations, penalty), status);
     }
 

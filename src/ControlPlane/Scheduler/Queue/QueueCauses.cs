@@ -19,6 +19,7 @@ internal static class QueueCauses
         ClusterEvent.NodeAllocatable => "NodeUpdateNodeAllocatable",
         ClusterEvent.NodeLabel => "NodeUpdateNodeLabel",
         ClusterEvent.NodeTaint => "NodeUpdateNodeTaint",
+        ClusterEvent.NodeAnnotation => "NodeUpdateNodeAnnotation",
         ClusterEvent.NodeCondition => "NodeUpdateNodeCondition",
         ClusterEvent.PodAssigned => "AssignedPodAdd",
         ClusterEvent.PodDeleted => "AssignedPodDelete",
