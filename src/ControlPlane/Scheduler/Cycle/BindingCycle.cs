@@ -33,7 +33,7 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
     /// <summary>Whether the pod may have to wait for something before it is bound.</summary>
     /// <param name="permitted">The status that <see cref="Begin"/> returned.</param>
     public static bool HasToWait(Profile profile, CycleState state, PodInfo pod, string node, PluginStatus permitted) =>
-        permitted.Code == PluginCode.Wait || profile.PreBind.Any(p => !p.PreBindPreFlight(state, pod, node).IsSkip);
+        permitted.Code == PluginCode.Wait || profile.PreBind.Any(p => p.MayWait(state, pod, node));
 
     /// <summary>Waits for the Permit plugins and runs PreBind and Bind. A failure undoes the reservation.</summary>
     /// <param name="removed">Cancels everything but Bind, because a successful binding also removes the pod from the queue.</param>
