@@ -2,6 +2,7 @@
 import { h, set, setText, sync } from './dom.js';
 import { condition, count, isSimulated, isSimulatedNode, latency, plural, rate, role } from './format.js';
 import { Clients } from './clients.js';
+import { showDevices } from './devices.js';
 import { Lines } from './lines.js';
 import { Machines } from './machines.js';
 import { Overview } from './overview.js';
@@ -112,8 +113,9 @@ export class Diagram {
     const endpoints = (objects?.services ?? []).flatMap(service => service.endpoints);
     const trafficOf = pod => history.trafficOf(endpoints.filter(e => e.pod === `${pod.namespace}/${pod.name}`));
     const pods = podsOf(objects, name);
-    const state = this.stateOf(objects?.nodes.find(o => o.name === name));
-    this.showNode(card, state, pods.slice(0, pods.length > MAX_PODS ? MAX_PODS - 1 : MAX_PODS), pods.length, trafficOf);
+    const node = objects?.nodes.find(o => o.name === name);
+    showDevices(card, node?.devices);
+    this.showNode(card, this.stateOf(node), pods.slice(0, pods.length > MAX_PODS ? MAX_PODS - 1 : MAX_PODS), pods.length, trafficOf);
   }
 
   stateOf(node) { return !node ? '' : node.ready !== 'True' ? 'NotReady' : node.unschedulable ? 'cordoned' : 'Ready'; }

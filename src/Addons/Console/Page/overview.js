@@ -1,4 +1,5 @@
 // A cluster with too many nodes to draw: counts, the nodes that need attention, and a search for one node.
+import { showDevices } from './devices.js';
 import { h, set, setText, sync } from './dom.js';
 import { count, plural, total } from './format.js';
 import { request } from './session.js';
@@ -41,6 +42,7 @@ export class Overview {
     set(this.cards, 'data-single', found?.count === 1);
     sync(this.cards, shown.cards, c => c.node.name, c => this.createCard(c.node.name), (card, { node, pods, podCount }) => {
       this.diagram.showNode(card, node.dead ? 'dead' : this.diagram.stateOf(node), pods, podCount, () => 0);
+      showDevices(card, node.devices);
       set(card.parts.button, 'aria-pressed', String(node.name === this.selected));
     });
     const rest = shown.count - shown.cards.length;

@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -53,6 +54,10 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
         {
             await informers.WaitForSyncAsync(stop);
             _inventory = inventory;
+
+            // These are not waited for, because their API may be switched off or forbidden.
+            Follow<ResourceSlice, PublishedDevice[]>(informers, PublishedDevice.Of, inventory.Devices.Change, Changed);
+            Follow<ResourceClaim, ClaimedDevice[]>(informers, ClaimedDevice.Of, inventory.Devices.Change, Changed);
             while (await changed.Reader.WaitToReadAsync(stop))
             {
                 await Task.Delay(_latest.Summary is null ? Pause : PauseOfSummary, time, stop);

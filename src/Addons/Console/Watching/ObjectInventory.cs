@@ -39,6 +39,8 @@ internal sealed class ObjectInventory
     private int _notReadyPods;
     private int _unscheduledPods;
 
+    public DeviceInventory Devices { get; } = new();
+
     /// <summary>Records a change. The first argument is null for a new object, and the second for a deleted one.</summary>
     public void Change(NodeView? before, NodeView? now)
     {
@@ -87,10 +89,11 @@ internal sealed class ObjectInventory
     {
         lock (_gate)
         {
-            if (_nodes.Count - _real.Count <= MaxDrawnNodes) return ObjectsView.Of(_nodes.Values, [.. _podsOn.Values.SelectMany(p => p)]);
+            if (_nodes.Count - _real.Count <= MaxDrawnNodes)
+                return ObjectsView.Of(_nodes.Keys.Select(Shown), [.. _podsOn.Values.SelectMany(p => p)]);
             var real = _real.Take(MaxRealNodes).ToList();
             var attention = new NodeCards(_attention.Count, [.. _attention.Take(MaxCards).Select(name => Card(name, MaxPodsInCard))]);
-            return ObjectsView.Of(real.Select(name => _nodes[name]), [.. real.SelectMany(PodsOn)]) with
+            return ObjectsView.Of(real.Select(Shown), [.. real.SelectMany(PodsOn)]) with
             {
                 Summary = new ClusterSummary(new(_states), new(_phases), _notReadyPods, _unscheduledPods, attention),
             };
@@ -122,10 +125,12 @@ internal sealed class ObjectInventory
 
     private HashSet<PodView> PodsOn(string node) => _podsOn.GetValueOrDefault(node) ?? [];
 
+    private NodeView Shown(string node) => Devices.AddTo(_nodes[node], PodsOn(node));
+
     private NodeCard Card(string name, int maxPods)
     {
         var pods = PodsOn(name).OrderBy(p => p.Ready || p.Phase == PodPhase.Succeeded)
             .ThenBy(p => p.Namespace, StringComparer.Ordinal).ThenBy(p => p.Name, StringComparer.Ordinal);
-        return new NodeCard(_nodes[name], [.. pods.Take(maxPods)], PodsOn(name).Count);
+        return new NodeCard(Shown(name), [.. pods.Take(maxPods)], PodsOn(name).Count);
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -33,6 +34,12 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
     /// <summary>Whether it is a simulated node that has been killed.</summary>
     public bool Dead { get; init; }
 
+    /// <summary>Null if it has none. Only the nodes that are sent to a page have this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DeviceGroup>? Devices { get; init; }
+
+    internal ExtendedResource[]? Resources { get; private init; }
+
     /// <summary>As a summary counts it.</summary>
     internal string State => Dead ? "dead" : Ready != "True" ? "NotReady" : Unschedulable ? "cordoned" : "Ready";
 
@@ -42,6 +49,7 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
         node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address))
             .FirstOrDefault(a => a is not null) ?? "")
     {
+        Resources = ExtendedResource.Of(node),
         Simulated = node.Labels.ContainsKey(PoolLabel),
         Dead = node.Labels.ContainsKey(PoolLabel) && node.Annotations.GetValueOrDefault(DeadAnnotation) == "true",
     };
@@ -60,10 +68,13 @@ internal sealed record PodView(string Namespace, string Name, string Node, strin
     /// <summary>One of the five phases, whatever a node has written.</summary>
     internal string Phase { get; private init; } = PodPhase.Pending;
 
+    internal DeviceUse? Devices { get; private init; }
+
     public static PodView Of(Pod pod) => new(pod.Namespace, pod.Name, pod.Spec?.NodeName ?? "", ShownText.Of(StateOf(pod)),
         pod.IsReady,
         pod.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0)
     {
+        Devices = DeviceUse.Of(pod),
         Phase = pod.Phase is PodPhase.Pending or PodPhase.Running or PodPhase.Succeeded or PodPhase.Failed ? pod.Phase : "Unknown",
     };
 
