@@ -13,6 +13,15 @@ public sealed partial class DescribeKindsTests : ApiCommandTests
           {"metadata": {"name": "other"}, "status": {"phase": "Running"}}]}
         """;
 
+    private const string Slices = """
+        {"items": [{"spec": {"driver": "d", "pool": {"name": "p"}, "devices": [{"name": "a"}, {"name": "b"}]}},
+                   {"spec": {"driver": "d", "pool": {"name": "p"}, "devices": [{"name": "c"}]}}]}
+        """;
+
+    [Fact]
+    public Task A_node_has_its_pools_of_devices() =>
+        AssertShowsAsync("", "Node", """ "spec": {} """, "Node-Local ResourceSlices:\n Driver Pool Slices Devices", " d p 2 3\nSystem");
+
     [Fact]
     public Task A_pod_has_port_names_and_ephemeral_containers() => AssertShowsAsync("", "Pod", """
         "spec": {"containers": [{"name": "db", "ports": [{"name": "sql", "containerPort": 5432}, {"containerPort": 80}]}],
@@ -76,7 +85,7 @@ public sealed partial class DescribeKindsTests : ApiCommandTests
     private async Task AssertShowsAsync(string group, string kind, string members, params string[] expected)
     {
         var item = $$"""{"metadata": {"name": "db", "namespace": "default", "uid": "db"}, {{members}} }""";
-        ServeKind(group, kind, new() { ["db"] = item, ["pods"] = Pods });
+        ServeKind(group, kind, new() { ["db"] = item, ["pods"] = Pods, ["resourceslices"] = Slices });
         var text = Gaps().Replace((await RunAsync("describe", kind, "db")).Output, " ");
         Assert.All(expected, part => Assert.Contains(part, text, StringComparison.Ordinal));
     }

@@ -5,17 +5,20 @@ using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 using ResourceList = System.Collections.Generic.IReadOnlyDictionary<string, MiniKube.Machinery.Api.Quantities.Quantity>;
 
 namespace MiniKube.Cli.Mk.Describing;
 
 internal static class NodeDescription
 {
+    private const int MaxPools = 10;
+
     private static readonly string[] BasicResources = ["cpu", "memory", "ephemeral-storage"];
 
     /// <param name="lease">The node's heartbeat Lease, if it has one.</param>
     /// <param name="pods">The node's pods.</param>
-    public static TabbedText Of(Node node, Lease? lease, IReadOnlyList<Pod> pods, DateTimeOffset now)
+    public static TabbedText Of(Node node, Lease? lease, IReadOnlyList<Pod> pods, IReadOnlyList<ResourceSlice> slices, DateTimeOffset now)
     {
         var (spec, status) = (node.Spec, node.Status);
         var roles = string.Join(',',
@@ -36,12 +39,23 @@ internal static class NodeDescription
         foreach (var address in status?.Addresses ?? []) text.Add(1, $"{address.Type}:\t{address.Address}");
         Amounts(text, "Capacity", status?.Capacity);
         Amounts(text, "Allocatable", status?.Allocatable);
+        if (slices.Count > 0) Slices(text, slices);
         SystemInfo(text, status?.NodeInfo);
         if (spec?.PodCIDR is { Length: > 0 } range) text.Add(0, $"PodCIDR:\t{range}");
         if (spec?.PodCIDRs is { Count: > 0 } ranges) text.Add(0, $"PodCIDRs:\t{string.Join(',', ranges)}");
         if (spec?.ProviderID is { Length: > 0 } instance) text.Add(0, $"ProviderID:\t{instance}");
         Pods(text, [.. pods.Where(p => !p.IsTerminal)], status?.Allocatable, now);
         return text;
+    }
+
+    private static void Slices(TabbedText text, IReadOnlyList<ResourceSlice> slices)
+    {
+        var pools = slices.GroupBy(slice => (slice.Spec?.Driver, slice.Spec?.Pool?.Name))
+            .OrderBy(pool => $"{pool.Key.Driver}/{pool.Key.Name}", StringComparer.Ordinal).ToList();
+        text.Add(0, "Node-Local ResourceSlices:").Add(1, "Driver\tPool\tSlices\tDevices").Add(1, "------\t----\t------\t-------");
+        foreach (var pool in pools.Take(MaxPools))
+            text.Add(1, $"{pool.Key.Driver}\t{pool.Key.Name}\t{pool.Count()}\t{pool.Sum(slice => slice.Spec?.Devices?.Count)}");
+        if (pools.Count > MaxPools) text.Add(1, $"...and {pools.Count - MaxPools} more pools");
     }
 
     private static void Taints(TabbedText text, IReadOnlyList<Taint>? taints)

@@ -89,6 +89,8 @@ internal sealed class Change
 
     private bool HasEffect(LinkedStep step) => IsTrouble(step) || step.Record switch
     {
+        { Kind: StepKind.Request, Name: "status", Subject: { } claim } when claim.StartsWith("ResourceClaim ", StringComparison.Ordinal) =>
+            step.Write is not null,
         { Kind: StepKind.Request, Name: "status" } => step.IsAboutPod && step.Write is { Pending: null },
         { Kind: StepKind.Request, Name: "update" or "patch" } own when own.Subject == Request.Record.Subject => false,
         // Endpoints and EndpointSlices matter only if they change the rules of a proxy.

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer.Registry;
@@ -21,6 +22,8 @@ internal static class StorageSteps
     {
         PendingWork? pending = obj is null ? null : PendingOf(resource.Group, resource.Kind, obj);
         step.With(r => r with { Wrote = revision.ToString(CultureInfo.InvariantCulture), Pending = pending });
+        if (resource is { Group: "resource.k8s.io", Kind: "ResourceClaim" } && obj is not null)
+            step.Note(StateOf(obj.As<ResourceClaim>()));
         if (resource is not { Group: "", Kind: "Pod" } || obj?.As<Pod>() is not { } pod)
             return;
         if (pod.Status?.Phase == "Failed" && !pod.IsBeingDeleted)
@@ -65,12 +68,25 @@ internal static class StorageSteps
     private static PendingWork? Of(Pod pod) => pod.IsTerminal || pod.IsReady ? null : pod.Spec switch
     {
         { SchedulingGates: [var gate, ..] } => new($"the removal of its scheduling gate {gate.Name}"),
+        { ResourceClaims: { } claims } when claims.FirstOrDefault(c => !DeviceClaims.TryGetName(pod, c, out _)) is { } entry =>
+            new($"a ResourceClaim from the template {entry.ResourceClaimTemplateName}", Controllers),
         { NodeName: null or "" } spec => new($"the scheduler \"{spec.SchedulerName}\" to choose a node", "scheduler"),
         _ => OnNode(pod, "to report it ready"),
     };
 
     private static PendingWork OnNode(Pod pod, string task) =>
         new($"the kubelet of {pod.Spec?.NodeName} {task}", $"kubelet-{pod.Spec?.NodeName}");
+
+    private static string StateOf(ResourceClaim claim)
+    {
+        if (claim.Status?.Allocation is not { } allocation)
+            return "The claim is not allocated.";
+        IEnumerable<string> devices = (allocation.Devices?.Results ?? []).GroupBy(r => $"of {r.Driver}/{r.Pool}", r => r.Device)
+            .Select(pool => $"{string.Join(", ", pool)} {pool.Key}");
+        IEnumerable<string> consumers = (claim.Status.ReservedFor ?? []).Select(consumer => consumer.Name);
+        return $"The claim has {string.Join(" and ", devices.DefaultIfEmpty("no devices"))}, "
+            + $"and is reserved for {string.Join(", ", consumers.DefaultIfEmpty("nobody"))}.";
+    }
 
     private static string StateOf(Pod pod)
     {

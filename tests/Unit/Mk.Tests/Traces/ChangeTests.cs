@@ -41,6 +41,17 @@ public sealed class ChangeTests
     }
 
     [Fact]
+    public void The_trace_of_a_pod_has_the_creation_and_the_allocation_of_its_claim()
+    {
+        const string Claim = "ResourceClaim default/a-gpu";
+        var created = Write(null, "create", PodA);
+        Write(See(created), "create", Claim);
+        Write(See(created), "status", Claim);
+
+        Assert.Equal(["create", "status"], View(PodA).Steps.Where(step => step.Subject == Claim).Select(step => step.Name));
+    }
+
+    [Fact]
     public void Of_several_pods_the_stuck_one_is_followed_and_its_attempts_are_counted()
     {
         var reconcile = See(Write(null, "create", Set));

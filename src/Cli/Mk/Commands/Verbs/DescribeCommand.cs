@@ -13,6 +13,7 @@ using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Discovery;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
@@ -147,7 +148,20 @@ public sealed class DescribeCommand(TimeProvider time)
         }
 
         var pods = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName%3D{name}", cancellationToken);
-        return NodeDescription.Of(node, lease, pods.Items, now);
+        return NodeDescription.Of(node, lease, pods.Items, await SlicesAsync(session, node, cancellationToken), now);
+    }
+
+    private static async Task<IReadOnlyList<ResourceSlice>> SlicesAsync(ApiSession session, Node node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var path = $"{ApiPath.Of<ResourceSlice>()}?fieldSelector=spec.nodeName%3D{Uri.EscapeDataString(node.Name)}";
+            return (await session.GetAsync<ResourceSliceList>(path, cancellationToken)).Items;
+        }
+        catch (StatusException)
+        {
+            return []; // as in kubectl: the API may be switched off, or the user may not read it
+        }
     }
 
     private static async Task<TabbedText> DeploymentAsync(ApiSession session, Deployment deployment, CancellationToken cancellationToken) =>
