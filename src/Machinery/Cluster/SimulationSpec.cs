@@ -32,6 +32,10 @@ public sealed record SimulationSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LoadBalancerPool { get; init; }
 
+    /// <summary>The value of <c>--gpus</c>. If null, the nodes have none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Gpus { get; init; }
+
     /// <summary>Flags that are added to those of the plan, or replace them. So are the next two.</summary>
     public IReadOnlyList<string> ApiServerFlags { get; init => field = value ?? field; } = [];
 
@@ -45,7 +49,7 @@ public sealed record SimulationSpec
     public bool Equals(SimulationSpec? other) => other is not null
         && (ApiPort, StorePort, StorePeerPort) == (other.ApiPort, other.StorePort, other.StorePeerPort)
         && DisableScheduler == other.DisableScheduler && CertManager == other.CertManager && LoadBalancerPool == other.LoadBalancerPool
-        && Controllers.SequenceEqual(other.Controllers) && ApiServerFlags.SequenceEqual(other.ApiServerFlags)
+        && Gpus == other.Gpus && Controllers.SequenceEqual(other.Controllers) && ApiServerFlags.SequenceEqual(other.ApiServerFlags)
         && SchedulerFlags.SequenceEqual(other.SchedulerFlags) && ControllerManagerFlags.SequenceEqual(other.ControllerManagerFlags);
 
     public override int GetHashCode() => HashCode.Combine(ApiPort, StorePort, StorePeerPort);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Devices;
 
 namespace MiniKube.Node.Simulator;
 
@@ -8,6 +9,7 @@ public sealed class SimulatorControl
 {
     private readonly TaskCompletionSource _ready = NewSignal();
     private readonly ConcurrentDictionary<string, bool> _isAlive = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, NodeGpus> _gpus = new(StringComparer.Ordinal);
     private TaskCompletionSource _changed = NewSignal();
 
     public SimulatorControl() => Rules.Changed += rule => NoteUsage(rule.Settings);
@@ -36,14 +38,18 @@ public sealed class SimulatorControl
 
     /// <summary>Waits until the simulator has acted on a new node, or on a change of its annotation.</summary>
     /// <param name="isAlive">Null accepts either state.</param>
-    public async Task WaitForNodeAsync(string node, bool? isAlive, CancellationToken cancellationToken)
+    public Task WaitForNodeAsync(string node, bool? isAlive, CancellationToken cancellationToken) =>
+        WaitAsync(() => _isAlive.TryGetValue(node, out var actual) && actual == (isAlive ?? actual), cancellationToken);
+
+    /// <summary>Waits until a node has published this state of a GPU. A dead node publishes nothing, and is not waited for.</summary>
+    public Task WaitForGpuAsync(string node, int index, bool hasFailed, CancellationToken cancellationToken) =>
+        WaitAsync(() => !IsAlive(node) || _gpus.GetValueOrDefault(node)?.IsHealthy(index) == !hasFailed, cancellationToken);
+
+    internal void ReportGpus(NodeGpus gpus)
     {
-        while (true)
-        {
-            var changed = Volatile.Read(ref _changed).Task;
-            if (_isAlive.TryGetValue(node, out var actual) && actual == (isAlive ?? actual)) return;
-            await changed.WaitAsync(cancellationToken);
-        }
+        if (_gpus.GetValueOrDefault(gpus.Node) == gpus) return;
+        _gpus[gpus.Node] = gpus;
+        Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
     }
 
     internal void NoteUsage(IReadOnlyList<BehaviorSetting> settings)
@@ -58,7 +64,18 @@ public sealed class SimulatorControl
     {
         if (isAlive is { } known) _isAlive[node] = known;
         else _isAlive.TryRemove(node, out _);
+        if (isAlive is null) _gpus.TryRemove(node, out _);
         Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
+    }
+
+    private async Task WaitAsync(Func<bool> isDone, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var changed = Volatile.Read(ref _changed).Task;
+            if (isDone()) return;
+            await changed.WaitAsync(cancellationToken);
+        }
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -35,6 +35,9 @@ public sealed record SimulatorOptions
     [Flag("capacity", "Resources of each node, such as cpu=4,nvidia.com/gpu=1. The defaults are cpu=32,memory=128Gi,pods=110.")]
     public IReadOnlyList<string> Capacity { get; init; } = [];
 
+    [Flag("gpus", "GPUs of each node, such as 8 or count=8,model=A100,memory=80Gi,linked=4. Add resource=NAME for an extended resource.")]
+    public string Gpus { get; init; } = "none";
+
     [Flag("node-cidr", "The IPv4 range for the addresses of the nodes. Nothing listens on them.")]
     public string NodeCidr { get; init; } = "198.18.0.0/16";
 
@@ -87,7 +90,7 @@ public sealed record SimulatorOptions
             return "--lease-interval must be greater than 0 and at most 1h";
         if (DefaultStorageClass.Length > 0 && NameRules.Dns1123Subdomain(DefaultStorageClass) is { } name)
             return $"--default-storage-class: {name}";
-        return ValidateAddresses();
+        return SimulatedGpus.Validate(Gpus) ?? ValidateAddresses();
     }
 
     /// <summary>An entry of <see cref="Capacity"/>, or null if it is not valid.</summary>

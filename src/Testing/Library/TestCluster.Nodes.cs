@@ -56,16 +56,32 @@ public sealed partial class TestCluster
     /// <param name="name">The name of the node: <c>node-1</c>.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="TestClusterException">There is no such simulated node.</exception>
-    public Task KillNodeAsync(string name, CancellationToken cancellationToken = default) => SetDeadAsync(name, true, cancellationToken);
+    public Task KillNodeAsync(string name, CancellationToken cancellationToken = default) =>
+        SetDeadAsync(name, gpu: null, true, cancellationToken);
 
     /// <summary>Makes a dead node report again. Its pods go on, and those that were deleted in the meantime end.</summary>
     /// <inheritdoc cref="KillNodeAsync"/>
-    public Task ReviveNodeAsync(string name, CancellationToken cancellationToken = default) => SetDeadAsync(name, false, cancellationToken);
+    public Task ReviveNodeAsync(string name, CancellationToken cancellationToken = default) =>
+        SetDeadAsync(name, gpu: null, false, cancellationToken);
 
-    private Task<JsonNode> SetDeadAsync(string name, bool isDead, CancellationToken cancellationToken)
+    /// <summary>Makes one of the <see cref="TestClusterOptions.Gpus"/> fail, and returns when its node no longer offers it. A pod that
+    /// holds it keeps running, and its status shows the GPU as <c>Unhealthy</c>.</summary>
+    /// <param name="node">The name of the node: <c>node-1</c>.</param>
+    /// <param name="index">The number of the GPU, from 0.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    /// <exception cref="TestClusterException">There is no such simulated node or GPU.</exception>
+    public Task FailGpuAsync(string node, int index, CancellationToken cancellationToken = default) =>
+        SetDeadAsync(node, index, true, cancellationToken);
+
+    /// <summary>Makes a failed GPU healthy, and returns when its node offers it again.</summary>
+    /// <inheritdoc cref="FailGpuAsync"/>
+    public Task RecoverGpuAsync(string node, int index, CancellationToken cancellationToken = default) =>
+        SetDeadAsync(node, index, false, cancellationToken);
+
+    private Task<JsonNode> SetDeadAsync(string name, int? gpu, bool isDead, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(name);
-        var state = new JsonObject { ["dead"] = isDead };
+        var state = new JsonObject { ["dead"] = isDead, ["gpu"] = gpu };
         return SendStepAsync(HttpMethod.Put, $"/testing/nodes/{Selection.Escape(name)}", state, cancellationToken);
     }
 }

@@ -6,6 +6,10 @@ public sealed record TestClusterOptions
     /// <summary>The number of simulated nodes. The default is 1.</summary>
     public int Nodes { get; init; } = 1;
 
+    /// <summary>The GPUs of each node, such as <c>8</c> or <c>count=8,model=A100,memory=80Gi,linked=4</c>. Pods claim them through the
+    /// DeviceClass <c>gpu.simulator.mk.dev</c>. With <c>resource=nvidia.com/gpu</c>, they are that extended resource instead.</summary>
+    public string? Gpus { get; init; }
+
     /// <summary>Whether the pods of a dead node are evicted after about six seconds, instead of six minutes as in Kubernetes.</summary>
     public bool QuickEviction { get; init; }
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources.Reading;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing;
 using MiniKube.Testing.Objects;
@@ -38,6 +39,7 @@ internal sealed class ExploreFlags
         _timeout = Flag<string?>("--timeout", "DURATION",
             $"how long the operator's start, the scenario and coming to rest may each take (default {Usual.Timeout.TotalMinutes}m)"),
         _pool = Flag<string?>("--load-balancer-pool", "CIDR", "addresses for LoadBalancer Services, which otherwise stay pending"),
+        _gpus = Flag<string?>(SimulatedGpus.Flag, "GPUS", "GPUs of each node, such as 8 or count=8,model=A100,memory=80Gi,linked=4"),
         _output = Flag<string?>("--output-dir", "DIR", "where to write report.html and junit.xml (default mk-explore)");
     private readonly Option<int?>
         _parallelism = Flag<int?>("--parallelism", "N", $"how many operators may run at once (default {Usual.Parallelism})"),
@@ -53,7 +55,8 @@ internal sealed class ExploreFlags
         command.Arguments.Add(_words);
         Add(_files, _kustomizations, _scenario, _command, _check, _workload);
         _program.AddTo(command);
-        Add(_only, _skip, _ignore, _patience, _quiet, _timeout, _parallelism, _nodes, _podRules, _pool, _gates, _certManager, _output);
+        Add(_only, _skip, _ignore, _patience, _quiet, _timeout, _parallelism);
+        Add(_nodes, _gpus, _podRules, _pool, _gates, _certManager, _output);
 
         void Add(params Option[] options) => Array.ForEach(options, command.Options.Add);
     }
@@ -113,6 +116,7 @@ internal sealed class ExploreFlags
         // A wait for a deletion ends before the scenario's time is up, so that it can say what holds the object.
         WaitTimeout = (Duration(result, _timeout, maxHours: 10) ?? Usual.Timeout) / 2,
         LoadBalancerPool = result.GetValue(_pool),
+        Gpus = SimulatedGpus.Validate(result.GetValue(_gpus)) is { } problem ? throw new CommandException(problem) : result.GetValue(_gpus),
         CertManager = result.GetValue(_certManager),
         ApiServerFlags = Values(result, _gates) is [_, ..] gates ? [$"{_gates.Name}={string.Join(',', gates)}"] : [],
     };

@@ -10,4 +10,7 @@ public static class SimulatorKeys
 
     /// <summary>While this annotation is <c>true</c>, a node sends nothing.</summary>
     public const string Dead = Prefix + "dead";
+
+    /// <summary>While this annotation is <c>true</c>, a GPU of the node is unhealthy.</summary>
+    public static string FailedGpu(int index) => $"{Prefix}failed.gpu-{index}";
 }

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Devices;
 using MiniKube.Node.Simulator.Pods;
 
 namespace MiniKube.Node.Simulator.Nodes;
@@ -29,15 +30,19 @@ internal sealed class NodePlan(SimulatorOptions options)
     private readonly Dictionary<string, Quantity> _capacity = options.Capacity.Reverse().Concat(DefaultCapacity)
         .Select(text => SimulatorOptions.Resource(text)!.Value).DistinctBy(r => r.Name).ToDictionary(StringComparer.Ordinal);
 
+    private readonly SimulatedGpus? _gpus = SimulatedGpus.Parse(options.Gpus);
+
     public static bool IsDead(KubeNode node) => node.Annotations.GetValueOrDefault(SimulatorKeys.Dead) == "true";
 
     /// <summary>The annotations that are not valid, and have no effect.</summary>
-    public static IEnumerable<string> Problems(KubeNode node) => node.Annotations
+    public IEnumerable<string> Problems(KubeNode node) => node.Annotations
         .Where(a => a.Key.StartsWith(SimulatorKeys.Prefix, StringComparison.Ordinal))
-        .Where(a => a is not { Key: SimulatorKeys.Dead, Value: "true" or "false" })
-        .Select(a => a.Key == SimulatorKeys.Dead
-            ? $"{a.Key}: \"{a.Value}\" must be \"true\" or \"false\""
-            : $"{a.Key} is unknown; the only annotation of a node is dead");
+        .Where(a => !IsKnown(a.Key) || a.Value is not ("true" or "false"))
+        .Select(a => IsKnown(a.Key) ? $"{a.Key}: \"{a.Value}\" must be \"true\" or \"false\""
+            : _gpus is null ? $"{a.Key} is unknown; the only annotation of a node without GPUs is dead"
+            : $"{a.Key} is unknown; the annotations of this node are dead, and failed.gpu-0 to failed.gpu-{_gpus.Count - 1}");
+
+    public NodeGpus? GpusOf(KubeNode node) => NodeGpus.Of(node, _gpus);
 
     public static Lease Renewed(Lease? lease, KubeNode node, DateTimeOffset now) => new()
     {
@@ -67,7 +72,7 @@ internal sealed class NodePlan(SimulatorOptions options)
     {
         var status = node.Status ?? new NodeStatus();
         var capacity = Union(status.Capacity, _capacity);
-        return node with
+        var reported = node with
         {
             Metadata = node.Metadata! with { Labels = Union(node.Labels, Labels(node.Name)) },
             Status = status with
@@ -83,7 +88,11 @@ internal sealed class NodePlan(SimulatorOptions options)
                 DeclaredFeatures = Features,
             },
         };
+        return GpuPlan.Reported(reported, GpusOf(node));
     }
+
+    private bool IsKnown(string annotation) =>
+        annotation == SimulatorKeys.Dead || Enumerable.Range(0, _gpus?.Count ?? 0).Select(SimulatorKeys.FailedGpu).Contains(annotation);
 
     private Dictionary<string, string> Labels(string name) => new(StringComparer.Ordinal)
     {

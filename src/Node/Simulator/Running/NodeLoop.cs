@@ -22,6 +22,7 @@ internal sealed class NodeLoop
     private readonly SimulatorControl _control;
     private readonly PodLoop _pods;
     private readonly NodePlan _plan;
+    private readonly GpuSlices _slices;
     private readonly NodeAddresses _addresses;
     private readonly SharedInformer<KubeNode> _watch;
     private readonly WorkQueue<string> _queue;
@@ -36,6 +37,7 @@ internal sealed class NodeLoop
         _queue = new WorkQueue<string>(connections.Time, RetryBackoff.Default with { Longest = options.LeaseInterval });
         _watch = connections.Informers.For<KubeNode>(labelSelector: $"{SimulatorKeys.Pool}={options.Pool}", startsCurrent: true);
         _watch.AddHandler(Changed, (_, node) => Changed(node), node => _queue.Add(node.Name));
+        _slices = new GpuSlices(options, connections, name => _queue.Add(name));
     }
 
     private DateTimeOffset Now => _connections.Time.GetUtcNow();
@@ -44,6 +46,7 @@ internal sealed class NodeLoop
     /// <exception cref="ConfigurationException">The API server refuses a node.</exception>
     public async Task RegisterAsync(CancellationToken cancellationToken)
     {
+        await _slices.InstallAsync(cancellationToken);
         await _watch.WaitForSyncAsync(cancellationToken);
         string[] known = [.. _watch.Lister.List().Select(node => node.Name)];
         var names = Enumerable.Range(1, _options.Nodes).Select(n => string.Create(CultureInfo.InvariantCulture, $"{_options.Pool}-{n}"));
@@ -91,7 +94,11 @@ internal sealed class NodeLoop
             await old.DisposeAsync();
         }
 
-        if (node is null) return;
+        await (node is null ? _slices.WithdrawAsync(name, cancellationToken) : KeepAliveAsync(name, node, cancellationToken));
+    }
+
+    private async Task KeepAliveAsync(string name, KubeNode node, CancellationToken cancellationToken)
+    {
         var simulated = _nodes.GetValueOrDefault(name) ?? Add(node);
         ReadAnnotations(simulated, node);
         if (simulated.IsDead)
@@ -101,15 +108,22 @@ internal sealed class NodeLoop
             return;
         }
 
-        var wasReported = simulated.Reported is not null;
+        var (wasReported, earlierGpus) = (simulated.Reported is not null, simulated.Gpus);
+        simulated.Gpus = _plan.GpusOf(node);
+        if (wasReported && simulated.Gpus != earlierGpus) _pods.EnqueuePodsOf(simulated);
         simulated.Reported = node = await RemoveTaintAsync(await ReportAsync(simulated, node, cancellationToken), cancellationToken);
-        if (!wasReported)
+        if (!wasReported) _pods.EnqueuePodsOf(simulated);
+        try
         {
-            _pods.EnqueuePodsOf(simulated);
-            _control.Report(name, isAlive: true);
+            if (simulated.Gpus is { } gpus && await _slices.PublishAsync(simulated, node, gpus, cancellationToken))
+                _control.ReportGpus(gpus);
         }
-
-        await RenewAsync(simulated, node, cancellationToken);
+        finally
+        {
+            // A node stays alive even if its slice is refused.
+            if (!wasReported) _control.Report(name, isAlive: true);
+            await RenewAsync(simulated, node, cancellationToken);
+        }
     }
 
     private SimulatedNode Add(KubeNode node)
@@ -121,7 +135,7 @@ internal sealed class NodeLoop
 
     private void ReadAnnotations(SimulatedNode simulated, KubeNode node)
     {
-        string[] problems = [.. NodePlan.Problems(node)];
+        string[] problems = [.. _plan.Problems(node)];
         foreach (var problem in problems.Except(simulated.Problems, StringComparer.Ordinal))
             simulated.Record(node, "Warning", "InvalidSimulatorAnnotation", problem);
         simulated.Problems = problems;
@@ -135,10 +149,14 @@ internal sealed class NodeLoop
     {
         if (ReferenceEquals(node, simulated.Reported)) return node;
         var wanted = _plan.Reported(node, simulated.Address, Now);
-        if (wanted.Labels.Count == node.Labels.Count && Statuses.Same(node.Status, wanted.Status!)) return node;
+        if (Same(wanted.Labels, node.Labels) && Same(wanted.Annotations, node.Annotations) && Statuses.Same(node.Status, wanted.Status!))
+            return node;
         var written = await simulated.Client.Resource<KubeNode>().UpdateStatusAsync(wanted, cancellationToken);
         if (!node.IsReady) simulated.Record(node, "Normal", "NodeReady", $"Node {node.Name} status is now: NodeReady");
         return written;
+
+        static bool Same(IReadOnlyDictionary<string, string> a, IReadOnlyDictionary<string, string> b) =>
+            a.Count == b.Count && a.All(pair => b.GetValueOrDefault(pair.Key) == pair.Value);
     }
 
     /// <summary>A node may not change its own taints, so the simulator does it.</summary>

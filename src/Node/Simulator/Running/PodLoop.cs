@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Devices;
 using MiniKube.Node.Simulator.Pods;
 
 namespace MiniKube.Node.Simulator.Running;
@@ -90,10 +92,13 @@ internal sealed class PodLoop
             await _objects.SyncAsync(cancellationToken);
         }
 
+        var devices = PodPlan.NeedsDevices(pod) ? await DevicesAsync(node, pod, cancellationToken) : PodDevices.None;
         var memory = _memories.GetValueOrDefault(key) is { } known && known.Uid == pod.Uid ? known : null;
         var facts = new PodFacts(pod, PodBehavior.Of(pod, _control.Rules.All), _objects, node.Address, _connections.Time.GetUtcNow())
         {
             Addresses = PodPlan.NeedsAddresses(pod) ? node.PodAddresses.Reserve(pod, reported, node.Pods) : [],
+            Devices = devices,
+            Gpus = node.Gpus,
         };
         _control.NoteUsage(facts.Behavior.Settings);
         var step = PodPlan.Next(memory is null ? facts : facts with { Timers = memory.Timers });
@@ -101,6 +106,17 @@ internal sealed class PodLoop
         Remember(key, pod, step);
         if (step.WakeAt is { } due) _queue.AddAfter(key, due - facts.Now);
         await WriteAsync(node, pod, step, cancellationToken);
+    }
+
+    /// <summary>Reads claims from the API server, as a kubelet does, because a cache could be behind the binding of the pod.</summary>
+    private async ValueTask<PodDevices> DevicesAsync(SimulatedNode node, Pod pod, CancellationToken cancellationToken)
+    {
+        var devices = node.Gpus is { } gpus ? node.Assignments.Reserve(pod, gpus, node.Pods) : PodDevices.None;
+        if (pod is { Spec.ResourceClaims: null or [], Status.ExtendedResourceClaimStatus: null }) return devices;
+        var claims = new Dictionary<string, ResourceClaim?>(StringComparer.Ordinal);
+        foreach (var name in DeviceClaims.NamesOf(pod))
+            claims[name] = await _connections.Own.Resource<ResourceClaim>().FindAsync(pod.Namespace, name, cancellationToken);
+        return devices.With(pod, claims);
     }
 
     private void Remember(PodKey key, Pod pod, PodStep step)

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Pods;
+using MiniKube.Node.Simulator.Devices;
 using MiniKube.Node.Simulator.Nodes;
 
 namespace MiniKube.Node.Simulator.Running;
@@ -17,6 +18,8 @@ internal sealed class SimulatedNode : IAsyncDisposable
     private Task _recording = Task.CompletedTask;
     private EventRecorder? _events;
     private volatile KubeNode? _reported;
+    private volatile NodeGpus? _gpus;
+    private GpuAssignments? _assignments;
 
     public SimulatedNode(KubeNode node, string address, Connections connections)
     {
@@ -53,11 +56,23 @@ internal sealed class SimulatedNode : IAsyncDisposable
         set => _reported = value;
     }
 
-    /// <summary>This member and the next three belong to the worker that has the node's key.</summary>
+    /// <summary>Null if the node has none. It changes before the node publishes the change.</summary>
+    public NodeGpus? Gpus
+    {
+        get => _gpus;
+        set => _gpus = value;
+    }
+
+    public GpuAssignments Assignments => LazyInitializer.EnsureInitialized(ref _assignments, () => new());
+
+    /// <summary>This member and the next four belong to the worker that has the node's key.</summary>
     public Lease? Lease { get; set; }
 
     /// <summary>By the steady clock.</summary>
     public DateTimeOffset RenewAt { get; set; }
+
+    /// <summary>The version of the node's ResourceSlice that is known to show these GPUs.</summary>
+    public (NodeGpus? Gpus, string? Version) Published { get; set; }
 
     public bool IsDead { get; set; }
 

@@ -11,6 +11,9 @@ internal sealed record ClusterSettings
     /// <summary>The number of simulated nodes.</summary>
     public int Nodes { get; set; } = 1;
 
+    /// <summary>As <c>--gpus</c> of the simulator.</summary>
+    public string? Gpus { get; set; }
+
     /// <summary>Whether the pods of a dead node are evicted after seconds instead of minutes.</summary>
     public bool QuickEviction { get; set; }
 

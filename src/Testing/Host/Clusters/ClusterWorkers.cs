@@ -31,8 +31,8 @@ internal sealed class ClusterWorkers
         _scheduler = settings.Scheduler ? flags.Scheduler() : null;
         _controllers = settings.Controllers.Count > 0 ? flags.ControllerManager() : null;
         if (_controllers?.Validate() is { } problem) throw new FlagException(problem);
-        if (settings.Nodes == 0 && _scheduler is null && _controllers is null) return;
-        _simulator = ClusterSimulation.Options(settings.Nodes, parts.Paths, _controllers);
+        if (settings is { Nodes: 0, Gpus: null } && _scheduler is null && _controllers is null) return;
+        _simulator = ClusterSimulation.Options(settings.Nodes, parts.Paths, _controllers) with { Gpus = settings.Gpus ?? "none" };
         if (_simulator.Validate() is { } invalid) throw new FlagException(invalid);
     }
 

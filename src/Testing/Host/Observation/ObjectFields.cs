@@ -10,6 +10,8 @@ namespace MiniKube.Testing.Host.Observation;
 /// history are left out, the order of lists is dropped, and the values of a Secret are replaced by digests.</summary>
 internal sealed class ObjectFields(SourceObject source, TextMasks masks)
 {
+    private const string Claims = "resourceclaims.resource.k8s.io", AllocatedDevice = "status.allocation.devices.results[].";
+
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The members by which the items of a list are named, if all have a different one.</summary>
@@ -83,6 +85,8 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
             return Digest(value.ToString());
         if (path.EndsWith(".nodePort", StringComparison.Ordinal) || path.EndsWith(".healthCheckNodePort", StringComparison.Ordinal))
             return "<port>";
+        if (source.Resource == Claims && path == AllocatedDevice + "request")
+            value = JsonValue.Create(value.ToString().Split('/')[0]); // without the alternative of a prioritized list
         return value.GetValueKind() == JsonValueKind.String
             ? JsonValue.Create(masks.Apply(value.ToString())).ToJsonString(Readable)
             : masks.Apply(value.ToJsonString());
@@ -108,6 +112,11 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
     {
         "nodes" => path == "status",
         "customresourcedefinitions.apiextensions.k8s.io" => member == "schema",
+
+        // Which devices a pod gets depends on the order in which pods are scheduled. Only their number for each request is compared.
+        "pods" when member == "allocatedResourcesStatus" => true,
+        Claims => path is "status.devices" or "status.allocation.nodeSelector" or "status.allocation.devices.config"
+            || (path.StartsWith(AllocatedDevice, StringComparison.Ordinal) && member is not ("request" or "adminAccess")),
         _ => path.StartsWith("status.", StringComparison.Ordinal)
             && member is "message" or "containerID" or "collisionCount" or "currentRevision" or "updateRevision",
     };

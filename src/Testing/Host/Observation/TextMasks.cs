@@ -1,13 +1,14 @@
 using System.Buffers;
 using System.Net;
 using System.Text;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MiniKube.Testing.Host.Journal;
 
 namespace MiniKube.Testing.Host.Observation;
 
 /// <summary>Replaces the parts of a text that differ between any two clusters: generated names, UIDs, times, addresses, the names of
-/// nodes, certificates and tokens.</summary>
+/// nodes and devices, certificates and tokens.</summary>
 internal sealed partial class TextMasks
 {
     private const int SuffixLength = 5;
@@ -52,9 +53,17 @@ internal sealed partial class TextMasks
     {
         var metadata = source.Document["metadata"];
         if (source.Resource == "nodes") Add(source.Name, "<node>");
+        if (source.Resource == "resourceslices.resource.k8s.io") LearnDevices(source.Document["spec"]?["devices"] as JsonArray ?? []);
         if (metadata?["generateName"] is not null && GeneratedSuffix().IsMatch(source.Name)) Add(source.Name[^SuffixLength..], "*");
         foreach (var label in HashLabels)
             if ((string?)metadata?["labels"]?[label] is { } value) Add(value, "<hash>");
+    }
+
+    /// <summary>Operators copy these names from claims. A name without a digit is likely to be an ordinary word.</summary>
+    private void LearnDevices(JsonArray devices)
+    {
+        foreach (var name in devices.Select(device => $"{device?["name"]}").Where(name => name.Any(char.IsAsciiDigit)))
+            Add(name, "<device>");
     }
 
     private void Add(string text, string replacement)

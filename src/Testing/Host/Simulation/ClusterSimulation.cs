@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeTtl;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Node.Simulator;
@@ -25,6 +26,9 @@ internal sealed class ClusterSimulation
 
     /// <summary>False in a cluster that has only a store and an API server.</summary>
     public bool IsRunning { get; private set; }
+
+    /// <summary>How many GPUs each node has.</summary>
+    public int Gpus { get; private set; }
 
     /// <summary>The nodes do not wait for the controllers: they bring their pod CIDRs and the annotation of the TTL controller, and
     /// the simulator removes their first taint.</summary>
@@ -68,6 +72,7 @@ internal sealed class ClusterSimulation
     public void AddTo(IServiceCollection services, SimulatorOptions options)
     {
         services.AddSimulator(_hasNodeAuthorizer ? options : options with { NodeGroup = Administrators }, Control);
+        Gpus = SimulatedGpus.Parse(options.Gpus)?.Count ?? 0;
         IsRunning = true;
     }
 }

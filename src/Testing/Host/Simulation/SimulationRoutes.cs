@@ -13,10 +13,11 @@ namespace MiniKube.Testing.Host.Simulation;
 
 internal sealed record NewNodeRequest(string Name, IReadOnlyDictionary<string, string>? Labels = null);
 
-internal sealed record NodeStateRequest(bool Dead);
+/// <param name="Gpu">The index of the GPU that fails or recovers; null for the whole node.</param>
+internal sealed record NodeStateRequest(bool Dead, int? Gpu = null);
 
 /// <summary><c>POST</c> and <c>GET /testing/pod-rules</c>, and <c>DELETE /testing/pod-rules/ID</c>. <c>POST /testing/nodes</c> adds a node,
-/// and <c>PUT /testing/nodes/NAME</c> kills or revives one. The last two return when the simulator has acted.</summary>
+/// and <c>PUT /testing/nodes/NAME</c> kills or revives one, or a GPU. The last two return when the simulator has acted.</summary>
 internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient admin)
 {
     private SimulatorControl Control => simulation.IsRunning
@@ -63,10 +64,14 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
         var (control, aborted) = (Control, exchange.Http.RequestAborted);
         var state = await TestingApi.ReadAsync<NodeStateRequest>(exchange.Http);
         if (!control.Simulates(name)) throw ApiErrors.NotFound(new GroupResource("", "simulated node"), name);
-        var annotations = new JsonObject { [SimulatorKeys.Dead] = state.Dead ? "true" : null };
+        if (state.Gpu < 0 || state.Gpu >= simulation.Gpus)
+            throw ApiErrors.BadRequest($"{name} has no GPU {state.Gpu}: it has {simulation.Gpus}, which are numbered from 0");
+        var key = state.Gpu is { } index ? SimulatorKeys.FailedGpu(index) : SimulatorKeys.Dead;
+        var annotations = new JsonObject { [key] = state.Dead ? "true" : null };
         var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } };
         await admin.Resource<KubeNode>().PatchAsync(null, name, PatchKind.Merge, patch, null, aborted);
-        await control.WaitForNodeAsync(name, !state.Dead, aborted);
+        if (state.Gpu is { } gpu) await control.WaitForGpuAsync(name, gpu, state.Dead, aborted);
+        else await control.WaitForNodeAsync(name, !state.Dead, aborted);
         return state;
     }
 }

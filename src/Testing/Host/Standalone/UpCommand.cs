@@ -35,6 +35,7 @@ internal static class UpCommand
     internal static ClusterSettings SettingsOf(int nodes, SimulationSpec simulation) => new()
     {
         Nodes = nodes,
+        Gpus = simulation.Gpus,
         CertManager = simulation.CertManager,
         Controllers = simulation.Controllers,
         Scheduler = !simulation.DisableScheduler,

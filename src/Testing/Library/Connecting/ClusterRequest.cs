@@ -21,6 +21,7 @@ internal static class ClusterRequest
         return new JsonObject
         {
             ["nodes"] = options.Nodes,
+            ["gpus"] = options.Gpus,
             ["quickEviction"] = options.QuickEviction,
             ["controllers"] = Texts(Controllers(options)),
             ["scheduler"] = options.Scheduler,

@@ -24,6 +24,7 @@ public sealed class ExploreInputTests : IDisposable
     [InlineData("--patience 1ms -- true", "--patience must be at least")]
     [InlineData("--timeout 11h -- true", "up to 10h")]
     [InlineData("--parallelism 0 -- true", "--parallelism must be at least 1")]
+    [InlineData("--gpus many -- true", "--gpus: count must be a number")]
     [InlineData("--nodes many -- true", "must be a whole number")]
     public async Task Mistakes_are_named_and_exit_with_2(string line, string message)
     {

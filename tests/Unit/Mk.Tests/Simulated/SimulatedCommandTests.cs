@@ -59,6 +59,7 @@ public sealed class SimulatedCommandTests : IDisposable
     [InlineData("--simulated --dual-stack", "--dual-stack does not apply")]
     [InlineData("--registry-mirror=none", "--registry-mirror does not apply")]
     [InlineData("--simulated=false", "has a simulated cluster")]
+    [InlineData("--gpus 8,colour=red", "--gpus: \"colour\" is unknown")]
     [InlineData("--nodes=10001", "between 0 and 10000")]
     [InlineData("--controllers=none --controllers=job-controller", "--controllers needs values")]
     [InlineData("--load-balancer-pool nodes", "--load-balancer-pool nodes needs real nodes")]
@@ -72,6 +73,7 @@ public sealed class SimulatedCommandTests : IDisposable
 
     [Theory]
     [InlineData("--simulated", "has a real cluster")]
+    [InlineData("--gpus 8", "--gpus applies only to a simulated cluster")]
     [InlineData("--disable-scheduler", "--disable-scheduler applies only to a simulated cluster")]
     public async Task A_real_cluster_does_not_become_simulated(string flags, string message) =>
         Assert.Contains(message, await ErrorAsync($"up {flags}", _real), StringComparison.Ordinal);

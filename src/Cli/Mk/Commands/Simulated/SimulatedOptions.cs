@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
@@ -32,6 +33,12 @@ internal sealed class SimulatedOptions(ComponentOptions components)
         Description = $"with {Flag}: addresses for Services of type LoadBalancer, such as 192.0.2.0/24; or `{None}` (default)",
         HelpName = "CIDR|RANGE",
     };
+    private readonly Option<string?> _gpus = new(SimulatedGpus.Flag)
+    {
+        Description = $"with {Flag}: GPUs of each node, such as 8 or count=8,model=A100,memory=80Gi,linked=4; they are published in "
+            + $"ResourceSlices, or with resource=nvidia.com/gpu as that extended resource; or `{None}` (default)",
+        HelpName = "GPUS",
+    };
 
     public IEnumerable<Option> All => [_simulated, .. Settings];
 
@@ -39,7 +46,7 @@ internal sealed class SimulatedOptions(ComponentOptions components)
     public IEnumerable<Option> OfComponents =>
         [components.Of(ProcessKind.ApiServer), components.Of(ProcessKind.Scheduler), components.Of(ProcessKind.ControllerManager)];
 
-    private Option[] Settings => [_controllers, _noScheduler, _certManager, _pool];
+    private Option[] Settings => [_controllers, _noScheduler, _certManager, _pool, _gpus];
 
     /// <exception cref="CommandException">One of the settings is given.</exception>
     public void RequireUnused(ParseResult result)
@@ -58,6 +65,12 @@ internal sealed class SimulatedOptions(ComponentOptions components)
             null => spec.LoadBalancerPool,
             [] => null,
             var pools => string.Join(',', pools),
+        },
+        Gpus = result.GetValue(_gpus) switch
+        {
+            null => spec.Gpus,
+            None => null,
+            var gpus => gpus,
         },
         ApiServerFlags = components.Flags(result, ProcessKind.ApiServer) ?? spec.ApiServerFlags,
         SchedulerFlags = components.Flags(result, ProcessKind.Scheduler) ?? spec.SchedulerFlags,

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster.Kinds.Local;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Network;
@@ -16,6 +17,7 @@ internal sealed class SimulatedPlan(ClusterSpec spec, SimulationSpec simulation)
         SpecChecks.Count("simulated nodes", Spec.Nodes, 0, SimulationSpec.MaxNodes);
         SpecChecks.Replicas(Spec, least: 1);
         if (simulation.LoadBalancerPool is { } pool) _ = AddressPools.OfSimulation(pool);
+        if (SimulatedGpus.Validate(simulation.Gpus) is { } problem) throw new ClusterException(problem);
     }
 
     public override IEnumerable<ProcessSpec> Processes(ClusterPaths paths) => SimulatedLayout.Processes(simulation, Spec, paths);
