@@ -1,0 +1,1 @@
+await Training.TemperatureExtender.Create().RunAsync("http://127.0.0.1:8888");
