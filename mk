@@ -110,7 +110,7 @@ case "${1:-}" in
     exit
     ;;
   bench)
-    case "${2:-}" in apiserver | cluster | scale | store | testing) build ;; esac
+    case "${2:-}" in apiserver | cluster | scale | scheduler | store | testing) build ;; esac
     run_tool Benchmarks Benchmarks/release/mk-bench "${@:2}"
     ;;
   simulate) run_tool Simulation Simulation.Tests/release/MiniKube.Simulation.Tests "${@:2}" ;;

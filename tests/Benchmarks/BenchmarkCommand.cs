@@ -18,7 +18,7 @@ internal static class BenchmarkCommand
     public static FlagResult<T> Read<T>(string name, string[] args)
         where T : class, IBenchmarkOptions
     {
-        var result = FlagBinder.Bind<T>($"mk bench {name}", args, $"MK_BENCH_{name.ToUpperInvariant()}");
+        var result = FlagBinder.Bind<T>($"mk bench {name}", args, $"MK_BENCH_{name.ToUpperInvariant().Replace(' ', '_')}");
         if (result.Options?.Validate() is { } problem) return new(null, UsageError, $"Error: {problem}");
         return result.ExitCode == 0 ? result : result with { ExitCode = UsageError };
     }

@@ -16,6 +16,8 @@ return args switch
     ["store", .. var rest] => await BenchmarkCommand.RunAsync<StoreBenchmarkOptions>("store", rest, StoreBenchmark.RunAsync),
     ["apiserver", .. var rest] => await BenchmarkCommand.RunAsync<ApiBenchmarkOptions>("apiserver", rest, ApiBenchmark.RunAsync),
     ["testing", .. var rest] => await BenchmarkCommand.RunAsync<TestingBenchmarkOptions>("testing", rest, TestingBenchmark.RunAsync),
+    ["scheduler", "devices", .. var rest] =>
+        await BenchmarkCommand.RunAsync<DeviceBenchmarkOptions>("scheduler devices", rest, DeviceBenchmark.RunAsync),
     [.., "--help" or "-h"] => Usage(),
     ["cluster", .. var rest] => await BenchmarkCommand.RunAsync(() => ClusterBenchmark.RunAsync(ClusterBenchmarkOptions.Parse(rest))),
     ["scheduler", "large", .. var rest] => await BenchmarkCommand.RunAsync(() => LargeClusterBenchmark.RunAsync(rest)),
@@ -32,6 +34,7 @@ static int Usage()
     Console.Error.WriteLine("       mk-bench scheduler [--nodes 3,100,1000] [--pods 2000] [--latency-ms 2] [--elsewhere 0]");
     Console.Error.WriteLine(
         "       mk-bench scheduler large [--nodes 5000] [--bound 100000] [--pods 3000] [--quiet-seconds 30] [--program PATH]");
+    Console.Error.WriteLine("       mk-bench scheduler devices [--nodes 500] [--pods 2000] [--per-pod 2] [--peer PATH-OF-kube-scheduler]");
     Console.Error.WriteLine("       mk-bench controller-manager [--nodes 5000] [--pods 100000] [--changes 2] [--program PATH]");
     Console.Error.WriteLine(
         "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services,machines] [--rounds 10] [--idle-seconds 60] [--state /var/lib/mk-bench] [--mk PATH-OF-mk] [--package PATH-OF-deb]");

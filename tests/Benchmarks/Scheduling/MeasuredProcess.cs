@@ -4,7 +4,7 @@ using MiniKube.Benchmarks.Cluster;
 
 namespace MiniKube.Benchmarks.Scheduling;
 
-/// <summary>A component that is a client of a <see cref="LargeCluster"/>, with the settings of the runtime that <c>mk up</c> gives it.
+/// <summary>A component that is a client of an API server, with the settings of the runtime that <c>mk up</c> gives it.
 /// Variables of the benchmark's own environment take precedence, so that it can be profiled.</summary>
 internal sealed class MeasuredProcess : IDisposable
 {
@@ -14,16 +14,16 @@ internal sealed class MeasuredProcess : IDisposable
 
     /// <param name="program">A path from <see cref="Choose"/>.</param>
     public MeasuredProcess(string program, IReadOnlyDictionary<string, string> runtime, LargeCluster cluster, params string[] flags)
+        : this(program, runtime, folder => WriteKubeconfig(folder, cluster), flags)
     {
-        var kubeconfig = Path.Combine(_folder.FullName, "kubeconfig");
-        File.WriteAllText(kubeconfig, $$"""
-            current-context: c
-            clusters: [{name: c, cluster: {server: "{{cluster.Address}}"} }]
-            contexts: [{name: c, context: {cluster: c, user: u} }]
-            users: [{name: u, user: {token: t} }]
-            """);
+    }
+
+    /// <param name="kubeconfig">Gets a temporary folder, and returns the path of a kubeconfig.</param>
+    public MeasuredProcess(string program, IReadOnlyDictionary<string, string> runtime, Func<string, string> kubeconfig,
+        params string[] flags)
+    {
         var start = new ProcessStartInfo(program,
-            [$"--kubeconfig={kubeconfig}", "--secure-port=0", "--leader-elect=false", .. flags])
+            [$"--kubeconfig={kubeconfig(_folder.FullName)}", "--secure-port=0", "--leader-elect=false", .. flags])
         {
             RedirectStandardError = true,
             RedirectStandardOutput = true,
@@ -74,5 +74,17 @@ internal sealed class MeasuredProcess : IDisposable
         _process.Kill();
         _process.Dispose();
         _folder.Delete(recursive: true);
+    }
+
+    private static string WriteKubeconfig(string folder, LargeCluster cluster)
+    {
+        var kubeconfig = Path.Combine(folder, "kubeconfig");
+        File.WriteAllText(kubeconfig, $$"""
+            current-context: c
+            clusters: [{name: c, cluster: {server: "{{cluster.Address}}"} }]
+            contexts: [{name: c, context: {cluster: c, user: u} }]
+            users: [{name: u, user: {token: t} }]
+            """);
+        return kubeconfig;
     }
 }
