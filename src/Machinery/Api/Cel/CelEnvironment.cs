@@ -52,19 +52,28 @@ public sealed class CelEnvironment
     /// <summary>Finds the types of which expressions can create objects.</summary>
     internal Func<string, CelType?>? Created { get; private init; }
 
+    internal bool HasBind { get; private init; }
+
     /// <summary>The same environment with more variables.</summary>
     public CelEnvironment With(params IEnumerable<CelVariable> variables) =>
-        new(_functions, [.. Variables, .. variables]) { Typing = Typing, Created = Created };
+        new(_functions, [.. Variables, .. variables]) { Typing = Typing, Created = Created, HasBind = HasBind };
 
     /// <summary>The same environment with more functions.</summary>
     public CelEnvironment With(IEnumerable<CelOverload> functions) =>
-        new(FunctionsOf(_functions.Values.SelectMany(f => f).Concat(functions)), Variables) { Typing = Typing, Created = Created };
+        new(FunctionsOf(_functions.Values.SelectMany(f => f).Concat(functions)), Variables)
+        {
+            Typing = Typing, Created = Created, HasBind = HasBind,
+        };
 
-    public CelEnvironment With(CelTyping typing) => new(_functions, Variables) { Typing = typing, Created = Created };
+    public CelEnvironment With(CelTyping typing) => new(_functions, Variables) { Typing = typing, Created = Created, HasBind = HasBind };
 
     /// <summary>The same environment with objects that expressions can create: <c>Name{field: value}</c>.</summary>
     /// <param name="types">Returns null for a name that is not known.</param>
-    public CelEnvironment WithObjects(Func<string, CelType?> types) => new(_functions, Variables) { Typing = Typing, Created = types };
+    public CelEnvironment WithObjects(Func<string, CelType?> types) =>
+        new(_functions, Variables) { Typing = Typing, Created = types, HasBind = HasBind };
+
+    /// <summary>The same environment with <c>cel.bind</c>, which Kubernetes offers only to device selectors.</summary>
+    internal CelEnvironment WithBind() => new(_functions, Variables) { Typing = Typing, Created = Created, HasBind = true };
 
     /// <summary>Makes a program of the expression, or says what is wrong with it.</summary>
     /// <param name="patterns">Shared by the expressions that are written with one request.</param>

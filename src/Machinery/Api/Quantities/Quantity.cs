@@ -19,6 +19,9 @@ public readonly record struct Quantity(string Text) : IComparable<Quantity>
     /// <summary>The amount in thousandths, rounded up: millicores.</summary>
     public long MilliValue => Amount.Rounded(-3);
 
+    /// <summary>The exact amount in billionths.</summary>
+    public Int128 NanoValue => Amount.Nanos;
+
     public bool IsZero => Amount.Nanos == 0;
 
     /// <summary>-1, 0 or 1.</summary>

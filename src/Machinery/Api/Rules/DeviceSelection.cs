@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Devices;
 
 namespace MiniKube.Machinery.Api.Rules;
 
@@ -13,7 +14,7 @@ public static class DeviceSelection
     private const int LongestName = 32;
     private const int LongestValue = 64;
 
-    private static readonly CelEnvironment Environment = CelEnvironment.Kubernetes.With(new CelVariable("device", DeviceType()));
+    private static readonly CelEnvironment Environment = CelEnvironment.Kubernetes.WithBind().With(new CelVariable("device", DeviceType()));
 
     /// <summary>Why the expression cannot be used, in Kubernetes' words; null if it can.</summary>
     public static FieldError? Check(FieldPath path, string expression)
@@ -27,6 +28,18 @@ public static class DeviceSelection
         return compilation.Program.EstimatedCost.Max > CelLimits.CostOfCall
             ? FieldError.Forbidden(path, "too complex, exceeds cost limit")
             : null;
+    }
+
+    /// <summary>Compiles a stored expression for <see cref="Evaluate"/>.</summary>
+    public static CelCompilation Compile(string expression) => Environment.Compile(expression);
+
+    /// <summary>Returns a boolean or an error. Exceeding the cost limit is an error.</summary>
+    public static CelValue Evaluate(CelProgram selector, string driver, Device device)
+    {
+        var value = selector.Evaluate([new DeviceVariable(driver, device)]).Value;
+        return value.Kind is CelKind.Bool or CelKind.Error
+            ? value
+            : CelValue.Fail($"CEL result of type {value.Kind.ToString().ToLowerInvariant()} could not be converted to bool");
     }
 
     /// <summary>Whether expressions can read the value of an attribute as a version.</summary>

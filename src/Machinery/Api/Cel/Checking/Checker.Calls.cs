@@ -163,6 +163,15 @@ internal sealed partial class Checker
             : Fail(map.Offset, NoOverload("_?_:_", [CelType.Bool, body, CelType.Optional(CelType.Dyn)], false));
     }
 
+    private CelType TypeOf(BindExpression bind)
+    {
+        if (!environment.HasBind) return Fail(bind.Offset, Undeclared("cel"));
+        Enter(bind.Variable, _types.Resolve(TypeOf(bind.Value)));
+        var body = TypeOf(bind.Body);
+        Leave(1);
+        return body;
+    }
+
     private void Enter(LocalVariable variable, CelType type)
     {
         variable.Type = type;

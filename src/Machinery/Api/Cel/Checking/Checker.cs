@@ -32,6 +32,7 @@ internal sealed partial class Checker(CelEnvironment environment, int length, Pa
         ListExpression list => TypeOf(list),
         MapExpression map => TypeOf(map),
         LoopExpression loop => TypeOf(loop),
+        BindExpression bind => TypeOf(bind),
         OptionalMapExpression map => TypeOf(map),
         ObjectExpression created => TypeOf(created),
         _ => CelType.Dyn,

@@ -30,6 +30,7 @@ internal sealed class CostEstimator(long? selfSize)
         ObjectExpression created => new(
             created.Fields.Aggregate(CelRange.Exactly(CelCosts.Object), (sum, field) => sum + Of(field.Value.Value).Cost)),
         LoopExpression loop => Of(loop),
+        BindExpression bind => Of(bind),
         OptionalMapExpression map => Of(map),
         _ => new(Zero),
     };
@@ -182,6 +183,13 @@ internal sealed class CostEstimator(long? selfSize)
     /// <summary>Kubernetes takes an element of a computed list to be no larger than <c>self</c>, and definitions rely on it.</summary>
     private CelRange? SizeOfComputed(CelRange? known) =>
         selfSize is { } size && !(known?.Max < (ulong)size) ? new CelRange(0, (ulong)size) : known;
+
+    private CelOperand Of(BindExpression bind)
+    {
+        var value = _locals[bind.Variable] = Of(bind.Value);
+        var body = Of(bind.Body);
+        return body with { Cost = value.Cost + body.Cost + CelRange.Exactly(CelCosts.List) };
+    }
 
     private CelOperand Of(OptionalMapExpression map)
     {

@@ -92,3 +92,15 @@ internal sealed class OptionalMapNode(OptionalMapExpression map, Node target, No
         return map.IsFlat || result.IsError ? result : CelOptional.Of(result);
     }
 }
+
+/// <summary><c>cel.bind(x, value, f(x))</c>. An error in the value matters only if the body uses it.</summary>
+internal sealed class BindNode(int slot, Node value, Node body) : Node
+{
+    public override CelValue Evaluate(Frame frame)
+    {
+        frame.Budget.Charge(CelCosts.List);
+        var bound = value.Evaluate(frame);
+        frame.Local(slot) = bound;
+        return body.Evaluate(frame);
+    }
+}

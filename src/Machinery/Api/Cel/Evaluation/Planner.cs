@@ -24,6 +24,7 @@ internal static class Planner
         ObjectExpression created => new MapNode(
             [.. created.Fields.Select(f => ((Node)new ConstantNode(f.Name), Plan(f.Value.Value), f.Value.IsOptional))], created.Name),
         LoopExpression loop => new LoopNode(loop, Plan(loop.Range), loop.Filter is null ? null : Plan(loop.Filter), Plan(loop.Body)),
+        BindExpression bind => new BindNode(bind.Variable.Slot, Plan(bind.Value), Plan(bind.Body)),
         OptionalMapExpression map => new OptionalMapNode(map, Plan(map.Target), Plan(map.Body)),
         _ => throw new InvalidOperationException($"The checker let {expression.GetType().Name} pass."),
     };

@@ -24,7 +24,7 @@ internal static class Operators
         Global("!_", [CelType.Bool], CelType.Bool, c => !c[0].AsBool),
         Global("_?_:_", [CelType.Bool, T, T], T, ShortCircuits),
         Global("@in", [T, CelType.List(T)], CelType.Bool, IsInList) with { Cost = CelCosts.Search },
-        Global("@in", [K, CelType.Map(K, T)], CelType.Bool, c => c[1].AsMap.TryGet(c[0], out _)),
+        Global("@in", [K, CelType.Map(K, T)], CelType.Bool, c => c[1].AsMap.Contains(c[0])),
         Global("_[_]", [CelType.List(T), CelType.Int], T, c => At(c[0].AsList, c[1])) with { Decisive = 1 },
         Global("_[_]", [CelType.Map(K, T), K], T, At),
         Global("_[?_]", [CelType.List(T), CelType.Int], CelType.Optional(T), c => OptionalAt(c[0], c[1])) with { Decisive = 1 },

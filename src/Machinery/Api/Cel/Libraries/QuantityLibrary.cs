@@ -53,7 +53,7 @@ internal static class QuantityLibrary
 
     private static QuantityAmount AmountOf(in CelValue value) => ((AmountObject)value.AsObject).Amount;
 
-    private static CelValue Of(QuantityAmount amount) => new AmountObject(amount);
+    public static CelValue Of(QuantityAmount amount) => new AmountObject(amount);
 
     private sealed class AmountObject(QuantityAmount amount) : CelObject
     {

@@ -33,10 +33,12 @@ internal static class SemverLibrary
     {
         var text = call[0].AsString;
         call.Budget.Work(CelLimits.WorkPerCost * text.Length);
-        return Semver.Parse(isTolerant ? Semver.Complete(text) : text) is { } version
-            ? new CelObject<Semver>(Type, version) { StepsToRead = 8L * version.Labels.Length }
-            : CelValue.Fail($"\"{text}\" is not a semantic version");
+        return Parse(text, isTolerant);
     }
+
+    public static CelValue Parse(string text, bool isTolerant) => Semver.Parse(isTolerant ? Semver.Complete(text) : text) is { } version
+        ? new CelObject<Semver>(Type, version) { StepsToRead = 8L * version.Labels.Length }
+        : CelValue.Fail($"\"{text}\" is not a semantic version");
 }
 
 /// <param name="Labels">What follows a hyphen, and makes the version an earlier one. The build, after a plus sign, does not count.</param>

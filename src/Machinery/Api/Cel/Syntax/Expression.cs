@@ -96,3 +96,6 @@ internal enum LoopKind
 /// <param name="IsFlat">The body itself is optional.</param>
 internal sealed record OptionalMapExpression(int Offset, Expression Target, LocalVariable Variable, Expression Body, bool IsFlat)
     : Expression(Offset);
+
+/// <summary><c>cel.bind(variable, value, body)</c></summary>
+internal sealed record BindExpression(int Offset, LocalVariable Variable, Expression Value, Expression Body) : Expression(Offset);

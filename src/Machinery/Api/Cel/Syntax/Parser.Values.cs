@@ -184,6 +184,7 @@ internal sealed partial class Parser
     {
         var offset = Current.Start;
         var arguments = ParseArguments();
+        if (name == "bind" && target is NameExpression { Name: "cel" } && arguments.Count == 3) return ParseBind(target, arguments);
         if (name is "optMap" or "optFlatMap" && arguments.Count == 2)
         {
             if (arguments[0] is not NameExpression variable)
@@ -202,6 +203,20 @@ internal sealed partial class Parser
         return Macro.Find(name, arguments.Count) is { } macro
             ? ParseLoop(macro, offset, target, arguments)
             : Call(offset, name, target, arguments);
+    }
+
+    private Expression ParseBind(Expression target, List<Expression> arguments)
+    {
+        if (arguments[0] is not NameExpression variable)
+        {
+            _report(arguments[0].Offset, "cel.bind() variable names must be simple identifiers");
+            return target;
+        }
+
+        return new BindExpression(target.Offset, new LocalVariable(variable.Name, variable.Offset), arguments[1], arguments[2])
+        {
+            Depth = Above(arguments[1], arguments[2]),
+        };
     }
 
     private Expression ParseLoop(Macro macro, int offset, Expression target, List<Expression> arguments)

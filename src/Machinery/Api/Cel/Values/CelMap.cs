@@ -22,6 +22,9 @@ public abstract class CelMap
     /// <summary>The value of a string key.</summary>
     public virtual bool TryGetField(string name, out CelValue value) => TryGet(name, out value);
 
+    /// <summary>The operator <c>in</c>. It differs from <see cref="TryGet"/> for a map that has a default value.</summary>
+    internal virtual bool Contains(in CelValue key) => TryGet(key, out _);
+
     internal virtual bool IsEqualTo(CelMap other, CelBudget? budget)
     {
         if (Count != other.Count) return false;
