@@ -64,22 +64,31 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         if (attributes.Context.IsStrict && !QuotaUsage.IsCharged(content) && attributes.OldObject is null
             && !NodeIdentity.IsNode(attributes.User))
             throw attributes.Forbidden($"failed quota: {quotas[0].Name}: only nodes can create mirror pods");
+        await ChargeAsync(attributes, content, quotas, cancellationToken);
+    }
+
+    private async ValueTask ChargeAsync(AdmissionAttributes attributes, IKubeObject? content, List<ResourceQuota> quotas,
+        CancellationToken cancellationToken)
+    {
         var now = attributes.Context.Time.GetUtcNow();
         var kind = attributes.Resource.Type.GroupResource;
         var usage = QuotaUsage.Of(kind, content, now);
         var before = attributes.OldObject is { } old ? Content(attributes.Resource, old) : null;
-        var isCounted = !attributes.DryRun && quotas.Exists(q => usage.Keys.Any(q.Spec!.Hard!.ContainsKey));
+        var isShared = quotas.Exists(q => SharedDeviceUsage.Matters(q.Spec!, content, usage));
+        var isCounted = !attributes.DryRun && (isShared || quotas.Exists(q => usage.Keys.Any(q.Spec!.Hard!.ContainsKey)));
         var held = isCounted ? await EnterAsync(attributes, cancellationToken) : null;
         using var unwritten = attributes.Context.Locks is null ? held : null;
         if (held is not null) attributes.Context.Locks?.Add(held);
         var present = new Lazy<Task<ObjectSnapshot>>(() => objects.FreshSnapshotAsync(attributes.Resource, cancellationToken).AsTask());
+        var shared = isShared ? await SharedDeviceUsage.ReadAsync(objects, attributes.Namespace, content, now, cancellationToken) : null;
+        if (shared is not null) usage = DeviceQuota.Sum(usage.Concat(shared.Wanted));
         foreach (var quota in quotas)
         {
             // An object that the quota did not cover before the update counts like a new one.
             var wanted = attributes.OldObject is not null && QuotaScopes.Covers(quota.Spec!, before)
                 ? QuotaUsage.Increase(QuotaUsage.Of(kind, before, now), usage)
                 : usage;
-            await CheckAsync(attributes, quota, wanted, present, cancellationToken);
+            await CheckAsync(attributes, quota, wanted, present, shared, cancellationToken);
         }
     }
 
@@ -114,6 +123,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         try
         {
             var resource = QuotaUsage.IsEvent(a.Resource.Type.GroupResource) ? "events" : a.Resource.QualifiedResource;
+            if (a.Is("resource.k8s.io", "resourceclaims")) resource = "pods"; // both use extended resources
             var key = $"{a.Namespace}/{resource}";
             // Only one request of each user waits for the lock, so users take turns.
             using var place = await _locks.EnterAsync($"{key}/{Callers.KeyOf(a.User)}", stop.Token);
@@ -140,7 +150,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
 
     /// <param name="present">The objects of the same kind. They are read once for all quotas, and only if one of them counts.</param>
     private static async ValueTask CheckAsync(AdmissionAttributes attributes, ResourceQuota quota, Dictionary<string, Quantity> wanted,
-        Lazy<Task<ObjectSnapshot>> present, CancellationToken cancellationToken)
+        Lazy<Task<ObjectSnapshot>> present, SharedDeviceUsage? shared, CancellationToken cancellationToken)
     {
         var hard = quota.Spec!.Hard!;
         if (attributes.Is("", "pods"))
@@ -152,6 +162,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         var touched = wanted.Keys.Where(hard.ContainsKey).Order(StringComparer.Ordinal).ToList();
         if (touched.Count == 0) return;
         var used = Used(attributes, attributes.Resource, quota.Spec, await present.Value);
+        if (shared is not null && QuotaScopes.Covers(quota.Spec, null)) used = DeviceQuota.Sum(used.Concat(shared.Used));
         var over = touched.Where(r => used.GetValueOrDefault(r, Quantity.Zero) + wanted[r] > hard[r]).ToList();
         if (over.Count > 0)
             throw attributes.Forbidden(

@@ -15,11 +15,14 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 public sealed class ResourceQuotaController : KeyedController
 {
     internal const string Name = "resourcequota-controller";
+    private static readonly TimeSpan MaxDeviceSync = TimeSpan.FromSeconds(5);
     private readonly ILister<ResourceQuota> _quotas;
     private readonly ILister<Pod> _pods;
     private readonly ILister<Service> _services;
     private readonly ILister<PersistentVolumeClaim> _claims;
     private readonly ILister<ResourceClaim> _deviceClaims;
+    private readonly ILister<DeviceClass> _deviceClasses;
+    private readonly Lazy<Task> _devicesSynced;
     private readonly ObjectCounts _counts;
 
     internal ResourceQuotaController(ControllerContext context, IMonitorGuard guard)
@@ -28,17 +31,26 @@ public sealed class ResourceQuotaController : KeyedController
         var quotas = Watch<ResourceQuota>();
         _quotas = quotas.Lister;
         EnqueueOnChange(quotas);
-        _pods = WatchUsers<Pod>();
-        _services = WatchUsers<Service>();
-        _claims = WatchUsers<PersistentVolumeClaim>();
-        _deviceClaims = WatchUsers<ResourceClaim>();
+        _pods = WatchUsers(Watch<Pod>());
+        _services = WatchUsers(Watch<Service>());
+        _claims = WatchUsers(Watch<PersistentVolumeClaim>());
+        var (deviceClaims, classes) = (context.Watch<ResourceClaim>(), context.Watch<DeviceClass>());
+        (_deviceClaims, _deviceClasses) = (WatchUsers(deviceClaims), classes.Lister);
+        deviceClaims.AddRelistHandler(Recount);
+        classes.AddHandler(_ => Recount(), (_, _) => Recount(), _ => Recount());
+        // The wait for these two caches is limited, because resource.k8s.io can be switched off.
+        _devicesSynced = new(() => Task.WhenAny(Task.Delay(MaxDeviceSync, context.Time),
+            Task.WhenAll(deviceClaims.WaitForSyncAsync(CancellationToken.None), classes.WaitForSyncAsync(CancellationToken.None))));
         _counts = new ObjectCounts(Client, guard, EnqueueQuotas, EnqueueAllQuotas, context.Time, Log);
+
+        void Recount() => EnqueueAllQuotas(TimeSpan.Zero);
     }
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => _counts.RunAsync(cancellationToken);
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
+        await _devicesSynced.Value.WaitAsync(cancellationToken);
         if (_quotas.Get(key) is not { IsBeingDeleted: false } quota) return;
         EnqueueAt(key, _pods.InNamespace(quota.Namespace).Select(QuotaUsage.ChargedUntil).Where(end => end >= Now).Min());
         var hard = quota.Spec?.Hard ?? new Dictionary<string, Quantity>();
@@ -64,7 +76,8 @@ public sealed class ResourceQuotaController : KeyedController
     /// <summary>What the objects use whose content matters.</summary>
     private Dictionary<string, Quantity> UsageOf(ResourceQuota quota)
     {
-        var used = new Dictionary<string, Quantity>(StringComparer.Ordinal);
+        var deviceClaims = _deviceClaims.InNamespace(quota.Namespace).Where(claim => QuotaScopes.Covers(quota.Spec!, claim));
+        var used = DeviceQuota.OfClaims(deviceClaims, _deviceClasses.Get, name => _pods.Get(quota.Namespace, name), Now);
         Add(_pods);
         Add(_services);
         Add(_claims);
@@ -84,10 +97,9 @@ public sealed class ResourceQuotaController : KeyedController
         }
     }
 
-    private ILister<T> WatchUsers<T>()
+    private ILister<T> WatchUsers<T>(SharedInformer<T> informer)
         where T : class, IKubeObject
     {
-        var informer = Watch<T>();
         informer.AddHandler(o => EnqueueQuotas(o.Namespace), (_, o) => EnqueueQuotas(o.Namespace), o => EnqueueQuotas(o.Namespace));
         return informer.Lister;
     }
