@@ -43,6 +43,7 @@ public static class AdmissionServices
         (PolicyParamAccess.PluginName, s => new PolicyParamAccess(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
             () => s.GetRequiredService<ServedResources>().Current)),
+        (ClaimStatusAccess.PluginName, s => new ClaimStatusAccess(s.GetRequiredService<IAuthorizer>())),
         (CertificateApproval.PluginName, s => new CertificateApproval(s.GetRequiredService<IAuthorizer>())),
         (CertificateSigning.PluginName, s => new CertificateSigning(s.GetRequiredService<IAuthorizer>())),
         (CertificateSubjectRestriction.PluginName, _ => new CertificateSubjectRestriction()),

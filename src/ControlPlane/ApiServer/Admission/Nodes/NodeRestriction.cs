@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 
@@ -44,6 +45,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
                 DemandOwnName(a, node, "node lease");
                 break;
             case ("storage.k8s.io", "csinodes", _): DemandOwnName(a, node, "CSINode"); break;
+            case ("resource.k8s.io", "resourceslices", _): CheckSlice(a, node); break;
             case ("certificates.k8s.io", "certificatesigningrequests", ""): CheckSigningRequest(a, node); break;
         }
     }
@@ -98,6 +100,13 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
                 },
             };
         }
+    }
+
+    private static void CheckSlice(AdmissionAttributes a, string node)
+    {
+        if ((a.OldObject ?? a.Object)?.As<ResourceSlice>().Spec?.NodeName == node) return;
+        var verb = a.Operation switch { AdmissionOperation.Create => "create", AdmissionOperation.Delete => "delete", _ => "update" };
+        throw a.Forbidden($"can only {verb} ResourceSlice with the same NodeName as the requesting node");
     }
 
     private static void CheckSigningRequest(AdmissionAttributes a, string node)

@@ -31,6 +31,7 @@ internal static class ComponentRoles
             $"{Rules.Read} | resource.k8s.io | deviceclasses resourceslices",
             $"create delete {Rules.Read} patch update | resource.k8s.io | resourceclaims",
             $"{Rules.Read} patch update | resource.k8s.io | resourceclaims/status",
+            "patch update | resource.k8s.io | resourceclaims/binding",
             "update | core | pods/finalizers")),
         new("system:volume-scheduler", Rules.Of(
             $"{Rules.Read} patch update | core | persistentvolumes",

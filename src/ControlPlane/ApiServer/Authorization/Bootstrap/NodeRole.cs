@@ -29,5 +29,7 @@ internal static class NodeRole
         "get patch update | core | persistentvolumeclaims/status",
         "get list watch | storage.k8s.io | csidrivers",
         "create delete get patch update | storage.k8s.io | csinodes",
+        "get | resource.k8s.io | resourceclaims",
+        "deletecollection | resource.k8s.io | resourceslices",
         "get list watch | node.k8s.io | runtimeclasses");
 }

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Selectors;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Api.Types.Storage;
 
@@ -38,6 +39,8 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
                 Related(false, node),
             ("", "nodes") when a.Verb is "get" or "list" or "watch" => OwnNode(a, node),
             ("storage.k8s.io", "volumeattachments") => await AttachmentAsync(a, node, cancellationToken),
+            ("resource.k8s.io", "resourceclaims") => await RelatedAsync(a, node, ["get"], "", cancellationToken),
+            ("resource.k8s.io", "resourceslices") => await SliceAsync(a, node, cancellationToken),
             ("coordination.k8s.io", "leases") =>
                 OwnNamed(a, node, "kube-node-lease", "lease", ["get", "create", "update", "patch", "delete"]),
             ("storage.k8s.io", "csinodes") => OwnNamed(a, node, "", "CSINode", ["get", "create", "update", "patch", "delete"]),
@@ -111,6 +114,24 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
             return AuthorizationDecision.NoOpinion("can only get individual resources of this type");
         var found = await objects.FindAsync(objects.Resource("storage.k8s.io", "volumeattachments"), "", a.Name, cancellationToken);
         return Related(found?.As<VolumeAttachment>().Spec?.NodeName == node, node);
+    }
+
+    private async ValueTask<AuthorizationDecision> SliceAsync(AuthorizationAttributes a, string node, CancellationToken cancellationToken)
+    {
+        if (a.Subresource.Length > 0) return AuthorizationDecision.NoOpinion("cannot authorize ResourceSlice subresources");
+        switch (a.Verb)
+        {
+            case "create": return AuthorizationDecision.Allow(); // admission checks the node in the body
+            case "list" or "watch" or "deletecollection":
+                return FieldSelector.RequiredValue(a.FieldSelector, "spec.nodeName") == node
+                    ? AuthorizationDecision.Allow()
+                    : AuthorizationDecision.NoOpinion("can only list/watch/deletecollection resourceslices with nodeName field selector");
+            case "get" or "update" or "patch" or "delete":
+                // The node may have created the slice a moment ago.
+                var slices = await objects.FreshSnapshotAsync(objects.Resource(a.Group, a.Resource), cancellationToken);
+                return Related(slices.Find("", a.Name)?.As<ResourceSlice>().Spec?.NodeName == node, node);
+            default: return AuthorizationDecision.NoOpinion();
+        }
     }
 
     private static AuthorizationDecision Related(bool related, string node) =>

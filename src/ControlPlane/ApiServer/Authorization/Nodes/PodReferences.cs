@@ -21,7 +21,9 @@ public static class PodReferences
         foreach (PodReference reference in Environments(spec).SelectMany(e => OfEnvironment(e.Env, e.EnvFrom)))
             yield return reference;
         foreach (PodResourceClaim claim in spec.ResourceClaims ?? [])
-            yield return new("resourceclaims", claim.ResourceClaimName ?? "");
+            yield return new("resourceclaims", DeviceClaims.TryGetName(pod, claim, out var name) ? name ?? "" : "");
+        if (pod.Status?.ExtendedResourceClaimStatus is { } extended)
+            yield return new("resourceclaims", extended.ResourceClaimName);
         foreach (PodReference reference in (spec.Volumes ?? []).SelectMany(v => OfVolume(pod, v)))
             yield return reference;
     }

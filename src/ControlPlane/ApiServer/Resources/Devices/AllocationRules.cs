@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Devices;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
@@ -10,7 +11,6 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
 /// <summary>Validation of the status of a claim.</summary>
 internal static class AllocationRules
 {
-    private const int MostConsumers = 256;
     private const int MostConfigurations = 64;
     private const int MostConditions = 8;
     private const int MostAddresses = 16;
@@ -24,7 +24,7 @@ internal static class AllocationRules
     {
         var status = claim.Status ?? new ResourceClaimStatus();
         var (consumers, reservedFor) = (status.ReservedFor ?? [], Status.Child("reservedFor"));
-        errors.Each(reservedFor, consumers, MostConsumers, (_, _) => { }, c => c.Uid);
+        errors.Each(reservedFor, consumers, DeviceClaims.MaxConsumers, (_, _) => { }, c => c.Uid);
         if (consumers.Count > 0 && status.Allocation is null)
             errors.Forbidden(reservedFor, "may not be specified when `allocated` is not set");
         else if (claim.Metadata?.DeletionTimestamp is not null

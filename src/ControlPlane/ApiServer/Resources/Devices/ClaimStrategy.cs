@@ -1,4 +1,3 @@
-using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Meta;
@@ -9,8 +8,6 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
 public abstract class ClaimStrategy<T> : DefaultingStrategy<T>
     where T : class, IKubeObject
 {
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => c.Verb == "create" ? [DeviceRules.NotAllocated] : [];
-
     protected abstract object? SpecOf(T obj);
 
     protected override void ValidateUpdate(RequestContext c, T obj, T old, FieldErrors errors) =>

@@ -1,4 +1,3 @@
-using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -22,8 +21,6 @@ public static class DeviceClassResource
 public sealed class DeviceClassStrategy : TypedStrategy<DeviceClass>
 {
     public override bool TracksGeneration => true;
-
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => [DeviceRules.NotAllocated];
 
     protected override void Validate(RequestContext c, DeviceClass obj, FieldErrors errors) =>
         Validate(obj.Spec ?? new DeviceClassSpec(), new DeviceClassSpec(), errors);

@@ -12,7 +12,6 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
 internal static class DeviceRules
 {
     public const int MostItems = 32;
-    public const string NotAllocated = "this cluster does not allocate devices to pods";
 
     private const int LongestDomain = 63;
     private const int LongestId = 32;
