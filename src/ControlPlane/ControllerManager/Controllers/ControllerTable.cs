@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.ClusterRoleAggregation
 using MiniKube.ControlPlane.ControllerManager.Controllers.CronJobs;
 using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
+using MiniKube.ControlPlane.ControllerManager.Controllers.DeviceTaintEviction;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.EphemeralVolumes;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Gateways;
@@ -15,6 +16,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodGc;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ReplicaSets;
+using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceClaims;
 using MiniKube.ControlPlane.ControllerManager.Controllers.RootCertificates;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ServiceAccounts;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ServiceCidrs;
@@ -70,6 +72,8 @@ public static class ControllerTable
         new("persistentvolume-protection-controller", c => new VolumeProtectionController(c)),
         new("volumeattributesclass-protection-controller", c => new AttributesClassProtectionController(c)),
         new("ephemeral-volume-controller", c => new EphemeralVolumeController(c)),
+        new("resourceclaim-controller", c => new ResourceClaimController(c)),
+        new("device-taint-eviction-controller", c => new DeviceTaintEvictionController(c)),
         new("pod-garbage-collector-controller", c => new PodGcController(c, options.TerminatedPodGcThreshold)),
         new("gateway-addon-controller", c => new GatewayAddonController(c)),
     ];

@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
-using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Pods;
 
@@ -45,16 +42,8 @@ public sealed class TaintEvictionController : KeyedController
             return;
         }
         Events.Event(pod, "Normal", "TaintManagerEviction", $"Marking for deletion Pod {key}");
-        try
-        {
-            await AddDisruptionTargetAsync(pod, cancellationToken);
-            await Client.Resource<Pod>().DeleteAsync(pod.Namespace, pod.Name,
-                new DeleteOptions { Preconditions = new Preconditions { Uid = pod.Uid } }, cancellationToken);
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            // Already gone.
-        }
+        var condition = DisruptionTarget.Patch(pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", Now);
+        await DisruptedPods.DeleteAsync(Client, pod, condition, cancellationToken);
     }
 
     /// <summary>A node can alternate between not ready and unreachable. Each change replaces its taint, but must not postpone the
@@ -69,17 +58,6 @@ public sealed class TaintEvictionController : KeyedController
         if (earlier is not null && earlier.Spec == spec && earlier.Time < deadline) deadline = earlier.Time;
         _failures[pod.Key] = new FailureDeadline(spec, deadline);
         return ofOthers < deadline ? ofOthers : deadline;
-    }
-
-    private Task AddDisruptionTargetAsync(Pod pod, CancellationToken cancellationToken)
-    {
-        var condition = DisruptionTarget.Patch(pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", Now);
-        var patch = new JsonObject
-        {
-            ["metadata"] = new JsonObject { ["uid"] = pod.Uid },
-            ["status"] = new JsonObject { ["conditions"] = new JsonArray(condition) },
-        };
-        return Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken);
     }
 
     private Taint[] TaintsOn(Pod pod) => _taints.GetValueOrDefault(pod.Spec?.NodeName ?? "", []);
