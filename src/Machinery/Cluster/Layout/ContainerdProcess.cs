@@ -74,6 +74,8 @@ public static class ContainerdProcess
               # The defaults of containerd 2: containers without root can bind ports below 1024, and ping.
               enable_unprivileged_ports = true
               enable_unprivileged_icmp = true
+              # Devices are described in /etc/cdi and /var/run/cdi. containerd 1.7 needs this option, and 1.6 ignores it.
+              enable_cdi = true
               # Any image can claim to be a checkpoint. Versions without this option ignore it.
               enable_criu = false
               # Nothing would measure what is copied or written to a VOLUME of an image.

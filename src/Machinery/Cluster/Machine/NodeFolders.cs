@@ -25,9 +25,13 @@ internal sealed class NodeFolders(int node, ClusterPaths paths)
     private (string Own, string Standard)[] All =>
         [.. OfKubelet, (CniConfiguration, StandardCniConfiguration), (CniPrograms, StandardCniPrograms)];
 
+    /// <summary>Drivers describe their devices to the runtime here. A node that is a whole machine uses the machine's folders.</summary>
+    private (string Own, string Standard)[] OfCdi =>
+        [(Path.Combine(paths.Node(node), "cdi"), "/etc/cdi"), (Path.Combine(paths.Node(node), "cdi-run"), "/var/run/cdi")];
+
     /// <summary>Covers what the machine has at these paths, for this node only.</summary>
     public Task MountInNamespaceAsync(Progress progress, CancellationToken cancellationToken) =>
-        MountAsync(NodeMounts.Enter(ClusterNetwork.NodeNamespace(node)), "cover", All, progress, cancellationToken);
+        MountAsync(NodeMounts.Enter(ClusterNetwork.NodeNamespace(node)), "cover", [.. All, .. OfCdi], progress, cancellationToken);
 
     /// <summary>Covers no files.</summary>
     public Task MountOnMachineAsync(MachineSpec machine, Progress progress, CancellationToken cancellationToken) =>
