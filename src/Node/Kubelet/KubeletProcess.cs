@@ -55,6 +55,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .AddTask("first list of pods", _pods.Source.RunAsync)
             .AddTask("disk of images", token => _parts.Room.FindImagesAsync(_parts.Runtime, _parts.Time, token))
             .Add("plugins", loops.Plugins().RunAsync)
+            .Add("DRA drivers", _pods.Dra.RunAsync)
             .Add("claim statistics", loops.ClaimStats().RunAsync)
             .Add("volume expansion", _pods.Expansion.RunAsync)
             .Add("subPaths", _pods.SubPaths.RunAsync)

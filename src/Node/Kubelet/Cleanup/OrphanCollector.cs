@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Resources;
@@ -6,12 +7,14 @@ using MiniKube.Node.Kubelet.Volumes;
 
 namespace MiniKube.Node.Kubelet.Cleanup;
 
-/// <summary>Finds what pods that nobody wants have left: sandboxes, folders, mounts, logs, cgroups. Only to be run once the
+/// <summary>Finds what pods that nobody wants have left: sandboxes, folders, mounts, devices, logs, cgroups. Only to be run once the
 /// pods of the API server are known. The sandboxes of static pods stay until the manifests have been applied.</summary>
 public sealed class OrphanCollector(
     PodManager pods, IContainerRuntime runtime, VolumeManager volumes, IPodCgroups cgroups, KubeletPaths paths, string cgroupRoot,
     Task manifestsApplied, ILogger log)
 {
+    internal PodDevices Devices { get; init; } = PodDevices.None;
+
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
@@ -25,7 +28,8 @@ public sealed class OrphanCollector(
             pods.RemoveOrphan(PodOf(sandbox));
         }
         bool Unwanted(string uid) => !running.Contains(uid) && !pods.Knows(uid);
-        foreach (var uid in volumes.KnownPods().Where(Unwanted)) await TearDownAsync(uid, cancellationToken);
+        foreach (var uid in volumes.KnownPods().Where(Unwanted)) await TryAsync(uid, volumes.TearDownAsync, cancellationToken);
+        foreach (var uid in Devices.Holders().Where(Unwanted)) await TryAsync(uid, Devices.ReleaseAsync, cancellationToken);
         foreach (var (uid, path) in cgroups.List(cgroupRoot))
         {
             if (Unwanted(uid)) cgroups.Remove(path);
@@ -38,13 +42,13 @@ public sealed class OrphanCollector(
     }
 
     // One that cannot be removed must not keep the others.
-    private async Task TearDownAsync(string podUid, CancellationToken cancellationToken)
+    private async Task TryAsync(string podUid, Func<string, CancellationToken, Task> remove, CancellationToken cancellationToken)
     {
         try
         {
-            await volumes.TearDownAsync(podUid, cancellationToken);
+            await remove(podUid, cancellationToken);
         }
-        catch (VolumeException e)
+        catch (Exception e) when (e is VolumeException or DeviceException)
         {
             log.CleanUpFailed($"orphaned pod {podUid}: {e.Message}");
         }

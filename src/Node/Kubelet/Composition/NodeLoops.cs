@@ -26,7 +26,10 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     private KubeletSettings Settings => parts.Settings;
 
     public PluginRegistrations Plugins() => new(parts.Paths, pods.Drivers,
-        new CsiNodeObject(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode).WriteAsync, parts.Time, parts.Log);
+        new CsiNodeObject(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode).WriteAsync, parts.Time, parts.Log)
+    {
+        Handlers = [pods.Dra.Drivers],
+    };
 
     public NodeLease Lease() => new(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode, parts.Time, parts.Log);
 
@@ -43,7 +46,10 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
 
     public CleanupLoop Cleanup() => new(
         new OrphanCollector(pods.Manager, parts.Runtime, pods.Volumes, parts.Cgroups, parts.Paths, Settings.CgroupRoot,
-            pods.Manifests?.Applied ?? Task.CompletedTask, parts.Log),
+            pods.Manifests?.Applied ?? Task.CompletedTask, parts.Log)
+        {
+            Devices = pods.Services.Devices,
+        },
         new LogRotation(parts.Runtime, Settings.LogMaxBytes, Settings.LogMaxFiles, parts.Time), pods.Services.LogLinks,
         pods.UnusedImages, pods.Images, Task.WhenAll(pods.Source.Synced, pods.Manifests?.Tried ?? Task.CompletedTask), HasFullDisk,
         parts.Time, parts.Log);

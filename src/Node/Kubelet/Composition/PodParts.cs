@@ -1,5 +1,6 @@
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Model;
@@ -54,6 +55,7 @@ internal sealed class PodParts : IAsyncDisposable
         (Volumes, Expansion) = NewVolumeManager(guards);
         SubPaths = new SubPathMonitor(parts.Paths, parts.Time, parts.Log);
         Cni = new CniConfigFile(parts.Settings.CniConfFile);
+        Dra = new DraParts(parts, uid => Manager!.Wake(uid));
         Services = NewServices(guards);
         Agent = new NodeAgent(parts.Client, parts.Settings, parts.Facts, parts.Room, parts.Runtime, parts.Runtime, Volumes.InUse,
             parts.Events, parts.Time, parts.Log);
@@ -92,6 +94,8 @@ internal sealed class PodParts : IAsyncDisposable
     public CniConfigFile Cni { get; }
 
     public NodeRecovery Recovery { get; }
+
+    public DraParts Dra { get; }
 
     public CsiDrivers Drivers { get; } = new();
 
@@ -186,6 +190,7 @@ internal sealed class PodParts : IAsyncDisposable
             Guards = guards,
             State = new RuntimeStateReader(runtime, Cni.IsStale),
             Volumes = Volumes,
+            Devices = new PodDevices([Dra.Claims], token => CdiSupport.RequireAsync(runtime, token)),
             Starter = new ContainerStarter(Images, new QueuedSubPaths(SubPaths, starts), NewConfigGenerator(guards), podRuntime,
                 new PostStartHooks(hooks, probes, killer, events), guards, ids, links, events),
             LogLinks = links,

@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes;
@@ -20,6 +21,7 @@ public sealed class ContainerConfigGenerator(
 
     /// <exception cref="ContainerConfigException">The container cannot be created as it is specified.</exception>
     /// <exception cref="ObjectUnavailableException">A referenced object cannot be read now.</exception>
+    /// <exception cref="DeviceException">The container cannot be given its devices.</exception>
     /// <exception cref="IOException">A file cannot be written.</exception>
     public async Task<Cri.ContainerConfig> GenerateAsync(StartContext context, Container container, int restartCount, PresentImage image,
         SubPathMounts subPaths, CancellationToken cancellationToken)
@@ -28,6 +30,7 @@ public sealed class ContainerConfigGenerator(
         foreach (var guard in guards) await guard.PreConfigureContainerAsync(pod, container.Name, image.Reference, cancellationToken);
         var environment = await EnvironmentAsync(context, container, cancellationToken);
         var values = environment.ToDictionary(p => p.Key, p => p.Value, StringComparer.Ordinal);
+        var edits = await context.Devices.EditsAsync(pod, container, cancellationToken);
         await ContainerMounts.CheckServersAsync(container, context.Volumes.ByName, cancellationToken);
         var mounts = ContainerMounts.Build(container, context.Volumes.ByName, values, subPaths).ToList();
         mounts.AddRange(new SystemFiles(paths, node).Write(context, container));
@@ -42,9 +45,9 @@ public sealed class ContainerConfigGenerator(
             ImageDigest = image.Digest,
             ImageUser = image.User,
             RestartCount = restartCount,
-            Environment = environment,
-            Mounts = mounts,
-            Devices = ContainerMounts.Devices(container, context.Volumes.ByName),
+            Environment = [.. edits.Environment.Where(variable => !values.ContainsKey(variable.Key)), .. environment],
+            Mounts = [.. edits.Mounts.Where(added => !mounts.Exists(own => own.ContainerPath == added.ContainerPath)), .. mounts],
+            Devices = [.. edits.Devices, .. ContainerMounts.Devices(container, context.Volumes.ByName)],
             TerminationMessageFile = message,
             NodeMemoryBytes = node.MemoryBytes,
             HasCgroupV2 = node.HasCgroupV2,
@@ -53,6 +56,8 @@ public sealed class ContainerConfigGenerator(
             TargetId = context.TargetOf(container),
             Users = context.Sandbox.Linux.SecurityContext.NamespaceOptions.UsernsOptions,
         });
+        config.CDIDevices.AddRange(edits.CdiDevices.Select(name => new Cri.CDIDevice { Name = name }));
+        foreach (var (key, value) in edits.Annotations) config.Annotations.TryAdd(key, value);
         foreach (var guard in guards) guard.PreCreateContainer(pod, config);
         _checkpoint.Save(pod.Uid, container.Name, environment);
         return config;

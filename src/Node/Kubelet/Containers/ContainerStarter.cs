@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Tracing;
+using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
@@ -13,6 +14,8 @@ public sealed record StartContext(Pod Pod, string SandboxId, Cri.PodSandboxConfi
 {
     /// <summary>What ran in the pod before the start.</summary>
     public PodRuntimeState Runtime { get; init; } = PodRuntimeState.Empty;
+
+    internal PodDevices Devices { get; init; } = PodDevices.None;
 
     public string? EmptyDirOf(string volume) =>
         Pod.Spec?.Volumes?.Any(v => v.Name == volume && v.EmptyDir is not null) == true ? Volumes.ByName[volume].HostPath : null;
@@ -63,7 +66,7 @@ public sealed class ContainerStarter(
         {
             return await configs.GenerateAsync(context, container, restartCount, image, mounts, cancellationToken);
         }
-        catch (Exception e) when (e is ContainerConfigException or ObjectUnavailableException or IOException)
+        catch (Exception e) when (e is ContainerConfigException or ObjectUnavailableException or IOException or DeviceException)
         {
             throw Failed(context.Pod, container, "CreateContainerConfigError", e.Message);
         }

@@ -30,6 +30,11 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time, p
     public Task<Cri.StatusResponse> StatusAsync(CancellationToken cancellationToken) =>
         Call(_runtime.StatusAsync(new Cri.StatusRequest(), Options(cancellationToken)), cancellationToken);
 
+    /// <returns>The JSON in the verbose status; null if the runtime has none.</returns>
+    public async Task<string?> ConfigurationAsync(CancellationToken cancellationToken) =>
+        (await Call(_runtime.StatusAsync(new Cri.StatusRequest { Verbose = true }, Options(cancellationToken)), cancellationToken))
+        .Info.GetValueOrDefault("config");
+
     public Task UpdatePodCidrAsync(string podCidr, CancellationToken cancellationToken) => Call(_runtime.UpdateRuntimeConfigAsync(
         new Cri.UpdateRuntimeConfigRequest
         {

@@ -6,8 +6,8 @@ public static class PodStatusBuilder
     public static PodStatus Build(PodStatusInputs inputs)
     {
         var pod = inputs.Pod;
-        var init = ContainerStatuses.OfInit(inputs);
-        var main = ContainerStatuses.OfMain(inputs);
+        var init = WithDeviceHealth(inputs, ContainerStatuses.OfInit(inputs), pod.Spec?.InitContainers);
+        var main = WithDeviceHealth(inputs, ContainerStatuses.OfMain(inputs), pod.Spec?.Containers);
         var phase = Phase(inputs, init, main);
         var addresses = Addresses(inputs, phase);
         var hostIp = inputs.HostAddresses.Count > 0 ? inputs.HostAddresses[0] : null;
@@ -29,7 +29,26 @@ public static class PodStatusBuilder
             AllocatedResources = PodResources.Requests(pod with { Status = null }) is { Count: > 0 } requests ? requests : null,
             Resources = inputs.AppliedResources,
             ObservedGeneration = pod.Metadata?.Generation,
+            // The control plane writes these two. They are copied for the checkpoint, and are never sent.
+            ResourceClaimStatuses = pod.Status?.ResourceClaimStatuses,
+            ExtendedResourceClaimStatus = pod.Status?.ExtendedResourceClaimStatus,
         }, inputs.OnShortened);
+    }
+
+    /// <summary>A pod that has released its devices keeps their last health, which may explain why it failed.</summary>
+    private static List<ContainerStatus> WithDeviceHealth(PodStatusInputs inputs, IReadOnlyList<ContainerStatus> statuses,
+        IReadOnlyList<Container>? containers)
+    {
+        return [.. statuses.Select(s => HealthOf(s.Name) is { } health ? s with { AllocatedResourcesStatus = health } : s)];
+
+        IReadOnlyList<ResourceStatus>? HealthOf(string name)
+        {
+            if (containers?.FirstOrDefault(c => c.Name == name) is not { Resources: not null } container) return null;
+            if (inputs.Devices.HealthOf(inputs.Pod, container) is { Count: > 0 } health) return health;
+            if (!inputs.Terminated) return null;
+            return (inputs.Previous?.ContainerStatuses ?? []).Concat(inputs.Previous?.InitContainerStatuses ?? [])
+                .FirstOrDefault(s => s.Name == name)?.AllocatedResourcesStatus;
+        }
     }
 
     private static string Phase(PodStatusInputs inputs, IReadOnlyList<ContainerStatus> init, IReadOnlyList<ContainerStatus> main)
@@ -39,7 +58,7 @@ public static class PodStatusBuilder
         var phase = inputs.Failure is not null ? PodPhase.Failed : PodPhases.Of(inputs.Pod, init, main, inputs.Terminated);
 
         // Quotas, the scheduler and eviction take a terminal pod for one that uses nothing.
-        var isEnding = PodPhase.IsTerminal(phase) && inputs.Runtime.Containers.Any(c => c.IsRunning);
+        var isEnding = PodPhase.IsTerminal(phase) && (inputs.HoldsDevices || inputs.Runtime.Containers.Any(c => c.IsRunning));
         return isEnding ? inputs.Previous?.Phase ?? PodPhase.Running : phase;
     }
 

@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Planning;
 
@@ -39,6 +40,11 @@ public sealed record PodStatusInputs
 
     /// <summary>The pod will never run again: containers that have no record count as ended.</summary>
     public bool Terminated { get; init; }
+
+    /// <summary>The pod must not become terminal yet, because the control plane would give its devices to another pod.</summary>
+    public bool HoldsDevices { get; init; }
+
+    internal PodDevices Devices { get; init; } = PodDevices.None;
 
     public bool IsRestartingAll => !Terminated && Failure is null && PodPlanner.CauseToRestartAll(Pod, Runtime) is not null;
 

@@ -17,6 +17,7 @@ public static class StatusPatch
         var status = new JsonObject();
         foreach (var (name, value) in after)
         {
+            if (name is "resourceClaimStatuses" or "extendedResourceClaimStatus") continue;
             if (name == "conditions" || JsonNode.DeepEquals(before[name], value)) continue;
             status[name] = MergedByKey.Contains(name) && before[name] is not null ? Replace(value!.AsArray()) : value?.DeepClone();
         }

@@ -40,6 +40,7 @@ internal static class StatusSize
         Image = "",
         ImageID = "",
         VolumeMounts = null,
+        AllocatedResourcesStatus = null,
         State = WithoutMessage(status.State),
         LastState = WithoutMessage(status.LastState),
         Resources = status.Resources is { } resources ? PodResize.Resizable(resources) : null,

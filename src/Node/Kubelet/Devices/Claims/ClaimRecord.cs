@@ -1,13 +1,23 @@
+using System.Text.Json.Serialization;
+
 namespace MiniKube.Node.Kubelet.Devices.Claims;
 
 /// <summary>A ResourceClaim that its drivers have prepared, or may have.</summary>
 /// <param name="Pods">The UIDs of the pods that use it.</param>
 internal sealed record ClaimRecord(string Namespace, string Name, string Uid, IReadOnlyList<string> Drivers, IReadOnlyList<string> Pods)
 {
-    /// <summary>The ID of the boot in which all drivers prepared it. Null until then, and once unpreparing has begun.</summary>
-    public string? PreparedInBoot { get; init; }
+    /// <summary>Tells the allocation that is prepared from a later one of the same claim.</summary>
+    public string? Allocation { get; init; }
 
-    public IReadOnlyList<PreparedDevice> Devices { get; init; } = [];
+    /// <summary>All its drivers have answered, so <see cref="Devices"/> is complete.</summary>
+    public bool IsPrepared { get; init; }
+
+    public IReadOnlyList<PreparedDevice> Devices { get => field ?? []; init; }
+
+    [JsonIgnore]
+    public string Key => KeyOf(Namespace, Name);
+
+    public static string KeyOf(string ns, string name) => $"{ns}/{name}";
 }
 
 /// <summary>A device of a claim, as its driver has described it.</summary>

@@ -1,6 +1,5 @@
 using System.Threading.Channels;
 using Grpc.Core;
-using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
@@ -10,7 +9,7 @@ using RegistrationClient = PluginRegistration.V1.Registration.RegistrationClient
 namespace MiniKube.Node.Kubelet.Volumes.Types.Csi;
 
 /// <summary>Registers the CSI drivers that announce themselves by a socket in <c>plugins_registry</c>, and removes those whose socket is
-/// gone.</summary>
+/// gone. Plugins of other types go to their <see cref="Handlers"/>.</summary>
 /// <param name="report">Told when the drivers of the node have changed; called again later if it fails.</param>
 public sealed class PluginRegistrations(
     KubeletPaths paths, CsiDrivers drivers, Func<IReadOnlyList<CsiDriver>, CancellationToken, Task> report, TimeProvider time, ILogger log)
@@ -35,8 +34,11 @@ public sealed class PluginRegistrations(
     private bool _reported;
 
     /// <param name="Created">Tells a socket from a later one of the same name.</param>
-    /// <param name="Driver">Null for a plugin that was refused.</param>
-    private sealed record Registered(DateTime Created, CsiDriver? Driver);
+    /// <param name="Driver">Null for a plugin that was refused, or has another type.</param>
+    /// <param name="Other">What the handler of another type has returned.</param>
+    private sealed record Registered(DateTime Created, CsiDriver? Driver, IDisposable? Other = null);
+
+    internal IReadOnlyList<IPluginHandler> Handlers { get; init; } = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -86,6 +88,7 @@ public sealed class PluginRegistrations(
         var results = await Task.WhenAll(waiting.Take(MostDrivers).Select(s => TryRegisterAsync(s.Key, s.Value, cancellationToken)));
         var settled = waiting.Count <= MostDrivers && !results.Contains(false);
         drivers.CompleteSearch();
+        foreach (var handler in Handlers) handler.CompleteSearch();
         if (!_reported) settled &= await TryReportAsync(cancellationToken);
         return settled;
     }
@@ -97,6 +100,7 @@ public sealed class PluginRegistrations(
         foreach (var (socket, known) in _registered.Where(r => sockets.GetValueOrDefault(r.Key) != r.Value.Created).ToArray())
         {
             _registered.Remove(socket);
+            known.Other?.Dispose();
             if (known.Driver is null || !drivers.Remove(known.Driver)) continue;
             log.DriverRemoved(known.Driver.Name);
             _reported = false;
@@ -127,21 +131,23 @@ public sealed class PluginRegistrations(
     {
         try
         {
-            using var channel = GrpcChannels.Open("unix://" + socket, CsiDriver.Connection);
-            var plugin = new RegistrationClient(channel);
+            using var connection = new PluginChannel(paths, socket, CsiDriver.Connection);
+            var plugin = new RegistrationClient(connection.Channel);
             CallOptions Options() => new(deadline: (time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken: cancellationToken);
             var info = await plugin.GetInfoAsync(new InfoRequest(), Options());
             var endpoint = info.Endpoint.Length > 0 ? info.Endpoint : socket;
-            var problem = PluginRules.WhyRefused(info, socket)
+            var handler = Handlers.FirstOrDefault(h => h.Type == info.Type);
+            var problem = handler is not null ? HandOver(handler, info, socket, created) : PluginRules.WhyRefused(info, socket)
                 ?? Add(await CsiDriver.ConnectAsync(info.Name, endpoint, paths.Standard, time, cancellationToken), socket, created);
             lock (_gate) _registered.TryAdd(socket, new Registered(created, null));
-            if (problem is null) log.DriverRegistered(info.Name, endpoint);
-            else log.DriverRefused(socket, problem);
+            if (problem is not null) log.DriverRefused(socket, problem);
+            else if (handler is null) log.DriverRegistered(info.Name, endpoint);
             await plugin.NotifyRegistrationStatusAsync(
                 new RegistrationStatus { PluginRegistered = problem is null, Error = problem ?? "" }, Options());
             return true;
         }
-        catch (Exception e) when (e is RpcException or VolumeException or UriFormatException && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is RpcException or VolumeException or UriFormatException or IOException
+            && !cancellationToken.IsCancellationRequested)
         {
             log.DriverRefused(socket, PluginRules.Shorten(e.Message));
             lock (_gate)
@@ -149,6 +155,22 @@ public sealed class PluginRegistrations(
                 _failures[socket] = _failures.GetValueOrDefault(socket) + 1;
                 return _registered.ContainsKey(socket);
             }
+        }
+    }
+
+    /// <returns>Why the plugin is refused; null if the handler has taken it.</returns>
+    private string? HandOver(IPluginHandler handler, PluginInfo info, string socket, DateTime created)
+    {
+        if (PluginRules.WhyRefused(info.Endpoint) is { } problem) return problem;
+        try
+        {
+            var entry = handler.Register(info, info.Endpoint.Length > 0 ? paths.Standard.ToOwn(info.Endpoint) : socket);
+            lock (_gate) _registered[socket] = new Registered(created, null, entry);
+            return null;
+        }
+        catch (PluginRefusedException e)
+        {
+            return e.Message;
         }
     }
 

@@ -19,11 +19,14 @@ public static class PluginRules
         if (info.Type != "CSIPlugin") return $"no handler registered for plugin type: {Shorten(info.Type)} at socket {socket}";
         if (info.Name.Length > LongestName) return $"invalid driver name: must be no more than {LongestName} characters";
         if (NameRules.Dns1123Subdomain(info.Name.ToLowerInvariant()) is { } complaint) return $"invalid driver name: {complaint}";
-        if (info.Endpoint is not ("" or ['/', ..]) || info.Endpoint.Any(char.IsControl)) return "the endpoint must be an absolute path";
+        if (WhyRefused(info.Endpoint) is { } problem) return problem;
         return info.SupportedVersions.Any(v => v.TrimStart('v').Split('.')[0] == "1")
             ? null
             : $"none of the versions specified {Shorten(string.Join(' ', info.SupportedVersions))} are supported";
     }
+
+    public static string? WhyRefused(string endpoint) =>
+        endpoint is not ("" or ['/', ..]) || endpoint.Any(char.IsControl) ? "the endpoint must be an absolute path" : null;
 
     public static string? WhyRefused(CsiV1.NodeGetInfoResponse info)
     {
