@@ -14,6 +14,7 @@ internal sealed class DevicePool
 
     private readonly PoolSlice[] _current;
     private readonly PoolDevice[] _devices = [];
+    private readonly NodeReach[] _reaches;
     private readonly long _expectedSlices;
     private readonly string? _invalid;
 
@@ -23,7 +24,8 @@ internal sealed class DevicePool
         _current = [.. slices.Where(s => s.Spec.Pool!.Generation == generation).OrderBy(s => s.Name, StringComparer.Ordinal)];
         var first = _current[0].Spec;
         (Slices, Driver, Name, _expectedSlices) = (slices, first.Driver, first.Pool!.Name, first.Pool.ResourceSliceCount);
-        NodeNames = [.. _current.SelectMany(s => s.Reach).Select(r => r.NodeName ?? AnyNode).Distinct()];
+        _reaches = [.. _current.SelectMany(s => s.Reach).Distinct()];
+        NodeNames = [.. _reaches.Select(r => r.NodeName ?? AnyNode).Distinct()];
         if (_current.Length < _expectedSlices) return;
 
         _devices = [.. _current.SelectMany(s => (s.Spec.Devices ?? []).Select(device => new PoolDevice(s.Spec, device)))];
@@ -42,7 +44,7 @@ internal sealed class DevicePool
 
     public bool HasBindingConditions { get; }
 
-    public bool Reaches(Node node) => _current.Any(s => s.Reaches(node));
+    public bool Reaches(Node node) => Array.Exists(_reaches, r => r.Includes(node));
 
     /// <summary>Why the node cannot use the pool, in words that follow "the pool is"; null if it can.</summary>
     public string? Problem(Node node)
@@ -56,7 +58,7 @@ internal sealed class DevicePool
     public PoolDevice[] DevicesOn(Node node)
     {
         if (Problem(node) is not null) return [];
-        return NodeNames is [not AnyNode] ? _devices : Array.FindAll(_devices, d => d.Reach.Includes(node));
+        return _reaches.Length == 1 ? _devices : Array.FindAll(_devices, d => d.Reach.Includes(node));
     }
 
     private static string? Duplicate(IEnumerable<string> names)
