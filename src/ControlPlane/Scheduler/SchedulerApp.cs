@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Cycle;
+using MiniKube.ControlPlane.Scheduler.Devices;
 using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
@@ -11,6 +12,7 @@ using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Policy;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
@@ -52,6 +54,9 @@ public static class SchedulerApp
         var writer = new PreemptionWriter(client, informers.For<PodDisruptionBudget>().Lister, recorder, metrics, time, log);
         var (cache, signal) = (new ClusterCache(time), new StorageSignal());
         var namespaces = informers.For<Namespace>().Lister;
+        var devices = new DeviceCache();
+        var fence = new ClaimFence(client.Resource<ResourceClaim>(NeededFields.Reader), devices.Claims, time, log);
+        DeviceWatch.Reset(devices);
         var context = new PluginContext
         {
             Binder = new PodBinder(client),
@@ -62,6 +67,9 @@ public static class SchedulerApp
             Storage = new StorageWatch(cache.Storage, queue, signal).Attach(informers),
             Volumes = new VolumeWriter(client),
             StorageChanges = signal,
+            Devices = devices,
+            Claims = new ClaimWriter(client, devices.Claims, fence, metrics),
+            Events = recorder,
             Time = time,
         };
         foreach (var profile in configuration.Profiles) profiles[profile.SchedulerName] = ProfileBuilder.Build(profile, context);
@@ -83,7 +91,8 @@ public static class SchedulerApp
         new ClusterWatch(parts.Cache, queue, pod => ProfileOf(pod) is not null, log).Attach(informers.For<Node>(),
             informers.For<Pod, PodInfo>(NeededFields.PodsFor(configuration)));
         await using var health = await HealthPort.StartAsync(options, informers, elector, metrics.Registry, logs, cancellationToken);
-        Task Lead(CancellationToken leading) => LeadAsync(parts, recorder, status, leading);
+        Task Lead(CancellationToken leading) =>
+            LeadAsync(parts, recorder, status, new DeviceWatch(client, devices, fence, queue, time, log), leading);
         await new LoopGroup(time).Add("informers", informers.RunAsync).RunAsync(
             "scheduler",
             async stop =>
@@ -94,7 +103,7 @@ public static class SchedulerApp
             cancellationToken);
     }
 
-    private static async Task LeadAsync(SchedulingParts parts, EventRecorder recorder, PodStatusWriter status,
+    private static async Task LeadAsync(SchedulingParts parts, EventRecorder recorder, PodStatusWriter status, DeviceWatch devices,
         CancellationToken cancellationToken)
     {
         SchedulerLog.Leading(parts.Log, string.Join(", ", parts.Profiles.Keys));
@@ -103,11 +112,18 @@ public static class SchedulerApp
         {
             await new LoopGroup(parts.Time).Add("events", recorder.RunAsync)
                 .Add("pod status", status.RunAsync)
-                .RunAsync("scheduling", new SchedulingLoop(parts).RunAsync, cancellationToken);
+                .Add("devices", devices.RunAsync)
+                .RunAsync("scheduling", ScheduleAsync, cancellationToken);
         }
         finally
         {
             SchedulerLog.Stopped(parts.Log);
+        }
+
+        async Task ScheduleAsync(CancellationToken stop)
+        {
+            await devices.WaitForGatedPodsAsync(stop);
+            await new SchedulingLoop(parts).RunAsync(stop);
         }
     }
 

@@ -22,6 +22,9 @@ internal static partial class SchedulerLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Preempting pod {victim} on node {node} for pod {pod}")]
     public static partial void Preempting(ILogger log, string victim, string node, string pod);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot tell yet whether claim {claim} was allocated: {reason}")]
+    public static partial void AllocationInDoubt(ILogger log, string claim, string reason);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Started scheduling with profiles {profiles}")]
     public static partial void Leading(ILogger log, string profiles);
 

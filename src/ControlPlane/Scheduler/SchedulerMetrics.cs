@@ -20,6 +20,7 @@ public sealed class SchedulerMetrics
     private readonly Histogram _attemptsPerPod;
     private readonly Counter _preemptions;
     private readonly Histogram _victims;
+    private readonly Counter _claimCreates;
 
     public SchedulerMetrics(MetricRegistry registry)
     {
@@ -38,6 +39,8 @@ public sealed class SchedulerMetrics
             [1, 2, 4, 8, 16]);
         _preemptions = registry.Counter("scheduler_preemption_attempts_total", "Total preemption attempts in the cluster till now.");
         _victims = registry.Histogram("scheduler_preemption_victims", "Number of selected preemption victims.", [1, 2, 4, 8, 16, 32, 64]);
+        _claimCreates = registry.Counter("scheduler_resourceclaim_creates_total",
+            "Requests to create a claim for extended resources, by the result.", "status");
     }
 
     public MetricRegistry Registry { get; }
@@ -60,6 +63,8 @@ public sealed class SchedulerMetrics
     public ExtensionPointTimer TimerFor(string profile, TimeProvider time) => new(_extensionPoints, profile, time);
 
     public void PreemptionAttempted() => _preemptions.Increment();
+
+    internal void ClaimCreated(string status) => _claimCreates.With(status).Increment();
 
     public void Preempted(int victims) => _victims.Observe(victims);
 

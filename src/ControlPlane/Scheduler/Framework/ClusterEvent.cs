@@ -39,6 +39,12 @@ public enum ClusterEvent
     CsiDriver = 32768,
     CsiNode = 65536,
     VolumeAttachment = 131072,
+    ResourceClaim = 262144,
+    ResourceSlice = 524288,
+    DeviceClass = 1048576,
+
+    /// <summary>A resource claim has lost its devices, or devices that were held for one are available again.</summary>
+    DevicesFreed = 2097152,
 }
 
 /// <summary>An event with the object after the change, or its last state if it was deleted.</summary>

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
@@ -22,7 +23,8 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
     [
         new(ClusterEvent.PodDeleted | ClusterEvent.PodScaledDown),
         new(ClusterEvent.NodeAdd | ClusterEvent.NodeAllocatable,
-            (pod, change) => change.EmptyNode is { } node && Insufficient(pod, node, arguments).Count == 0),
+            (pod, change) => change.EmptyNode is { } node && Insufficient(pod, node, arguments, state: null).Count == 0),
+        new(ClusterEvent.DeviceClass, (pod, _) => !pod.Requests.Others.IsEmpty),
         new(ClusterEvent.PodUpdated),
     ];
 
@@ -30,7 +32,7 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
 
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
-        var missing = Insufficient(pod, node, arguments);
+        var missing = Insufficient(pod, node, arguments, state);
         if (missing.Count == 0) return PluginStatus.Success;
         var never = missing.Exists(m => m.Never);
         return new PluginStatus(never ? PluginCode.UnschedulableAndUnresolvable : PluginCode.Unschedulable,
@@ -39,7 +41,8 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
 
     public long Score(CycleState state, PodInfo pod, NodeInfo node) => arguments.Strategy.Score(pod, node);
 
-    private static List<(string Reason, bool Never)> Insufficient(PodInfo pod, NodeInfo node, FitArguments arguments)
+    /// <param name="state">Null outside a cycle. Then any resource that the node lacks altogether may come from a device class.</param>
+    private static List<(string Reason, bool Never)> Insufficient(PodInfo pod, NodeInfo node, FitArguments arguments, CycleState? state)
     {
         List<(string, bool)>? missing = null;
         if (node.PodCount + 1 > node.Allocatable.Pods) missing = [(TooManyPods, false)];
@@ -50,6 +53,7 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
         if (asked.Others.IsEmpty) return missing ?? None;
         foreach (var (name, amount) in asked.Others)
         {
+            if (has.Get(name) == 0 && (state is null || DynamicResources.Provides(state, name))) continue;
             if (!arguments.Ignores(name)) Check(ref missing, name, amount, used.Get(name), has.Get(name));
         }
 

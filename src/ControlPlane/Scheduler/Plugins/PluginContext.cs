@@ -1,10 +1,12 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
+using MiniKube.ControlPlane.Scheduler.Devices;
 using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Client.Events;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
@@ -29,6 +31,13 @@ public sealed record PluginContext
     public required IVolumeWriter Volumes { get; init; }
 
     public required StorageSignal StorageChanges { get; init; }
+
+    internal DeviceCache Devices { get; init; } = new();
+
+    /// <summary>Null if nothing fills <see cref="Devices"/>.</summary>
+    internal ClaimWriter? Claims { get; init; }
+
+    public IEventRecorder? Events { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

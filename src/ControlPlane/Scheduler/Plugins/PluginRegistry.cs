@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
 using MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
 using MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 using MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
@@ -31,7 +32,7 @@ public static class PluginRegistry
             ReadArguments: PodTopologySpread.ReadArguments),
         new(InterPodAffinityPlugin.PluginName, c => new InterPodAffinityPlugin(c.NamespaceLabels,
             c.ArgumentsOf(InterPodAffinityPlugin.PluginName, AffinityArguments.Default)), Weight: 2, ReadArguments: AffinityArguments.Read),
-        new(DynamicResources.PluginName, _ => new DynamicResources()),
+        new(DynamicResources.PluginName, c => new DynamicResources(c), Weight: 2, ReadArguments: DeviceArguments.Read),
         new(DefaultPreemption.PluginName, c => new DefaultPreemption(c), ReadArguments: PreemptionArguments.Read),
         new(
             NodeResourcesBalancedAllocation.PluginName,

@@ -32,6 +32,9 @@ internal static class QueueCauses
         ClusterEvent.CsiDriver => "storage.k8s.io/CSIDriverUpdate",
         ClusterEvent.CsiNode => "storage.k8s.io/CSINodeUpdate",
         ClusterEvent.VolumeAttachment => "storage.k8s.io/VolumeAttachmentUpdate",
+        ClusterEvent.ResourceClaim or ClusterEvent.DevicesFreed => "resource.k8s.io/ResourceClaimUpdate",
+        ClusterEvent.ResourceSlice => "resource.k8s.io/ResourceSliceUpdate",
+        ClusterEvent.DeviceClass => "resource.k8s.io/DeviceClassUpdate",
         _ => Updated,
     };
 }

@@ -28,6 +28,25 @@ public sealed partial class SchedulingQueue
         }
     }
 
+    /// <summary>Runs PreEnqueue again for all gated pods, because resource claims have changed.</summary>
+    internal void CheckGates()
+    {
+        lock (_gate)
+        {
+            foreach (var uid in _pods.Keys) CheckGates(uid);
+        }
+    }
+
+    /// <summary>As <see cref="CheckGates()"/>, for one pod.</summary>
+    internal void CheckGates(string uid)
+    {
+        lock (_gate)
+        {
+            if (_pods.GetValueOrDefault(uid) is not { Place: QueuePlace.Gated } pod) return;
+            ToActive(pod, QueueCauses.Of(ClusterEvent.ResourceClaim));
+        }
+    }
+
     private void Note(ClusterChange change, QueuedPod only)
     {
         Remember(change);

@@ -183,7 +183,11 @@ public sealed partial class SchedulingQueue : IDisposable
     }
 
     private static bool SpecChanged(PodInfo before, PodInfo after) =>
-        before.Metadata.Generation != after.Metadata.Generation || !before.Labels.SequenceEqual(after.Labels);
+        before.Metadata.Generation != after.Metadata.Generation || !before.Labels.SequenceEqual(after.Labels)
+        || !GeneratedClaims(before).SequenceEqual(GeneratedClaims(after));
+
+    private static IEnumerable<string?> GeneratedClaims(PodInfo pod) =>
+        (pod.Status.ResourceClaimStatuses ?? []).Select(s => s.ResourceClaimName);
 
     private void ToActive(QueuedPod pod, string cause)
     {
