@@ -34,7 +34,7 @@ public sealed class ConfigurationTests
         using var world = new World(configuration with { Profiles = [configuration.Profiles[1]] });
         Assert.DoesNotContain(world.Profile.Score, s => s.Plugin.Name == NodeResourcesBalancedAllocation.PluginName);
         Assert.Equal(7, world.Profile.Score.Single(s => s.Plugin.Name == "NodeAffinity").Weight);
-        Assert.Empty(world.Profile.PostFilter);
+        Assert.Equal(["DynamicResources"], world.Profile.PostFilter.Select(p => p.Name));
         world.Nodes(Make.Node("a"), Make.Node("b"));
         world.Watch.PodAdded(Make.Pod("there", cpu: "1", node: "b"));
         var pod = Make.Pod("p", cpu: "1");
@@ -46,11 +46,12 @@ public sealed class ConfigurationTests
     {
         using var world = new World();
         Assert.Equal(["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit",
-            "VolumeRestrictions", "NodeVolumeLimits", "VolumeBinding", "VolumeZone", "PodTopologySpread", "InterPodAffinity"],
+            "VolumeRestrictions", "NodeVolumeLimits", "VolumeBinding", "VolumeZone", "PodTopologySpread", "InterPodAffinity",
+            "DynamicResources"],
             world.Profile.Filter.Select(f => f.Name));
         Assert.Equal(
             [("TaintToleration", 3), ("NodeAffinity", 2), ("NodeResourcesFit", 1), ("PodTopologySpread", 2), ("InterPodAffinity", 2),
-                ("NodeResourcesBalancedAllocation", 1), ("ImageLocality", 1)],
+                ("DynamicResources", 2), ("NodeResourcesBalancedAllocation", 1), ("ImageLocality", 1)],
             world.Profile.Score.Select(s => (s.Plugin.Name, s.Weight)));
     }
 
@@ -83,6 +84,8 @@ public sealed class ConfigurationTests
     [InlineData("leaderElection: {leaseDuration: soon}", "invalid duration \"soon\"")]
     [InlineData("enableProfiling: true", "enableProfiling: \"true\" is not supported")]
     [InlineData("extenders: [{url: http://x}]", "unknown field \"extenders[0].url\"")]
+    [InlineData("profiles: [{pluginConfig: [{name: DynamicResources, args: {filterTimeout: -1s}}]}]", "filterTimeout: ")]
+    [InlineData("profiles: [{pluginConfig: [{name: DynamicResources, args: {bindingTimeout: 5ms}}]}]", "must be at least 1 second")]
     [InlineData("parallelism: 0", "should be an integer value greater than zero")]
     [InlineData("profiles: [{pluginConfig: [{name: VolumeBinding, args: {bindTimeoutSeconds: -1}}]}]", "should not be a negative value")]
     [InlineData("profiles: [{pluginConfig: [{name: VolumeBinding, args: {shape: []}}]}]", "args.shape\"")]

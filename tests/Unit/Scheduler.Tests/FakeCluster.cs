@@ -14,6 +14,9 @@ namespace MiniKube.Scheduler.Tests;
 /// <summary>Just enough of an API server for a scheduler: lists, watches, creates, updates and bindings, kept in memory.</summary>
 internal sealed class FakeCluster : IAsyncDisposable
 {
+    /// <summary>For <see cref="Fault"/>: the request hangs until the client gives up.</summary>
+    public const int NoAnswer = 599;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, JsonObject> _objects = new(StringComparer.Ordinal);
     private readonly List<(string Prefix, Channel<string> Lines)> _watches = [];
@@ -25,6 +28,16 @@ internal sealed class FakeCluster : IAsyncDisposable
     public int Port => new Uri(_app.Urls.Single()).Port;
 
     public ConcurrentQueue<string> Events { get; } = new();
+
+    /// <summary>Every change, in order. The object is null after a deletion.</summary>
+    public ConcurrentQueue<(string Path, string? Json)> History { get; } = new();
+
+    /// <summary>Gets a request's method and path, and a function that applies it, now or later, and returns its status code.
+    /// Returns the code of the error to answer with, or null to let the request pass.</summary>
+    public Func<string, Func<int>, int?> Fault { get; set; } = (_, _) => null;
+
+    /// <summary>A resource whose watches get no events.</summary>
+    public string? Silent { get; set; }
 
     public static async Task<FakeCluster> StartAsync()
     {
@@ -80,7 +93,22 @@ internal sealed class FakeCluster : IAsyncDisposable
         using var reader = new StreamReader(http.Request.Body);
         var body = await reader.ReadToEndAsync(http.RequestAborted);
         if (http.Request.Query.ContainsKey("watch")) await WatchAsync(http, path);
-        else await http.Response.WriteAsync(Answer(http, path, body), http.RequestAborted);
+        else if (AnswerOrFail(http, path, body) is var answer && http.Response.StatusCode != NoAnswer)
+            await http.Response.WriteAsync(answer, http.RequestAborted);
+        else await Task.WhenAny(Task.Delay(Timeout.Infinite, http.RequestAborted));
+    }
+
+    private string AnswerOrFail(HttpContext http, string path, string body)
+    {
+        var method = http.Request.Method;
+        lock (_gate) return Fault($"{method} {path}", Apply) is { } code ? Error(http, code) : Answer(http, path, body);
+
+        int Apply()
+        {
+            var copy = new DefaultHttpContext { Request = { Method = method } };
+            Answer(copy, path, body);
+            return copy.Response.StatusCode;
+        }
     }
 
     private string Answer(HttpContext http, string path, string body)
@@ -97,8 +125,10 @@ internal sealed class FakeCluster : IAsyncDisposable
                 case "POST" when path.EndsWith("/events", StringComparison.Ordinal):
                     Events.Enqueue(JsonNode.Parse(body)!["message"]!.GetValue<string>());
                     return body;
-                case "POST":
-                    return Store($"{path}/{JsonNode.Parse(body)!["metadata"]!["name"]}", JsonNode.Parse(body)!.AsObject(), "ADDED");
+                case "POST": return Create(path, JsonNode.Parse(body)!.AsObject());
+                case "DELETE" when _objects.ContainsKey(path): return Delete(path);
+                case "PUT" when path.Contains("/resourceclaims/", StringComparison.Ordinal):
+                    return UpdateIfUnchanged(http, path.Replace("/status", "", StringComparison.Ordinal), JsonNode.Parse(body)!.AsObject());
                 case "PUT": return Store(path, JsonNode.Parse(body)!.AsObject(), "MODIFIED");
                 case "PATCH" when path.EndsWith("/status", StringComparison.Ordinal): return Patch(path[..^"/status".Length], body);
                 default: return NotFound(http);
@@ -106,10 +136,30 @@ internal sealed class FakeCluster : IAsyncDisposable
         }
     }
 
-    private static string NotFound(HttpContext http)
+    public string Delete(string path) => Store(path, Get(path)!.AsObject(), "DELETED");
+
+    private static string NotFound(HttpContext http) => Error(http, 404);
+
+    private static string Error(HttpContext http, int code)
     {
-        http.Response.StatusCode = 404;
-        return """{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}""";
+        http.Response.StatusCode = code;
+        return $$"""{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"{{(HttpStatusCode)code}}","code":{{code}}}""";
+    }
+
+    private string Create(string collection, JsonObject obj)
+    {
+        var metadata = obj["metadata"]!;
+        metadata["name"] ??= $"{metadata["generateName"]}{_version}";
+        metadata["uid"] ??= Guid.NewGuid().ToString();
+        return Store($"{collection}/{metadata["name"]}", obj, "ADDED");
+    }
+
+    private string UpdateIfUnchanged(HttpContext http, string path, JsonObject obj)
+    {
+        if (!_objects.TryGetValue(path, out var stored)) return NotFound(http);
+        return JsonNode.DeepEquals(stored["metadata"]!["resourceVersion"], obj["metadata"]!["resourceVersion"])
+            ? Store(path, obj, "MODIFIED")
+            : Error(http, 409);
     }
 
     private string List(string path)
@@ -134,7 +184,8 @@ internal sealed class FakeCluster : IAsyncDisposable
     private string Patch(string path, string body)
     {
         var pod = _objects[path].DeepClone().AsObject();
-        pod["status"] = JsonNode.Parse(body)!["status"]!.DeepClone();
+        var status = pod["status"] ??= new JsonObject();
+        foreach (var (name, value) in JsonNode.Parse(body)!["status"]!.AsObject()) status[name] = value?.DeepClone();
         return Store(path, pod, "MODIFIED");
     }
 
@@ -143,11 +194,13 @@ internal sealed class FakeCluster : IAsyncDisposable
         lock (_gate)
         {
             obj["metadata"]!["resourceVersion"] = (++_version).ToString(CultureInfo.InvariantCulture);
-            _objects[path] = obj;
+            if (type == "DELETED") _objects.Remove(path);
+            else _objects[path] = obj;
+            History.Enqueue((path, _objects.GetValueOrDefault(path)?.ToJsonString()));
             var line = new JsonObject { ["type"] = type, ["object"] = obj.DeepClone() }.ToJsonString();
             foreach (var (kind, lines) in _watches)
             {
-                if (path.Contains($"/{kind}/", StringComparison.Ordinal)) lines.Writer.TryWrite(line);
+                if (kind != Silent && path.Contains($"/{kind}/", StringComparison.Ordinal)) lines.Writer.TryWrite(line);
             }
 
             return obj.ToJsonString();
@@ -163,6 +216,7 @@ internal sealed class FakeCluster : IAsyncDisposable
         {
             foreach (var (key, missed) in _objects.Where(o => o.Key.Contains($"/{kind}/", StringComparison.Ordinal)))
             {
+                if (kind == Silent) break;
                 if (int.Parse(missed["metadata"]!["resourceVersion"]!.GetValue<string>(), CultureInfo.InvariantCulture) <= from) continue;
                 lines.Writer.TryWrite(new JsonObject { ["type"] = "MODIFIED", ["object"] = missed.DeepClone() }.ToJsonString());
             }

@@ -195,15 +195,6 @@ public sealed class PluginTests
         Assert.Equal(score, new UtilizationShape([(0, 100), (50, 50)]).Score(utilization));
 
     [Fact]
-    public void Resource_claims_are_refused_by_name()
-    {
-        var pod = Make.Pod("p");
-        pod = pod with { Spec = pod.Spec! with { ResourceClaims = [new PodResourceClaim { Name = "gpu" }] } };
-        var status = new DynamicResources().PreFilter(State, Make.Info(pod), ClusterSnapshot.Empty).Status;
-        Assert.Equal("resource claims are not supported by this cluster: gpu", status.Message);
-    }
-
-    [Fact]
     public void Balance_prefers_like_shares_and_ignores_pods_that_ask_for_nothing()
     {
         var plugin = new NodeResourcesBalancedAllocation(["cpu", "memory"]);

@@ -17,11 +17,9 @@ internal sealed class DeviceWatch(KubeClient client, DeviceCache cache, ClaimFen
     ILogger log)
 {
     private static readonly TimeSpan MaxStartDelay = TimeSpan.FromSeconds(5);
-    private readonly Lock _gate = new();
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Dictionary<string, ResourceSlice> _slices = new(StringComparer.Ordinal);
 
-    /// <summary>Empties the cache, and keeps pods that may need devices out of the active queue until the next term has filled it.</summary>
+    /// <summary>Empties the cache, and keeps pods that may need devices gated until the next term has filled it.</summary>
     public static void Reset(DeviceCache cache)
     {
         (cache.Problem, cache.IsLoading) = ("the scheduler is catching up with earlier allocations", true);
@@ -72,7 +70,7 @@ internal sealed class DeviceWatch(KubeClient client, DeviceCache cache, ClaimFen
 
     private void EndLoading(string? problem)
     {
-        lock (_gate) (cache.Problem, cache.IsLoading) = (problem, false);
+        (cache.Problem, cache.IsLoading) = (problem, false);
         queue.CheckGates();
         _loaded.TrySetResult();
     }
@@ -85,16 +83,13 @@ internal sealed class DeviceWatch(KubeClient client, DeviceCache cache, ClaimFen
 
     private void ReplaceSlices(IReadOnlyList<ResourceSlice> slices)
     {
-        _slices.Clear();
-        foreach (var slice in slices) _slices[slice.Name] = slice;
         cache.Slices = slices.Aggregate(SliceIndex.Empty, (index, slice) => index.With(slice));
         queue.Note(new ClusterChange(ClusterEvent.ResourceSlice));
     }
 
     private void SliceChanged(ResourceSlice slice, bool isDeleted)
     {
-        if (!isDeleted) cache.Slices = cache.Slices.With(_slices[slice.Name] = slice);
-        else if (_slices.Remove(slice.Name, out var known)) cache.Slices = cache.Slices.Without(known);
+        cache.Slices = isDeleted ? cache.Slices.Without(slice) : cache.Slices.With(slice);
         queue.Note(new ClusterChange(ClusterEvent.ResourceSlice));
     }
 

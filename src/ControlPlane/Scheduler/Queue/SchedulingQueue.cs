@@ -182,8 +182,9 @@ public sealed partial class SchedulingQueue : IDisposable
         else if (SpecChanged(before, pod)) Note(new ClusterChange(ClusterEvent.PodUpdated, Pod: pod), known);
     }
 
-    private static bool SpecChanged(PodInfo before, PodInfo after) =>
+    private bool SpecChanged(PodInfo before, PodInfo after) =>
         before.Metadata.Generation != after.Metadata.Generation || !before.Labels.SequenceEqual(after.Labels)
+        || (_profileOf(after)?.Extenders is not null && !before.Annotations.SequenceEqual(after.Annotations))
         || !GeneratedClaims(before).SequenceEqual(GeneratedClaims(after));
 
     private static IEnumerable<string?> GeneratedClaims(PodInfo pod) =>

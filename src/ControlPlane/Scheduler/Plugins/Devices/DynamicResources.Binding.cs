@@ -14,7 +14,7 @@ internal sealed partial class DynamicResources : IReservePlugin, IPreBindPlugin
 {
     private static readonly TimeSpan MaxSleep = TimeSpan.FromHours(1);
 
-    /// <summary>Searches the chosen node again, because its devices may have been taken since Filter.</summary>
+    /// <summary>Searches the chosen node again, so that Filter does not have to keep a result for every node.</summary>
     public PluginStatus Reserve(CycleState state, PodInfo pod, string node)
     {
         if (state.Read<PodDevices>(PluginName) is not { } devices) return PluginStatus.Success;

@@ -78,11 +78,11 @@ internal sealed partial class DynamicResources(PluginContext context)
     }
 
     /// <summary>Releases one claim whose allocation is of no use to the pod, so that the next attempt can choose again.</summary>
-    public PostFilterResult PostFilter(CycleState state, PodInfo pod, FilterDiagnosis diagnosis, CancellationToken cancellationToken) =>
-        state.Read<PodDevices>(PluginName) is { Obstacle: { } claim } devices
+    public ValueTask<PostFilterResult> PostFilterAsync(CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
+        CancellationToken cancellationToken) => new(state.Read<PodDevices>(PluginName) is { Obstacle: { } claim } devices
             ? new PostFilterResult(new PluginStatus(PluginCode.Success, [$"releasing resourceclaim \"{claim.Name}\"."]), null,
                 Writer.ReleaseAsync(claim, devices.Pod, cancellationToken))
-            : NothingToRelease;
+            : NothingToRelease);
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot) =>
         state.Read<PodDevices>(PluginName)?.Scores is null ? PluginStatus.Skip : PluginStatus.Success;

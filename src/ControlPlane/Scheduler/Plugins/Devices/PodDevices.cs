@@ -12,8 +12,8 @@ namespace MiniKube.ControlPlane.Scheduler.Plugins.Devices;
 /// <summary>The claims of a pod, and what one scheduling attempt has found out about them.</summary>
 internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IReadOnlyList<ResourceClaim>, Allocator> allocatorFor)
 {
-    private ConcurrentDictionary<string, DeviceSearch>? _searches;
-    private DeviceSearch? _wholeSearch;
+    private ConcurrentDictionary<string, NodeClaims>? _searches;
+    private NodeClaims? _wholeSearch;
 
     public Pod Pod { get; } = AsPod(pod);
 
@@ -66,7 +66,7 @@ internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IRe
     }
 
     /// <summary>An extended resource needs no claim on a node that has it from a device plugin. Safe for concurrent use.</summary>
-    public DeviceSearch SearchOn(NodeInfo node)
+    public NodeClaims SearchOn(NodeInfo node)
     {
         foreach (var (resource, _) in Extended)
         {
@@ -83,18 +83,18 @@ internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IRe
         ? [(request.Name, exact.DeviceClassName)]
         : (request.FirstAvailable ?? []).Select(s => ($"{request.Name}/{s.Name}", s.DeviceClassName));
 
-    private DeviceSearch PartialSearchOn(NodeInfo node)
+    private NodeClaims PartialSearchOn(NodeInfo node)
     {
         var lacking = Array.FindAll(Extended, e => node.Allocatable.Get(e.Resource) == 0);
         return LazyInitializer.EnsureInitialized(ref _searches, () => new(StringComparer.Ordinal))
             .GetOrAdd(string.Join(',', lacking.Select(e => e.Resource)), (_, resources) => Search(resources), lacking);
     }
 
-    private DeviceSearch Search((string Resource, string Class)[] resources)
+    private NodeClaims Search((string Resource, string Class)[] resources)
     {
         var extended = resources.Length > 0 ? new ExtendedClaim(Pod, resources) : null;
         List<ResourceClaim> claims = extended is { Mappings.Count: > 0 } ? [.. Unallocated, extended.Claim] : Unallocated;
-        return new DeviceSearch(claims, claims.Count > 0 ? allocatorFor(claims) : null, extended);
+        return new NodeClaims(claims, claims.Count > 0 ? allocatorFor(claims) : null, extended);
     }
 
     private string? Add(ResourceClaim claim, DeviceCache cache)
@@ -116,4 +116,4 @@ internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IRe
 
 /// <summary>The claims that have to be allocated on a node.</summary>
 /// <param name="Allocator">Null if there are none.</param>
-internal sealed record DeviceSearch(IReadOnlyList<ResourceClaim> Claims, Allocator? Allocator, ExtendedClaim? Extended);
+internal sealed record NodeClaims(IReadOnlyList<ResourceClaim> Claims, Allocator? Allocator, ExtendedClaim? Extended);
