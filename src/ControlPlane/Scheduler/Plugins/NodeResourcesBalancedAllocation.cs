@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
@@ -27,9 +28,10 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
         var count = 0;
         foreach (var name in _resources)
         {
-            var has = node.Allocatable.Get(name);
+            var (used, has) = (node.Requested.Get(name), node.Allocatable.Get(name));
+            if (has == 0) (used, has) = DynamicResources.UsageOf(state, name, node);
             if (has == 0 || (!ScoringStrategy.IsBasic(name) && pod.Requests.Get(name) == 0)) continue;
-            shares[count++] = Math.Min(1, (double)(node.Requested.Get(name) + pod.Requests.Get(name)) / has);
+            shares[count++] = Math.Min(1, (double)(used + pod.Requests.Get(name)) / has);
         }
 
         return (long)((1 - Deviation(shares[..count])) * Scores.Max);

@@ -39,7 +39,7 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
             [.. missing.Select(m => m.Reason)]);
     }
 
-    public long Score(CycleState state, PodInfo pod, NodeInfo node) => arguments.Strategy.Score(pod, node);
+    public long Score(CycleState state, PodInfo pod, NodeInfo node) => arguments.Strategy.Score(pod, node, state);
 
     /// <param name="state">Null outside a cycle. Then any resource that the node lacks altogether may come from a device class.</param>
     private static List<(string Reason, bool Never)> Insufficient(PodInfo pod, NodeInfo node, FitArguments arguments, CycleState? state)

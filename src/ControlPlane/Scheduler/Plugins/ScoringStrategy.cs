@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
@@ -45,14 +46,15 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
     }
 
     /// <summary>0 to 100 for the node with the pod on it.</summary>
-    public long Score(PodInfo pod, NodeInfo node)
+    public long Score(PodInfo pod, NodeInfo node, CycleState? state = null)
     {
         long score = 0, weights = 0;
         foreach (var (name, weight) in Resources)
         {
-            var has = node.Allocatable.Get(name);
+            var (used, has) = (node.NonZeroRequested.Get(name), node.Allocatable.Get(name));
+            if (has == 0) (used, has) = DynamicResources.UsageOf(state, name, node);
             if (has == 0 || (!IsBasic(name) && pod.Requests.Get(name) == 0)) continue;
-            var part = Part(node.NonZeroRequested.Get(name) + pod.NonZeroRequests.Get(name), has);
+            var part = Part(used + pod.NonZeroRequests.Get(name), has);
             if (part == 0 && Shape is not null) continue;
             score += part * weight;
             weights += weight;

@@ -37,9 +37,15 @@ public abstract class DeviceCluster : IAsyncLifetime
     protected static T Parse<T>(string yaml) => ApiJson.Deserialize<T>(YamlDocuments.ToJson(Encoding.UTF8.GetBytes(yaml)));
 
     /// <returns>A function that stops the scheduler, which writes nothing to claims or pods on its way out.</returns>
-    protected Func<Task> StartScheduler()
+    protected Func<Task> StartScheduler(string pluginConfig = "")
     {
-        string[] args = ["--kubeconfig", Cluster.WriteKubeconfig(_folder), "--secure-port=0", "--leader-elect-retry-period=200ms"];
+        var config = Path.Combine(_folder, "config.yaml");
+        File.WriteAllText(config, $$"""
+            apiVersion: kubescheduler.config.k8s.io/v1
+            kind: KubeSchedulerConfiguration
+            profiles: [{pluginConfig: [{{pluginConfig}}]}]
+            """);
+        string[] args = ["--kubeconfig", Cluster.WriteKubeconfig(_folder), "--secure-port=0", "--config", config];
         var options = FlagBinder.Bind<SchedulerOptions>("mk-scheduler", args, "MK_SCHEDULER", _ => null).Options!;
         var stop = new CancellationTokenSource();
         var run = SchedulerApp.RunAsync(options, NullLoggerFactory.Instance, stop.Token);

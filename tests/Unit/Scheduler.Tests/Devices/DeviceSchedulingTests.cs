@@ -124,6 +124,18 @@ public sealed class DeviceSchedulingTests : DeviceCluster
     }
 
     [Theory]
+    [InlineData("MostAllocated", "node-1")]
+    [InlineData("LeastAllocated", "node-3")]
+    public async Task The_scoring_strategy_counts_the_devices_behind_an_extended_resource(string type, string node)
+    {
+        for (var i = 1; i <= 3; i++) PutCards($"node-{i}", i);
+        PutPod("p", $"containers: [{Asking("c", 1)}]");
+        StartScheduler(
+            $$"""{name: NodeResourcesFit, args: {scoringStrategy: {type: {{type}}, resources: [{name: example.com/card}]} } }""");
+        Assert.Equal(node, await NodeOfAsync("p"));
+    }
+
+    [Theory]
     [InlineData(403)]
     [InlineData(404)]
     public async Task Without_the_api_group_only_pods_with_claims_wait(int code)

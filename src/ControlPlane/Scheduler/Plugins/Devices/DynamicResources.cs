@@ -53,7 +53,7 @@ internal sealed partial class DynamicResources(PluginContext context)
         var extended = ExtendedResourcesOf(pod);
         if (extended.Length == 0 && pod.Spec.ResourceClaims is not { Count: > 0 } && _cache.Claims.ExtendedClaimsOf(pod.Uid).Count == 0)
             return PreFilterResult.Skip;
-        var devices = new PodDevices(pod, snapshot, AllocatorFor) { Extended = extended };
+        var devices = new PodDevices(pod, snapshot, AllocatorFor) { Extended = extended, CountDevices = CountDevices };
         state.Write(PluginName, devices);
         var problem = _cache.Problem ?? devices.Load(_cache) ?? FailedBinding(devices);
         return problem is null ? PreFilterResult.Continue : new PreFilterResult(PluginStatus.Unresolvable(problem));
@@ -104,6 +104,10 @@ internal sealed partial class DynamicResources(PluginContext context)
         return false;
     }
 
+    /// <summary>For scores: the node's devices of the class behind an extended resource. Zeros if there is no such class.</summary>
+    public static (long Used, long Total) UsageOf(CycleState? state, string resource, NodeInfo node) =>
+        state?.Read<PodDevices>(PluginName)?.CountDevices(resource, node) ?? default;
+
     private static bool MayNeedDevices(PodInfo pod) => pod.Spec.ResourceClaims is { Count: > 0 } || !pod.Requests.Others.IsEmpty;
 
     private static bool Uses(PodInfo pod, IKubeObject claim) => claim.Namespace == pod.Namespace
@@ -123,6 +127,16 @@ internal sealed partial class DynamicResources(PluginContext context)
         var classes = _cache.ExtendedResources;
         return [.. pod.Requests.Others.Where(r => r.Value > 0 && classes.ContainsKey(r.Key)).Select(r => r.Key)
             .Order(StringComparer.Ordinal).Select(resource => (resource, classes[resource].Name))];
+    }
+
+    private (long Used, long Total) CountDevices(string resource, NodeInfo node)
+    {
+        if (!_cache.ExtendedResources.TryGetValue(resource, out var deviceClass)) return default;
+        var selectors = (deviceClass.Spec?.Selectors ?? []).Select(s => Selectors.Get(s.Cel?.Expression ?? "false")).ToList();
+        var unlimited = new Deadline(context.Time, TimeSpan.Zero);
+        var devices = _cache.Slices.PoolsOf(node.Node!).SelectMany(pool => pool.DevicesOn(node.Node!))
+            .Where(device => selectors.TrueForAll(s => device.ResultOf(s, unlimited).IsMatch)).ToList();
+        return (devices.Count(d => _cache.Claims.Allocated.UseOf(d.Id) is not null), devices.Count);
     }
 
     private Allocator AllocatorFor(IReadOnlyList<ResourceClaim> claims) =>

@@ -26,6 +26,9 @@ internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IRe
     /// <summary>The pod's extended resources that a class provides, sorted by name.</summary>
     public required (string Resource, string Class)[] Extended { get; init; }
 
+    /// <inheritdoc cref="DynamicResources.UsageOf"/>
+    public required Func<string, NodeInfo, (long Used, long Total)> CountDevices { get; init; }
+
     /// <summary>A claim that stands in the pod's way, and that PostFilter may release.</summary>
     public ResourceClaim? Obstacle { get; private set; }
 
