@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Probes;
 
@@ -33,6 +34,8 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
     public Secret? Secret { get; set; }
 
     public Func<CancellationToken, Task<Secret?>>? ReadingSecret { get; set; }
+
+    public PodDevices Devices { get; init; } = PodDevices.None;
 
     public ITokenSource Tokens { get; set; } = null!;
 
@@ -243,6 +246,7 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
             Volumes = TestVolumes.Manager(paths, new StoredObjects(), Time, plugin, new EmptyDirType(paths)),
             Starter = new ContainerStarter(Images, subPaths, new(new EnvironmentBuilder(this), this, paths, node, guards), podRuntime,
                 new PostStartHooks(hooks, probes, killer, this), guards, ids, links, this),
+            Devices = Devices,
             LogLinks = links,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
