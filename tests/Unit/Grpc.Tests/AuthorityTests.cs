@@ -13,6 +13,8 @@ public sealed class AuthorityTests
     [InlineData("127.0.0.1:2379", Headers)]
     [InlineData("http://127.0.0.1:2379", Headers)]
     [InlineData("/var/run/a.sock", Headers)]
+    [InlineData("%2Fvar%2Frun%2Fa.sock", Headers)]
+    [InlineData("[::]:50051", Headers)]
     [InlineData("a b", ResetStream)]
     public async Task A_url_or_a_path_is_accepted(string authority, byte expected)
     {

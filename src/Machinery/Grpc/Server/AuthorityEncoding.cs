@@ -17,7 +17,8 @@ internal sealed class AuthorityEncoding : ASCIIEncoding
     {
         var count = base.GetChars(bytes, byteCount, chars, charCount);
         var authority = new Span<char>(chars, count);
-        if (authority.Contains('/')) Sanitize(authority);
+        // On a Unix socket, the clients for Go and C send its percent-encoded path, and those for Rust usually the unspecified address.
+        if (authority.ContainsAny('/', '%') || authority.StartsWith("[::]")) Sanitize(authority);
         return count;
     }
 
