@@ -26,6 +26,7 @@ public sealed class KubeletParts : IAsyncDisposable
         Log = logs.CreateLogger("kubelet");
         if (!Directory.Exists(settings.RootDir)) KubeletPaths.MakePrivate(settings.RootDir);
         Facts = MachineFacts.Read(settings.RootDir);
+        CgroupFiles = new PodCgroups { HugePages = Facts.HugePages };
         Paths = settings.ToPaths();
         Paths.CreateSharedFolders();
         Client = KubeClient.FromConfig(NodeIdentity.Load(settings, time),
@@ -84,7 +85,7 @@ public sealed class KubeletParts : IAsyncDisposable
     public IPodCgroups Cgroups { get; }
 
     /// <summary>Takes the paths of the file system.</summary>
-    public PodCgroups CgroupFiles { get; } = new();
+    public PodCgroups CgroupFiles { get; }
 
     public NodeRoomReader Room { get; }
 

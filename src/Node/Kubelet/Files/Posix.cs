@@ -28,6 +28,12 @@ internal static partial class Posix
             Check(Mount("tmpfs", path, "tmpfs", 0, options), "mount", path);
     }
 
+    public static void MountHugePages(string path, long pageSize, UnixFileMode mode, long group)
+    {
+        var options = $"pagesize={pageSize},mode={Convert.ToString((int)mode, 8)},gid={group}";
+        Check(Mount("nodev", CheckPath(path), "hugetlbfs", 0, options), "mount", path);
+    }
+
     /// <summary>Makes everything durable that has been written to the file system of a folder.</summary>
     public static void SyncFileSystem(string path)
     {

@@ -50,6 +50,15 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>Where plugins announce themselves by a socket.</summary>
     public string PluginRegistry => Path.Combine(root, "plugins_registry");
 
+    /// <summary>Has the sockets of device plugins, and the one at which they register.</summary>
+    public string DevicePlugins => Path.Combine(root, "device-plugins");
+
+    /// <summary>The file that records which container has which device of a plugin. Plugins do not mount its folder.</summary>
+    public string DeviceAssignments => Path.Combine(root, "device-assignments.json");
+
+    /// <summary>Has the socket of the PodResources API.</summary>
+    public string PodResources => Path.Combine(root, "pod-resources");
+
     /// <summary>Where a CSI driver prepares a volume for all pods of the node.</summary>
     public string CsiStaging(string driver, string volume) =>
         Path.Combine(root, "plugins", "kubernetes.io", "csi", Step(driver), Step(volume), "globalmount");
@@ -109,7 +118,8 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>Creates the folders that other software mounts, and expects to exist before the first pod starts.</summary>
     public void CreateSharedFolders()
     {
-        foreach (var folder in (string[])[Plugins, PluginRegistry, Logs]) Directory.CreateDirectory(folder, PrivateFolder);
+        foreach (var folder in (string[])[Plugins, PluginRegistry, DevicePlugins, PodResources, Logs])
+            Directory.CreateDirectory(folder, PrivateFolder);
         Directory.CreateDirectory(ContainerLogs);
     }
 

@@ -1,4 +1,5 @@
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Planning;
 
@@ -31,15 +32,18 @@ public static class PodAdmission
             : null;
     }
 
+    /// <summary>The pod without the resources that its status reports, so that only what its spec asks of the node counts.</summary>
+    public static Pod AsRequested(Pod pod) => pod.WithoutClaimed() with { Status = null };
+
     /// <returns>The first resource of which the node has too little left for the pod; null if there is none.</returns>
     public static Shortage? FindShortage(Pod pod, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable,
         KubeNode? node)
     {
-        foreach (var (name, amount) in PodResources.Requests(pod).OrderBy(r => r.Key, StringComparer.Ordinal))
+        foreach (var (name, amount) in PodResources.Requests(pod.WithoutClaimed()).OrderBy(r => r.Key, StringComparer.Ordinal))
         {
             var requested = Amount.Milli(amount);
             if (requested == 0 || Capacity(name, allocatable, node) is not { } capacity) continue;
-            var used = others.Sum(o => (decimal)(Amount.Milli(PodResources.Requests(o), name) ?? 0));
+            var used = others.Sum(o => (decimal)(Amount.Milli(PodResources.Requests(o.WithoutClaimed()), name) ?? 0));
             if (used + requested > capacity) return new Shortage(name, Shown(name, requested), Shown(name, used), Shown(name, capacity));
         }
 
@@ -62,9 +66,6 @@ public static class PodAdmission
             return Rejected("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS");
         if (spec?.SecurityContext?.SupplementalGroupsPolicy == "Strict")
             return Rejected("SupplementalGroupsPolicyNotSupported", "SupplementalGroupsPolicy=Strict is not supported in this node");
-        if (spec?.ResourceClaims is { Count: > 0 } claims)
-            return Rejected("ResourceClaimsNotSupported",
-                $"resource claims are not supported by this node: {string.Join(", ", claims.Select(c => c.Name))}");
         if (!appArmor && NeedsAppArmor(spec))
             return Rejected("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host");
         return null;

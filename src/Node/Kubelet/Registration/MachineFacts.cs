@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Registration;
 
@@ -29,6 +30,8 @@ public sealed record MachineFacts
 
     public long SwapBytes { get; init; }
 
+    public HugePages HugePages { get; init; } = HugePages.None;
+
     /// <summary>Whether the kernel enforces AppArmor profiles.</summary>
     public bool AppArmor { get; init; }
 
@@ -46,6 +49,7 @@ public sealed record MachineFacts
             Cpus = Environment.ProcessorCount,
             MemoryBytes = memory.GetValueOrDefault("MemTotal"),
             SwapBytes = memory.GetValueOrDefault("SwapTotal"),
+            HugePages = HugePages.OfMachine(),
             DiskBytes = new DriveInfo(rootDir).TotalSize,
             AppArmor = ReadLine("/sys/module/apparmor/parameters/enabled") == "Y",
         };

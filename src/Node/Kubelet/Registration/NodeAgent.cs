@@ -11,7 +11,7 @@ using MiniKube.Node.Kubelet.Runtime;
 namespace MiniKube.Node.Kubelet.Registration;
 
 /// <summary>Registers the node and keeps its status true: written at once when a condition changes, else every five minutes.</summary>
-public sealed class NodeAgent(
+public sealed partial class NodeAgent(
     KubeClient client, KubeletSettings settings, MachineFacts facts, NodeRoomReader room, IContainerRuntime runtime, IImageService images,
     Func<IReadOnlyList<string>> volumesInUse, IEventRecorder events, TimeProvider time, ILogger log)
 {
@@ -183,7 +183,7 @@ public sealed class NodeAgent(
     private bool ServerDisagrees() =>
         _node?.Status?.Conditions is not { Count: > 0 } seen
             || NodeConditions.Differ(_conditions, [.. seen.Where(c => _conditions.Any(o => o.Type == c.Type))])
-            || NodeBuilder.ExtendedChanges(settings, _node.Status).Any() || LostLabels().Count > 0;
+            || HasOtherResources(_node?.Status) || LostLabels().Count > 0;
 
     /// <summary>As in Kubernetes, the labels for os and arch are restored with the status, and the others only at the start.</summary>
     private JsonObject LostLabels() => new(NodeBuilder.DefaultLabels(settings, facts)
@@ -217,7 +217,7 @@ public sealed class NodeAgent(
             var volumes = BeginVolumeReport();
             // As a patch, null removes the list of an earlier report.
             status["volumesInUse"] = volumes.Count > 0 ? new JsonArray([.. volumes.Select(v => JsonValue.Create(v))]) : null;
-            foreach (var (name, amount) in NodeBuilder.ExtendedChanges(settings, _node?.Status)) status["allocatable"]![name] = amount;
+            AddExtendedResources(status);
             if (readiness.Handlers.Count == 0) status["runtimeHandlers"] = null;
             // Addresses are merged by their type, but a dual-stack node has two of the type InternalIP.
             status["addresses"]!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });

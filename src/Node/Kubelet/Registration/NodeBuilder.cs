@@ -20,22 +20,23 @@ public static class NodeBuilder
             ["hugepages-1Gi"] = Amount.FromUnits(0),
             ["hugepages-2Mi"] = Amount.FromUnits(0),
         };
+        foreach (var (name, quantity) in facts.HugePages.AsResources()) capacity[name] = quantity;
         foreach (var (name, quantity) in settings.Capacity) capacity[name] = quantity;
         return capacity;
     }
 
-    /// <summary>Capacity without the eviction thresholds. What <c>--capacity</c> sets is allocatable in full.</summary>
+    /// <summary>Capacity without the eviction thresholds and huge pages. What <c>--capacity</c> sets is allocatable in full.</summary>
     public static IReadOnlyDictionary<string, Quantity> Allocatable(KubeletSettings settings, MachineFacts facts)
     {
         var allocatable = new Dictionary<string, Quantity>(Capacity(settings, facts), StringComparer.Ordinal);
-        Reserve("memory", facts.MemoryBytes, settings.Thresholds.Memory);
+        Reserve("memory", facts.MemoryBytes, settings.Thresholds.Memory, facts.HugePages.Bytes.Values.Sum());
         Reserve("ephemeral-storage", facts.DiskBytes, settings.Thresholds.NodeDisk);
         return allocatable;
 
-        void Reserve(string resource, long total, Threshold threshold)
+        void Reserve(string resource, long total, Threshold threshold, long setAside = 0)
         {
             if (!settings.Capacity.ContainsKey(resource))
-                allocatable[resource] = Amount.FromBytes(Math.Max(0, total - threshold.Of(total)));
+                allocatable[resource] = Amount.FromBytes(Math.Max(0, total - setAside - threshold.Of(total)));
         }
     }
 
@@ -51,6 +52,10 @@ public static class NodeBuilder
             amounts?.Where(a => PodResources.IsExtended(a.Key) && !settings.Capacity.ContainsKey(a.Key))
                 .ToDictionary(a => a.Key, a => a.Value.Text) ?? [];
     }
+
+    /// <summary>Whether the status has these numbers.</summary>
+    public static bool Shows(NodeStatus status, DeviceCount devices) => Amount.Units(status.Capacity, devices.Resource) == devices.Capacity
+        && Amount.Units(status.Allocatable, devices.Resource) == devices.Healthy;
 
     public static KubeNode Build(KubeletSettings settings, MachineFacts facts) => new()
     {

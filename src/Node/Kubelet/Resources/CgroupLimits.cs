@@ -14,6 +14,9 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
     /// <summary>The kernel accepts quotas below 2^44 microseconds.</summary>
     private const long LargestMilliCpu = (1L << 44) * 1000 / CpuPeriodMicroseconds;
 
+    /// <summary>A pod gets no pages of a size that is not listed.</summary>
+    public HugePages HugePages { get; init; } = HugePages.None;
+
     public static long SharesFor(long milliCpu) => milliCpu <= 0 ? 2 : Math.Clamp(milliCpu * 1024 / 1000, 2, 262_144);
 
     /// <summary>Quota for a CPU limit, within the range that the kernel accepts (from 1 ms); zero means unlimited.</summary>
@@ -28,12 +31,14 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         var requests = PodResources.Requests(pod);
         var limits = PodResources.Limits(spec).Where(l => IsLimited(spec, l.Key)).ToDictionary(StringComparer.Ordinal);
         var qos = QosClass.Of(pod);
-        if (qos == QosClass.BestEffort) return new CgroupLimits(2, null, null, pids);
+        if (qos == QosClass.BestEffort) return new CgroupLimits(2, null, null, pids) { HugePages = HugePages.In(requests) };
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
         var cpuRequest = Amount.Milli(requests, "cpu") ?? cpuLimit;
         var memory = Amount.Units(limits, "memory");
-        return new CgroupLimits(SharesFor(cpuRequest), cpuLimit > 0 ? QuotaFor(cpuLimit) : null, memory > 0 ? memory : null,
-            pids);
+        return new CgroupLimits(SharesFor(cpuRequest), cpuLimit > 0 ? QuotaFor(cpuLimit) : null, memory > 0 ? memory : null, pids)
+        {
+            HugePages = HugePages.In(requests),
+        };
     }
 
     /// <summary>Ordinary init containers run in the pod's cgroup too. A container without a limit, or with a limit of 0,
@@ -62,6 +67,19 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         // Kubernetes' NoSwap. Cgroup v1 limits only the sum of memory and swap.
         if (canLimitSwap && hasCgroupV2) resources.Unified["memory.swap.max"] = "0";
         else if (canLimitSwap) resources.MemorySwapLimitInBytes = resources.MemoryLimitInBytes;
+        resources.HugepageLimits.AddRange(HugePageLimits(pod, container));
         return resources;
+    }
+
+    /// <summary>Unlike in Kubernetes, only the sizes that the pod requests are listed, so that other pods start even if the runtime cannot
+    /// use the controller. The pod's cgroup denies the other sizes.</summary>
+    private static IEnumerable<Cri.HugepageLimit> HugePageLimits(Pod pod, Container container)
+    {
+        var (own, ofPod) = (HugePages.In(container.Resources?.Limits).Bytes, HugePages.In(pod.Spec?.Resources?.Limits).Bytes);
+        return HugePages.In(PodResources.Requests(pod)).Bytes.Where(pages => pages.Value > 0).Select(pages => new Cri.HugepageLimit
+        {
+            PageSize = HugePages.KernelName(pages.Key),
+            Limit = (ulong)own.GetValueOrDefault(pages.Key, ofPod.GetValueOrDefault(pages.Key)),
+        });
     }
 }

@@ -50,6 +50,7 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
     public bool Ensure(string path, CgroupLimits limits)
     {
         var fits = Limit(path, limits);
+        if (CgroupPath.NamespaceOf(path) is not null) LimitHugePages(path, limits.HugePages);
         UpdateNamespace(path);
         return fits;
     }
@@ -188,19 +189,19 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
 
     private void WriteUnified(string path, CgroupLimits limits)
     {
-        EnableControllers(path);
+        EnableControllers(path, "+cpu", "+memory", "+pids");
         Write(mountPoint + path, "cpu.weight", WeightFor(limits));
         WriteText(mountPoint + path, "cpu.max",
             $"{limits.CpuQuotaMicroseconds?.ToString(CultureInfo.InvariantCulture) ?? "max"} {CgroupLimits.CpuPeriodMicroseconds}");
         if (limits.Pids is { } pids) Write(mountPoint + path, "pids.max", pids);
     }
 
-    private void EnableControllers(string path)
+    private void EnableControllers(string path, params string[] controllers)
     {
         var current = mountPoint;
         foreach (var part in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
-            foreach (var controller in new[] { "+cpu", "+memory", "+pids" }) WriteText(current, "cgroup.subtree_control", controller);
+            foreach (var controller in controllers) WriteText(current, "cgroup.subtree_control", controller);
             current = Path.Combine(current, part);
         }
     }

@@ -28,6 +28,7 @@ public sealed class SystemdPodCgroups(PodCgroups files, ISlices slices, ILogger 
             // The parent comes first. Otherwise, systemd would create it as a unit that is not transient.
             if (ns is not null) Apply(PathOf(ns), NamespaceProperties(PathOf(ns), slice, files.WeightFor(limits)));
             Apply(slice, Properties(fits ? limits : limits with { MemoryBytes = null }));
+            if (ns is not null) files.LimitHugePages(slice, limits.HugePages);
         }
 
         return fits;

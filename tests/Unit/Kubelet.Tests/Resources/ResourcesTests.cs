@@ -193,7 +193,7 @@ public sealed class ResourcesTests
         var strict = Pod().With(s => s with { SecurityContext = new PodSecurityContext { SupplementalGroupsPolicy = "Strict" } });
         Assert.Equal("SupplementalGroupsPolicyNotSupported", PodAdmission.Check(strict, [], allocatable, null)?.Reason);
         var claiming = Pod().With(s => s with { ResourceClaims = [new PodResourceClaim { Name = "gpu" }] });
-        Assert.Equal("ResourceClaimsNotSupported", PodAdmission.Check(claiming, [], allocatable, null)?.Reason);
+        Assert.Null(PodAdmission.Check(claiming, [], allocatable, null));
     }
 
     private static MiniKube.Machinery.Api.Types.Core.Node Node(params (string Key, string Value)[] labels) => new()

@@ -1,10 +1,11 @@
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.EmptyDir;
 
-/// <summary>A folder on the node's disk, or in memory, that lives as long as the pod.</summary>
+/// <summary>A folder on the node's disk, in memory or in huge pages, that lives as long as the pod.</summary>
 public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
 {
     private const UnixFileMode Everyone = (UnixFileMode)0b111_111_111;
@@ -33,6 +34,13 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
                 var size = source.SizeLimit is { } limit ? Amount.Units(limit) : 0;
                 Posix.MountMemory(folder, size, mode | UnixFileMode.StickyBit, context.FsGroup ?? 0); // as in Kubernetes
                 break;
+            case { } medium when medium.Split('-')[0] == "HugePages":
+                var pageSize = PageSize(context.Pod, medium);
+                Directory.CreateDirectory(folder);
+                if (Posix.IsMountPoint(folder)) break;
+                Posix.MountHugePages(folder, pageSize, Everyone, context.FsGroup ?? 0);
+                File.SetUnixFileMode(folder, mode); // the mount option ignores the setgid bit
+                break;
             case not (null or "" or "Memory"):
                 throw new VolumeException($"unknown storage medium \"{source.Medium}\"");
         }
@@ -45,5 +53,19 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
         VolumeFolders.Remove(folder);
         VolumeFolders.Remove(folder + ".new");
         return Task.CompletedTask;
+    }
+
+    /// <summary>The size that the medium names, or the only one that the pod requests.</summary>
+    internal static long PageSize(Pod pod, string medium)
+    {
+        var sizes = HugePages.In(PodResources.Requests(pod)).Bytes.Keys;
+        if (medium.Split('-', 2) is [_, var named]) sizes = sizes.Where(size => size == HugePages.SizeOf(named));
+        return sizes.ToList() switch
+        {
+            [var size] => size,
+            [] => throw new VolumeException(
+                $"medium {medium}: hugePages storage requested, but there is no resource request for huge pages"),
+            _ => throw new VolumeException($"medium: {medium} can't be used if container requests multiple huge page sizes"),
+        };
     }
 }
