@@ -100,7 +100,7 @@ public static class PodResize
     public static PendingResize? Check(Pod wanted, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable)
     {
         // The status still counts what the pod has, which can be more than it requests.
-        var requested = wanted with { Status = null };
+        var requested = PodAdmission.AsRequested(wanted);
         if (PodAdmission.FindShortage(requested, [], allocatable, node: null) is { } never)
             return new PendingResize(Infeasible,
                 $"Node didn't have enough capacity: {never.Name}, requested: {never.Requested}, capacity: {never.Capacity}", wanted);

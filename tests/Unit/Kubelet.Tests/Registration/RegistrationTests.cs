@@ -10,6 +10,7 @@ namespace MiniKube.Kubelet.Tests.Registration;
 
 public sealed class RegistrationTests : IAsyncLifetime
 {
+    private readonly List<DeviceCount> _devices = [];
     private readonly InMemoryApi _api = new();
     private readonly WorkerWorld _world = new();
 
@@ -51,6 +52,15 @@ public sealed class RegistrationTests : IAsyncLifetime
 
         var expected = $$"""{"kubernetes.io/os":"linux","kubernetes.io/arch":"{{node.Status.NodeInfo.Architecture}}"}""";
         Assert.Contains(expected, _api.Writes.Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_the_healthy_devices_of_a_plugin_are_allocatable()
+    {
+        _devices.Add(new DeviceCount("a.b/gpu", 4, 3));
+        await ReportAsync();
+        var status = await ReportAsync(); // this report finds the first one's capacity in the Node
+        Assert.Equal(("4", "3"), (status.Capacity!["a.b/gpu"].Text, status.Allocatable!["a.b/gpu"].Text));
     }
 
     [Fact]
@@ -224,7 +234,10 @@ public sealed class RegistrationTests : IAsyncLifetime
         var bootId = Guid.NewGuid().ToString();
         var agent = new NodeAgent(client, settings, MachineFacts.Read("/") with { BootId = bootId },
             new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => [], _world,
-            _world.Time, NullLogger.Instance);
+            _world.Time, NullLogger.Instance)
+        {
+            CountDevices = _ => _devices,
+        };
         var running = agent.RunAsync(stop.Token);
         while (agent.Node?.Status?.NodeInfo?.BootID != bootId) await Task.Delay(10, stop.Token);
         await stop.CancelAsync();
