@@ -23,6 +23,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         _parts.LimitPods();
         _pods.SubPaths.DetachLeftovers();
         _pods.Volumes.Prepare();
+        _pods.DevicePlugins.Listen();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _pods.Manager.Start(stop.Token);
         var cidr = new PodCidrLoop(_parts.Runtime, _pods.Cni, _pods.Agent.Wake, _pods.Manager.WakeAll, _parts.Time, _parts.Log);
@@ -56,6 +57,8 @@ public sealed class KubeletProcess : IAsyncDisposable
             .AddTask("disk of images", token => _parts.Room.FindImagesAsync(_parts.Runtime, _parts.Time, token))
             .Add("plugins", loops.Plugins().RunAsync)
             .Add("DRA drivers", _pods.Dra.RunAsync)
+            .Add("device plugins", _pods.DevicePlugins.RegistrationServer.RunAsync)
+            .Add("pod resources", _pods.DevicePlugins.PodResourcesServer.RunAsync)
             .Add("claim statistics", loops.ClaimStats().RunAsync)
             .Add("volume expansion", _pods.Expansion.RunAsync)
             .Add("subPaths", _pods.SubPaths.RunAsync)

@@ -28,7 +28,7 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     public PluginRegistrations Plugins() => new(parts.Paths, pods.Drivers,
         new CsiNodeObject(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode).WriteAsync, parts.Time, parts.Log)
     {
-        Handlers = [pods.Dra.Drivers],
+        Handlers = [pods.Dra.Drivers, pods.DevicePlugins.Registrar],
     };
 
     public NodeLease Lease() => new(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode, parts.Time, parts.Log);

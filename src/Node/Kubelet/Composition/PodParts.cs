@@ -56,9 +56,13 @@ internal sealed class PodParts : IAsyncDisposable
         SubPaths = new SubPathMonitor(parts.Paths, parts.Time, parts.Log);
         Cni = new CniConfigFile(parts.Settings.CniConfFile);
         Dra = new DraParts(parts, uid => Manager!.Wake(uid));
+        DevicePlugins = NewDevicePlugins();
         Services = NewServices(guards);
         Agent = new NodeAgent(parts.Client, parts.Settings, parts.Facts, parts.Room, parts.Runtime, parts.Runtime, Volumes.InUse,
-            parts.Events, parts.Time, parts.Log);
+            parts.Events, parts.Time, parts.Log)
+        {
+            CountDevices = DevicePlugins.Count,
+        };
         Manager = new PodManager(Services, Checkpoint, () => Agent.Node);
         Source = new ApiPodSource(parts.Informers, parts.Settings.NodeName, Manager, Checkpoint, parts.Time, parts.Log);
         if (parts.Settings.StaticPodPath is { Length: > 0 } folder)
@@ -97,12 +101,15 @@ internal sealed class PodParts : IAsyncDisposable
 
     public DraParts Dra { get; }
 
+    public DevicePluginParts DevicePlugins { get; }
+
     public CsiDrivers Drivers { get; } = new();
 
     public async ValueTask DisposeAsync()
     {
         await _objects.DisposeAsync();
         _http.Dispose();
+        DevicePlugins.Dispose();
     }
 
     private bool ServerSeen() => Source?.Synced.IsCompletedSuccessfully == true;
@@ -112,6 +119,14 @@ internal sealed class PodParts : IAsyncDisposable
     private WaitEvents Waits() => new(_parts.Events, _parts.Time);
 
     private BackOff Doubling() => new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), _parts.Time);
+
+    private DevicePluginParts NewDevicePlugins() => new(_parts.Paths, _parts.Metrics, _parts.Logs, _parts.Time)
+    {
+        ListPods = () => Manager.List(),
+        ClaimsOf = Dra.Claims.ClaimsOf,
+        WakePod = uid => Manager.Wake(uid),
+        WakeNode = () => Agent.Wake(),
+    };
 
     private ImagePuller NewImagePuller()
     {
@@ -190,7 +205,7 @@ internal sealed class PodParts : IAsyncDisposable
             Guards = guards,
             State = new RuntimeStateReader(runtime, Cni.IsStale),
             Volumes = Volumes,
-            Devices = new PodDevices([Dra.Claims], token => CdiSupport.RequireAsync(runtime, token)),
+            Devices = new PodDevices([Dra.Claims, DevicePlugins.Source], token => CdiSupport.RequireAsync(runtime, token)),
             Starter = new ContainerStarter(Images, new QueuedSubPaths(SubPaths, starts), NewConfigGenerator(guards), podRuntime,
                 new PostStartHooks(hooks, probes, killer, events), guards, ids, links, events),
             LogLinks = links,

@@ -159,7 +159,8 @@ public sealed partial class NodeAgent(
                 readiness.Problem ?? "kubelet is posting ready status");
         var isRecent = time.GetSteadyNow() - _reported < ReportEvery;
         if (!NodeConditions.Differ(conditions, before) && _conditions.Count > 0 && isRecent && !ServerDisagrees()
-            && _volumes.SequenceEqual(volumesInUse()) && _handlers.SequenceEqual(readiness.Handlers))
+            && _volumes.SequenceEqual(volumesInUse()) && _handlers.SequenceEqual(readiness.Handlers)
+            && _node?.Status?.NodeInfo?.ContainerRuntimeVersion == readiness.Version)
             return _ready == true;
         // A new node that still waits for its network has not stopped being ready, so that is no Event.
         var isNews = flipped && (_ready == true || before.Any(c => c is { Type: "Ready", Status: "True" }));
