@@ -40,4 +40,8 @@ internal sealed record ContainerEdits
 }
 
 /// <summary>Devices cannot be prepared, given to a container or released now. The message is shown in an event of the pod.</summary>
-public sealed class DeviceException(string message) : Exception(message);
+public sealed class DeviceException(string message) : Exception(message)
+{
+    /// <summary>The reason of the event; null for a failure of a claim.</summary>
+    public string? Reason { get; init; }
+}

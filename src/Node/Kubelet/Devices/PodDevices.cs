@@ -14,8 +14,13 @@ internal sealed class PodDevices(IReadOnlyList<IDeviceSource> sources, Func<Canc
     public async Task<ContainerEdits> EditsAsync(Pod pod, Container container, CancellationToken cancellationToken)
     {
         var all = ContainerEdits.None;
-        foreach (var source in sources) all = Join(all, await source.EditsAsync(pod, container, cancellationToken));
-        if (all.CdiDevices.Count > 0) await requireCdi(cancellationToken);
+        foreach (var source in sources)
+        {
+            var edits = await source.EditsAsync(pod, container, cancellationToken);
+            // Some device plugins also list the device files, for runtimes without CDI.
+            if (edits is { CdiDevices.Count: > 0, Devices.Count: 0 }) await requireCdi(cancellationToken);
+            all = Join(all, edits);
+        }
         return all;
     }
 

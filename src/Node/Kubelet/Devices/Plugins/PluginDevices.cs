@@ -24,7 +24,14 @@ internal sealed class PluginDevices(DeviceLedger ledger, DeviceInventory invento
 
     public async Task PrepareAsync(Pod pod, CancellationToken cancellationToken)
     {
-        foreach (var demands in DemandsOf(pod)) await AssignAsync(pod.Uid, demands, cancellationToken);
+        try
+        {
+            foreach (var demands in DemandsOf(pod)) await AssignAsync(pod.Uid, demands, cancellationToken);
+        }
+        catch (DeviceException e)
+        {
+            throw new DeviceException(e.Message) { Reason = "FailedAllocateDevices" };
+        }
     }
 
     public async Task<ContainerEdits> EditsAsync(Pod pod, Container container, CancellationToken cancellationToken)

@@ -16,7 +16,8 @@ public sealed class DevicePluginTests
         var pod = Wanting("p", 2);
         Assert.Equal("cb", await node.StartAsync(pod));
         await node.Parts.Source.PrepareAsync(pod, default);
-        var edits = await node.Parts.Source.EditsAsync(pod, pod.Spec!.Containers![0], default);
+        var withoutCdi = new PodDevices([node.Parts.Source], _ => throw new DeviceException("the runtime is too old"));
+        var edits = await withoutCdi.EditsAsync(pod, pod.Spec!.Containers![0], default);
 
         Assert.Equal(["Allocate cb", "PreStart cb", "PreStart cb"], plugin.Calls);
         Assert.Equal([new("example.com/ids", "cb")], edits.Annotations);
