@@ -68,6 +68,35 @@ public sealed class TracingTests
             TraceFile.Read(folder["steps"]).Where(step => step.Wrote is not null).Select(step => step.Subject));
     }
 
+    [Fact]
+    public async Task A_trace_says_that_a_pod_waits_for_its_claim_and_which_devices_a_claim_has()
+    {
+        const string Claims = "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims", Core = "/api/v1/namespaces/default";
+        using var folder = new TemporaryFolder();
+        await using var etcd = await EtcdProcess.StartAsync();
+        await using (var server = await RunningApiServer.StartAsync(etcd.Address,
+            o => o with { Tracing = new() { File = folder["steps"] } }))
+        {
+            await server.SendAsync(HttpMethod.Post, $"{Core}/serviceaccounts", JsonNode.Parse("""{"metadata":{"name":"default"}}"""));
+            await server.SendAsync(HttpMethod.Post, $"{Core}/pods", JsonNode.Parse("""
+                {"metadata":{"name":"web"},
+                 "spec":{"containers":[{"name":"c","image":"i"}],"resourceClaims":[{"name":"c","resourceClaimTemplateName":"gpus"}]}}
+                """));
+            var claim = (await server.SendAsync(HttpMethod.Post, Claims, JsonNode.Parse("""
+                {"metadata":{"name":"c"},"spec":{"devices":{"requests":[{"name":"r","exactly":{"deviceClassName":"gpu"}}]}}}
+                """))).Body;
+            claim["status"] = JsonNode.Parse("""
+                {"allocation":{"devices":{"results":[{"request":"r","driver":"d","pool":"p","device":"gpu-0"}]}},
+                 "reservedFor":[{"resource":"pods","name":"web","uid":"u"}]}
+                """);
+            await server.SendAsync(HttpMethod.Put, $"{Claims}/c/status", claim);
+        }
+
+        var steps = TraceFile.Read(folder["steps"]).ToList();
+        Assert.Contains("a ResourceClaim from the template gpus", steps.Select(step => step.Pending?.What));
+        Assert.Contains("The claim has gpu-0 of d/p, and is reserved for web.", steps.SelectMany(step => step.Details));
+    }
+
     [Theory]
     [InlineData(Head + "samplingRatePerMillion: 1000001", "samplingRatePerMillion: Invalid value: 1000001")]
     [InlineData(Head + "endpoint: https://localhost:4317", "endpoint: Invalid value")]
