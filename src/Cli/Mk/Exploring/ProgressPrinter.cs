@@ -53,7 +53,9 @@ internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimePr
     };
 
     private static string Describe(SearchPhase phase, Verdict verdict) =>
-        verdict == Verdict.Failed && phase is SearchPhase.Searching or SearchPhase.Retrying ? "suspect" : SearchReport.Describe(verdict);
+        verdict == Verdict.Failed && phase is not (SearchPhase.Recording or SearchPhase.Controlling)
+            ? "suspect"
+            : SearchReport.Describe(verdict);
 
     private void Draw(string lines)
     {
