@@ -19,7 +19,7 @@ public sealed partial class DocumentTests
         "src/ControlPlane/ControllerManager/Controllers/Deployments/TemplateFingerprint.cs",
 
         // Custom resources have no records.
-        "src/ControlPlane/ApiServer/CustomResources/CustomResourceStrategy.cs",
+        "src/ControlPlane/ApiServer/CustomResources/CustomResourceStrategy.cs", "src/Testing/Host/Observation/OldRevisions.cs",
 
         // Nor has the beta version of a definition.
         "src/ControlPlane/ApiServer/Storage/BetaDefinition.cs",

@@ -12,9 +12,10 @@ public sealed partial class DroppedPodMemberTests
         "src/Machinery/Controllers/", "src/Machinery/Api/Rules/",
     ];
 
-    // PodContainers only copies the mounts of ephemeral containers. Only nodes use PodPhases.
+    // PodContainers only copies the mounts of ephemeral containers. Only nodes use PodPhases and ProjectedSources.
     [Fact]
-    public void No_controller_reads_what_is_not_kept() => Assert.Equal(["PodContainers.cs", "PodPhases.cs"], FilesWith(NotKept()));
+    public void No_controller_reads_what_is_not_kept() =>
+        Assert.Equal(["PodContainers.cs", "PodPhases.cs", "ProjectedSources.cs"], FilesWith(NotKept()));
 
     // The first two look for claims. The third creates a pod from a template.
     [Fact]

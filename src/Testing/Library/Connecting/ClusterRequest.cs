@@ -45,5 +45,5 @@ internal static class ClusterRequest
             throw new ArgumentException("The list must not be null, or have an empty item.", name);
     }
 
-    private static JsonArray Texts(IEnumerable<string> texts) => [.. texts.Select(text => JsonValue.Create(text))];
+    private static JsonArray Texts(IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
 }

@@ -43,7 +43,7 @@ public sealed class FaultTextTests
     {
         Assert.Equal(FaultKinds.All.Select(kind => kind.Name), FaultText.Kinds);
         var members = typeof(FaultSpec).GetProperties().Select(member => JsonNamingPolicy.KebabCaseLower.ConvertName(member.Name));
-        // Only the search sets the last one.
-        Assert.Equal(["kind", "user", .. FaultText.Flags, "allow-unserved"], members);
+        // Only the search sets the last three.
+        Assert.Equal(["kind", "user", .. FaultText.Flags, "allow-unserved", "content", "at-content"], members);
     }
 }
