@@ -10,7 +10,7 @@ public sealed class ProjectedLimitTests
     public async Task No_further_volumes_are_written_for_a_pod_that_has_to_end()
     {
         var paths = new KubeletPaths(Directory.CreateTempSubdirectory().FullName, "");
-        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, null!, TimeProvider.System));
+        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, new(null!, null!), TimeProvider.System));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => volumes.SetUpAsync(Showing("p", 0, 0), Facts, new(canceled: true)));
         FolderRemoval.Remove(paths.Root);
     }
@@ -29,7 +29,7 @@ public sealed class ProjectedLimitTests
     public async Task What_is_written_counts_for_the_pod_and_its_namespace_until_it_is_removed()
     {
         var paths = new KubeletPaths(Directory.CreateTempSubdirectory().FullName, "");
-        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, null!, TimeProvider.System,
+        var volumes = TestVolumes.Manager(paths, TestVolumes.Projected(paths, new(null!, null!), TimeProvider.System,
             new PodBudget(ProjectedMemory.Limits, guaranteed: 0, perPod: 100_000, perNamespace: 130_000)));
         await volumes.SetUpAsync(Showing("p", a: 0, b: 60_000), Facts, default);
 
