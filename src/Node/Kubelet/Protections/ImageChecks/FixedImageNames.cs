@@ -44,7 +44,8 @@ public sealed class FixedImageNames(IPodRuntime inner, GrpcChannel channel, Time
             // The CRI does not list the names of an image that was damaged when containerd started, until they are updated.
             var touch = new Names.UpdateImageRequest
             {
-                Image = new() { Name = FixedName.For(image.Id), Labels = { ["io.cri-containerd.image"] = "managed" } },
+                // containerd 1.7 crashes without a target, even though the mask leaves it out.
+                Image = new() { Name = FixedName.For(image.Id), Target = new(), Labels = { ["io.cri-containerd.image"] = "managed" } },
                 UpdateMask = new() { Paths = { "labels.io.cri-containerd.image" } },
             };
             await Call(_names.UpdateAsync(touch, _runtime.NameOptions(cancellationToken)), cancellationToken);
