@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Net;
 using System.Text;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Testing.Host.Journal;
 
 namespace MiniKube.Testing.Host.Observation;
@@ -53,16 +54,16 @@ internal sealed partial class TextMasks
     {
         var metadata = source.Document["metadata"];
         if (source.Resource == "nodes") Add(source.Name, "<node>");
-        if (source.Resource == "resourceslices.resource.k8s.io") LearnDevices(source.Document["spec"]?["devices"] as JsonArray ?? []);
+        if (source.Resource == "resourceslices.resource.k8s.io") LearnDevices(ApiJson.FromDocument<ResourceSlice>(source.Document));
         if (metadata?["generateName"] is not null && GeneratedSuffix().IsMatch(source.Name)) Add(source.Name[^SuffixLength..], "*");
         foreach (var label in HashLabels)
             if ((string?)metadata?["labels"]?[label] is { } value) Add(value, "<hash>");
     }
 
     /// <summary>Operators copy these names from claims. A name without a digit is likely to be an ordinary word.</summary>
-    private void LearnDevices(JsonArray devices)
+    private void LearnDevices(ResourceSlice slice)
     {
-        foreach (var name in devices.Select(device => $"{device?["name"]}").Where(name => name.Any(char.IsAsciiDigit)))
+        foreach (var name in (slice.Spec?.Devices ?? []).Select(device => device.Name ?? "").Where(name => name.Any(char.IsAsciiDigit)))
             Add(name, "<device>");
     }
 
