@@ -14,7 +14,7 @@ internal sealed record DeviceAssignment(
 internal sealed record PluginResource(string Name, IReadOnlyDictionary<string, long[]> Devices);
 
 /// <summary>The checkpoint of device plugins. Thread-safe. A change is visible only when it is on stable storage; one that cannot be
-/// written throws a <see cref="DeviceException"/>.</summary>
+/// written throws a <see cref="DeviceException"/>. Only <see cref="Release"/> differs.</summary>
 internal sealed class DeviceLedger
 {
     private readonly Lock _gate = new();
@@ -63,10 +63,21 @@ internal sealed class DeviceLedger
     public void Assign(string podUid, string resource, IReadOnlyList<DeviceAssignment> assignments) =>
         Change(c => c with { Assignments = [.. c.Assignments.Where(a => a.PodUid != podUid || a.Resource != resource), .. assignments] });
 
+    /// <summary>Also works on a full disk, so that the pod can be evicted. The next assignment writes the whole file, and a kubelet that
+    /// restarts before that releases the pod again.</summary>
     public void Release(string podUid)
     {
-        if (Assignments.Any(a => a.PodUid == podUid))
-            Change(c => c with { Assignments = [.. c.Assignments.Where(a => a.PodUid != podUid)] });
+        if (!Assignments.Any(a => a.PodUid == podUid)) return;
+        try
+        {
+            Change(WithoutPod);
+        }
+        catch (DeviceException)
+        {
+            lock (_gate) _contents = WithoutPod(_contents);
+        }
+
+        Contents WithoutPod(Contents c) => c with { Assignments = [.. c.Assignments.Where(a => a.PodUid != podUid)] };
     }
 
     private void Change(Func<Contents, Contents> change)

@@ -145,6 +145,21 @@ public sealed class DevicePluginTests
     }
 
     [Fact]
+    public async Task A_pod_releases_its_devices_although_the_checkpoint_cannot_be_written()
+    {
+        await using var node = new PluginNode();
+        await node.AddPluginAsync("a");
+        await node.StartAsync(Wanting("p", 1));
+        var obstacle = Directory.CreateDirectory(node.Paths.DeviceAssignments + ".new");
+        await node.Parts.Source.ReleaseAsync("p", default);
+        Assert.Empty(node.Parts.Source.Holders());
+        obstacle.Delete();
+        Assert.Equal("a", await node.StartAsync(Wanting("q", 1)));
+        await node.RestartAsync();
+        Assert.Equal(["q"], node.Parts.Source.Holders());
+    }
+
+    [Fact]
     public async Task A_damaged_checkpoint_is_kept_and_stops_only_pods_with_extended_resources()
     {
         await using var node = new PluginNode();
