@@ -12,6 +12,7 @@ public sealed class AllocatorReasonTests
         ["r needs 1 device but the node has none of class gpu"] = () =>
             Allocate([Slice(Gpus(1)).Edit(s => s with { Driver = "other.io" })], Claim([Ask()])),
         ["r needs 9 devices but the node has only 8 of class gpu"] = () => Allocate([Slice(Gpus(8))], Claim([Ask(9)])),
+        ["r needs 5 devices but the node has only 4 of class gpu"] = () => Allocate([Slice(Gpus(4))], Claim([Ask(5)]), Holding(0)),
         ["r needs 2 devices but only 1 is available (1 in use; 6 rejected by selector `device.attributes['d.io'].index < 2`)"] = () =>
             Allocate([Slice(Gpus(8))], Claim([Ask(2, "device.attributes['d.io'].index\n  < 2")]), Holding(0), Holding(7)),
         ["r needs all matching devices but only 7 are available (1 in use)"] = () =>

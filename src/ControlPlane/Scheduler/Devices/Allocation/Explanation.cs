@@ -54,7 +54,8 @@ internal sealed class Explanation(Demand[][] requests, Assignment assignment)
         }
 
         if (available >= count) return null;
-        if (obstacles.Count == 0) return $"the node has {(available == 0 ? "none" : $"only {available}")} of class {demand.Class.Name}";
+        var total = available + obstacles.Values.Sum();
+        if (total < count) return $"the node has {(total == 0 ? "none" : $"only {total}")} of class {demand.Class.Name}";
         var counts = obstacles.Keys.Order(StringComparer.Ordinal).Select(text => $"{obstacles[text]} {text}");
         return $"{Are(available)} available ({string.Join("; ", counts)})";
     }
