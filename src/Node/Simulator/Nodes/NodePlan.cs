@@ -39,8 +39,8 @@ internal sealed class NodePlan(SimulatorOptions options)
         .Where(a => a.Key.StartsWith(SimulatorKeys.Prefix, StringComparison.Ordinal))
         .Where(a => !IsKnown(a.Key) || a.Value is not ("true" or "false"))
         .Select(a => IsKnown(a.Key) ? $"{a.Key}: \"{a.Value}\" must be \"true\" or \"false\""
-            : _gpus is null ? $"{a.Key} is unknown; the only annotation of a node without GPUs is dead"
-            : $"{a.Key} is unknown; the annotations of this node are dead, and failed.gpu-0 to failed.gpu-{_gpus.Count - 1}");
+            : _gpus is null ? $"{a.Key} is unknown; a node without GPUs accepts only \"dead\""
+            : $"{a.Key} is unknown; this node accepts \"dead\", and \"failed.gpu-0\" to \"failed.gpu-{_gpus.Count - 1}\"");
 
     public NodeGpus? GpusOf(KubeNode node) => NodeGpus.Of(node, _gpus);
 

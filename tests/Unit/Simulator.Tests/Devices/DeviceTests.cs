@@ -28,7 +28,7 @@ public sealed class DeviceTests
     {
         var problems = new NodePlan(new() { Gpus = "2" })
             .Problems(new() { Metadata = new() { Annotations = PodRun.Annotations("failed.gpu-1=true failed.gpu-2=true") } });
-        Assert.Contains("failed.gpu-2 is unknown", Assert.Single(problems), StringComparison.Ordinal);
+        Assert.Contains("failed.gpu-2 is unknown; this node accepts \"dead\"", Assert.Single(problems), StringComparison.Ordinal);
     }
 
     [Fact]
