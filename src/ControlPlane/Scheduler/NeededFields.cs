@@ -21,7 +21,7 @@ public static class NeededFields
         typeof(NodeAddress), typeof(NodeSystemInfo),
         typeof(HostAlias), typeof(PodDNSConfig), typeof(ContainerState), typeof(PodIP), typeof(HostIP));
 
-    /// <summary>An extender may read any field, so with one, only the managed fields are left out, as in Kubernetes.</summary>
+    /// <summary>An extender may read any field, so with one, only the managed fields are left out.</summary>
     public static ObjectReader ReaderFor(SchedulerConfiguration configuration) =>
         configuration.Extenders.Count == 0 ? Reader : ObjectReader.Default;
 
