@@ -18,6 +18,7 @@ internal sealed class DraParts
         Drivers = new DraDrivers(parts.Paths, metrics, parts.Time, parts.Log);
         Claims = new ClaimManager(new StorageObjects(parts.Client), Drivers, records, metrics);
         _wiper = new SliceWiper(Drivers, parts.Settings.NodeName, DeleteSlicesAsync, parts.Time, parts.Log);
+        _wiper.RememberDriversIn(Path.Combine(parts.Paths.Root, "has-had-dra-driver"));
         Drivers.Changed += driver =>
         {
             foreach (var uid in records.All.Where(claim => claim.Drivers.Contains(driver)).SelectMany(claim => claim.Pods)) wake(uid);

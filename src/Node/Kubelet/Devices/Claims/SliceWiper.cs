@@ -29,6 +29,24 @@ internal sealed class SliceWiper
         drivers.Changed += Observe;
     }
 
+    /// <summary>Keeps a file that says whether this node has ever had a driver. If not, its slices were written by hand, and the start
+    /// leaves them alone.</summary>
+    public void RememberDriversIn(string marker)
+    {
+        _hasWipedAtStart = !File.Exists(marker);
+        _drivers.Changed += _ =>
+        {
+            try
+            {
+                if (!File.Exists(marker)) File.WriteAllBytes(marker, []);
+            }
+            catch (IOException e)
+            {
+                _log.CheckpointUnwritable(marker, e.Message);
+            }
+        };
+    }
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await _drivers.Searched.WaitAsync(cancellationToken);

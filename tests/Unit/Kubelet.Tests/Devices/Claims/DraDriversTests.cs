@@ -53,6 +53,27 @@ public sealed class DraDriversTests
     }
 
     [Fact]
+    public async Task A_node_that_has_never_had_a_driver_keeps_its_slices()
+    {
+        await using var node = new ClaimNode();
+        var marker = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+
+        Assert.Equal(0, await DeletionsAtStartAsync());
+        await node.InstallAsync();
+        Assert.Equal(1, await DeletionsAtStartAsync());
+        File.Delete(marker);
+
+        async Task<int> DeletionsAtStartAsync()
+        {
+            var deletions = 0;
+            var wiper = new SliceWiper(node.Drivers, "n", (_, _) => Task.FromResult(++deletions), node.Time, NullLogger.Instance);
+            wiper.RememberDriversIn(marker);
+            await wiper.TryWipeAsync(default);
+            return deletions;
+        }
+    }
+
+    [Fact]
     public async Task Slices_are_deleted_at_the_start_and_when_a_driver_stays_away()
     {
         await using var node = new ClaimNode();
