@@ -62,7 +62,9 @@ public sealed class CelEnvironment
     public CelEnvironment With(IEnumerable<CelOverload> functions) =>
         new(FunctionsOf(_functions.Values.SelectMany(f => f).Concat(functions)), Variables)
         {
-            Typing = Typing, Created = Created, HasBind = HasBind,
+            Typing = Typing,
+            Created = Created,
+            HasBind = HasBind,
         };
 
     public CelEnvironment With(CelTyping typing) => new(_functions, Variables) { Typing = typing, Created = Created, HasBind = HasBind };

@@ -1,6 +1,6 @@
 using System.Collections.ObjectModel;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
 
