@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -57,7 +58,8 @@ public static class WebServer
         limits.Http2.InitialConnectionWindowSize = OpenRequests.ConnectionWindow;
         limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
         limits.Http2.KeepAlivePingTimeout = TimeSpan.FromSeconds(15);
-        Func<System.Security.Cryptography.X509Certificates.X509Certificate2> certificate = Certificate(options);
+        Func<X509Certificate2> certificate = Certificate(options);
+        var authorities = ClientAuthorities(options, time);
         kestrel.Listen(IPAddress.Parse(options.BindAddress), options.SecurePort, listen =>
         {
             listen.Protocols = HttpProtocols.Http1AndHttp2;
@@ -69,7 +71,7 @@ public static class WebServer
                 return ServeAsync(next, connection, log);
             });
             listen.Use(CorkedOutput.Cork);
-            listen.UseTls(certificate, null, ClientCertificates.Requested);
+            listen.UseTls(certificate, authorities, ClientCertificates.Requested);
             if (options.Protections)
                 listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
             listen.Use(new GatheredOutput(time).Gather);
@@ -91,14 +93,21 @@ public static class WebServer
         }
     }
 
-    private static Func<System.Security.Cryptography.X509Certificates.X509Certificate2> Certificate(ApiServerOptions options)
+    private static Func<X509Certificate2Collection> ClientAuthorities(ApiServerOptions options, TimeProvider time)
+    {
+        string[] paths = [options.Authentication.ClientCaFile, options.Authentication.RequestHeader.ClientCaFile];
+        ReloadingTrust[] files = [.. paths.Where(path => path.Length > 0).Select(path => new ReloadingTrust(path, time))];
+        return () => [.. files.SelectMany(file => file.Current)];
+    }
+
+    private static Func<X509Certificate2> Certificate(ApiServerOptions options)
     {
         if (options.TlsCertFile.Length > 0)
         {
             var files = new ReloadingCertificate(options.TlsCertFile, options.TlsPrivateKeyFile);
             return () => files.Current;
         }
-        System.Security.Cryptography.X509Certificates.X509Certificate2 own = ServerTls.SelfSigned(options.Advertised);
+        X509Certificate2 own = ServerTls.SelfSigned(options.Advertised);
         return () => own;
     }
 }

@@ -44,7 +44,7 @@ public static class ServerTls
     }
 
     /// <param name="certificate">Asked at every handshake, so a renewed certificate needs no restart.</param>
-    /// <param name="trust">The clients' authorities; needed for <see cref="ClientCertificates.Required"/>.</param>
+    /// <param name="trust">The clients' authorities, named in the handshake; needed for <see cref="ClientCertificates.Required"/>.</param>
     public static void Configure(HttpsConnectionAdapterOptions https, Func<X509Certificate2> certificate,
         Func<X509Certificate2Collection>? trust, ClientCertificates clients)
     {
@@ -54,7 +54,7 @@ public static class ServerTls
         https.SslProtocols = Platform.UsesLinuxCalls ? SslProtocols.Tls12 | SslProtocols.Tls13 : SslProtocols.Tls12;
         https.ServerCertificateSelector = (_, _) => certificate();
         https.CheckCertificateRevocation = false;
-        var served = new ServedCertificate(certificate);
+        var served = new ServedCertificate(certificate, clients == ClientCertificates.None ? null : trust);
         https.OnAuthenticate = (_, handshake) => Prepare(handshake, served);
         https.ClientCertificateMode = clients switch
         {

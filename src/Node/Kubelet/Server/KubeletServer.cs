@@ -54,7 +54,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
             // WebSockets of kubectl's kind upgrade an HTTP/1.1 connection.
             listen.Protocols = HttpProtocols.Http1;
             listen.Use(filters.ForConnections);
-            listen.UseTls(certificate, null, ClientCertificates.Requested);
+            listen.UseTls(certificate, _trust, ClientCertificates.Requested);
         });
     }
 
