@@ -21,6 +21,7 @@ namespace MiniKube.Integration.Tests.Formats;
 public sealed class StoredFormatTests
 {
     private const string Kept = "kept";
+    private const string RenamedBinding = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings /system:cloud-controller-manager";
 
     public static TheoryData<string> Recordings => RecordedCluster.Named(_ => true);
 
@@ -109,6 +110,7 @@ public sealed class StoredFormatTests
     {
         var metadata = recorded["metadata"]!;
         if (metadata["labels"]?["apiserver.kubernetes.io/identity"] is not null) return [];
+        if (name == RenamedBinding) return served is null ? [] : [$"{name} still has its old name"];
         if (served is null) return [$"{name} is gone"];
 
         // The last API server removes this slice when it stops, and a controller publishes the authority that the test has replaced.

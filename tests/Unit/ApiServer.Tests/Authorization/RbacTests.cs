@@ -217,7 +217,7 @@ public class RbacTests
     [Fact]
     public async Task Another_binding_with_the_name_of_a_standard_one_is_left_alone()
     {
-        const string Name = "system:cloud-controller-manager";
+        const string Name = "system:kube-dns";
         var objects = new InMemoryObjects();
         var bindings = objects.Resource("rbac.authorization.k8s.io", "clusterrolebindings");
         objects.With(bindings, $$$"""{"metadata":{"name":"{{{Name}}}"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"}}""");

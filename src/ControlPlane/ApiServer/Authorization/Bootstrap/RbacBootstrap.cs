@@ -34,6 +34,28 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
         await Parallel.ForEachAsync(StandardBindings.All, together, (binding, _) => new(binding.Namespace.Length == 0
             ? EnsureAsync("clusterrolebindings", ClusterBindingOf(binding), Complete, cancellationToken)
             : EnsureAsync("rolebindings", BindingOf(binding), Complete, cancellationToken)));
+        foreach (StandardBinding earlier in StandardBindings.Renamed)
+            await RemoveIfUnchangedAsync(ClusterBindingOf(earlier), cancellationToken);
+    }
+
+    /// <summary>Its successor exists by now, and servers of earlier releases apply that too, so no permission is interrupted. If one of
+    /// them starts and creates the binding again, the next start of this release removes it.</summary>
+    private async Task RemoveIfUnchangedAsync(ClusterRoleBinding earlier, CancellationToken cancellationToken)
+    {
+        var descriptor = objects.Resource(ApiGroup, "clusterrolebindings");
+        if ((await objects.FindAsync(descriptor, "", earlier.Name, cancellationToken))?.As<ClusterRoleBinding>() is not { } current
+            || BootstrapLabels.Except(current.Labels).Any() || current.Annotations.GetValueOrDefault(AutoUpdate) == "false"
+            || RoleRefOf(current) != RoleRefOf(earlier) || Missing(earlier.Subjects, current.Subjects).Count > 0)
+            return;
+        var options = new DeleteOptions { Preconditions = new() { Uid = current.Uid, ResourceVersion = current.ResourceVersion } };
+        try
+        {
+            await writer.DeleteAsync(null, descriptor, "", current.Name, options, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsNotFound || e.IsConflict)
+        {
+            // Another server has removed it, or an administrator has changed it.
+        }
     }
 
     /// <param name="complete">Adds to the first what it lacks of the second; returns the same object if it lacks nothing.</param>
@@ -46,7 +68,7 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
             return;
         if (current is not null && RoleRefOf(current) != RoleRefOf(wanted)) // roleRef is immutable
         {
-            // Others use these names too, for example Kubernetes' manifest for a cloud controller manager.
+            // Other manifests may use these names too.
             if (BootstrapLabels.Except(current.Labels).Any())
                 return;
             var options = new DeleteOptions { Preconditions = new Preconditions { Uid = current.Uid } };

@@ -8,6 +8,7 @@ internal static class StandardBindings
     private const string ApiGroup = "rbac.authorization.k8s.io";
     private const string KubeSystem = "kube-system";
     private const string ControllerManager = "system:kube-controller-manager";
+    private const string CloudManager = "system:cloud-controller-manager";
     private const string Scheduler = "system:kube-scheduler";
     private const string NodeBootstrappers = "system:bootstrappers:kubeadm:default-node-token";
 
@@ -32,7 +33,7 @@ internal static class StandardBindings
         new("system:kube-scheduler", "system:kube-scheduler", [User(Scheduler)]),
         new("system:volume-scheduler", "system:volume-scheduler", [User(Scheduler)]),
         new("system:kube-controller-manager", "system:kube-controller-manager", [User(ControllerManager)]),
-        new("system:cloud-controller-manager", "system:cloud-controller-manager", [User("system:cloud-controller-manager")]),
+        new("system:mk-cloud-controller-manager", CloudManager, [User(CloudManager)]),
         new("system:kube-dns", "system:kube-dns", [Account("kube-dns")]),
         new("system:service-account-issuer-discovery", "system:service-account-issuer-discovery", [Group("system:serviceaccounts")]),
         // The controller manager uses its own identity for all controllers, so it needs the role of each controller too.
@@ -50,6 +51,10 @@ internal static class StandardBindings
         new("system:controller:bootstrap-signer", "system:controller:bootstrap-signer", [Account("bootstrap-signer")], "kube-public"),
         new("kubeadm:bootstrap-signer-clusterinfo", "kubeadm:bootstrap-signer-clusterinfo", [User("system:anonymous")], "kube-public"),
     ];
+
+    /// <summary>The cluster role bindings of earlier releases that now have another name, because manifests for Kubernetes use the
+    /// old one, and the role of a binding cannot be changed.</summary>
+    public static IReadOnlyList<StandardBinding> Renamed { get; } = [new(CloudManager, CloudManager, [User(CloudManager)])];
 
     private static Subject User(string name) => new() { Kind = "User", ApiGroup = ApiGroup, Name = name };
 
