@@ -31,8 +31,8 @@ public sealed class PodSessionHandler(string endpoint) : ISubresourceHandler
         CancellationToken cancellationToken)
     {
         Pod pod = await PodTarget.PodAsync(context, cancellationToken);
-        PodTarget target = await PodTarget.FindAsync(context, pod, cancellationToken);
         string container = PodTarget.Container(pod, wanted);
+        PodTarget target = await PodTarget.FindAsync(context, pod, cancellationToken);
         return pod.IsTerminal
             ? throw ApiErrors.BadRequest($"cannot exec into a container in a completed pod; current phase is {pod.Phase}")
             : (target, container);
