@@ -82,6 +82,24 @@ public sealed class PatchBody
         }
     }
 
+    /// <summary>The patched copy of an object, checked against the schema.</summary>
+    /// <param name="stored">The extent of the object before the patch, if that may be beyond the limits.</param>
+    /// <exception cref="StatusException">As for <see cref="Apply"/>; 422: the result does not fit the schema.</exception>
+    public JsonObject ApplyAndDecode(JsonObject document, SchemaNode schema, FieldValidation validation, Action<string>? warn = null,
+        JsonExtent? stored = null)
+    {
+        var patched = Apply(document, schema);
+        try
+        {
+            return BodyDecoder.Decode(patched, schema, validation, warn, stored);
+        }
+        catch (StatusException e) when (e.IsBadRequest)
+        {
+            var reworded = _mediaType == PatchMediaTypes.StrategicMerge ? (e.InnerException as DecodeException)?.AfterStrategicMerge : null;
+            throw ApiErrors.InvalidPatch(reworded ?? e.Message);
+        }
+    }
+
     private static JsonObject RequireKind(JsonObject patched, SchemaNode schema)
     {
         foreach (var member in (ReadOnlySpan<string>)["apiVersion", "kind"])

@@ -8,4 +8,7 @@ public sealed class DecodeException(string message, bool isSyntax = false) : Exc
 
     /// <summary>The JSON is too deep or has too many values.</summary>
     public bool ExceedsLimits { get; init; }
+
+    /// <summary>The message for the result of a strategic merge patch, if Kubernetes words it differently.</summary>
+    internal string? AfterStrategicMerge { get; init; }
 }

@@ -205,8 +205,25 @@ internal ref struct DecodePass
         if (owner is null) return new DecodeException($"json: cannot unmarshal {found} into Go value of type {expected.GoName}");
         var structName = owner.GoName[(owner.GoName.LastIndexOf('.') + 1)..];
         return new DecodeException(
-            $"json: cannot unmarshal {found} into Go struct field {structName}.{_path.FieldsOnly()} of type {expected.GoName}");
+            $"json: cannot unmarshal {found} into Go struct field {structName}.{_path.FieldsOnly()} of type {expected.GoName}")
+        {
+            AfterStrategicMerge = expected.Type switch
+            {
+                SchemaType.Map => $"cannot restore map from {FoundInGo()} in {_path.FieldsOnly()}",
+                SchemaType.List => $"cannot restore slice from {FoundInGo()} in {_path.FieldsOnly()}",
+                SchemaType.Object => $"cannot restore struct from: {FoundInGo()} in {_path.FieldsOnly()}",
+                _ => null,
+            },
+        };
     }
+
+    private readonly string FoundInGo() => _reader.TokenType switch
+    {
+        JsonTokenType.Number => _reader.TryGetInt64(out _) ? "int64" : "float64",
+        JsonTokenType.StartArray => "slice",
+        JsonTokenType.StartObject => "map",
+        _ => Found(),
+    };
 
     private readonly string Found() => _reader.TokenType switch
     {

@@ -145,6 +145,20 @@ public class PatchTests
         Assert.Equal(422, Assert.Throws<StatusException>(() => patch.Apply(Json("""{"apiVersion":"a.io/v1","kind":"A"}"""), schema)).Code);
     }
 
+    [Theory]
+    [InlineData(PatchMediaTypes.StrategicMerge, """{"metadata":{"labels":"a"}}""", "cannot restore map from string in metadata.labels")]
+    [InlineData(PatchMediaTypes.StrategicMerge, """{"spec":{"tolerations":1}}""", "cannot restore slice from int64 in spec.tolerations")]
+    [InlineData(PatchMediaTypes.StrategicMerge, """{"spec":{"affinity":true}}""", "cannot restore struct from: bool in spec.affinity")]
+    [InlineData(PatchMediaTypes.Merge, """{"metadata":{"labels":"a"}}""", "json: cannot unmarshal string into Go struct field")]
+    public void A_value_of_another_shape_is_refused_in_the_words_of_its_patch_type(string type, string patch, string message)
+    {
+        var pod = Json("""{"apiVersion":"v1","kind":"Pod","metadata":{"labels":{"a":"b"}},"spec":{}}""");
+        var error = Assert.Throws<StatusException>(
+            () => PatchBody.Parse(type, Encoding.UTF8.GetBytes(patch)).ApplyAndDecode(pod, Pods, FieldValidation.Strict));
+        Assert.Equal(422, error.Code);
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
     private static string Patched(string kind, string document, string patch) =>
         PatchBody.Parse(kind, Encoding.UTF8.GetBytes(patch)).Apply(Json(document), Pods).ToJsonString();
 

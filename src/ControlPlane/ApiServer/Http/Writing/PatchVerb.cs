@@ -57,8 +57,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
         string before = old.Metadata.ResourceVersion;
         bool mayExceedLimits = request.Resource.StoredAs?.Converter is not null || old.Json.Length > 2 * ApiLimits.ObjectValues;
         JsonExtent? stored = mayExceedLimits ? JsonExtent.Of(old.Document) : null;
-        var patched = new ApiObject(
-            BodyDecoder.DecodePatched(patch.Apply(old.Edit(), schema), schema, validation, request.Context.AddWarning, stored));
+        var patched = new ApiObject(patch.ApplyAndDecode(old.Edit(), schema, validation, request.Context.AddWarning, stored));
         ObjectBody.RequireName(request, patched);
         ObjectBody.CheckIdentity(request, patched, named: true);
         if (patched.Metadata.ResourceVersion.Length == 0)
