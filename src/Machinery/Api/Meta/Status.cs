@@ -8,11 +8,11 @@ namespace MiniKube.Machinery.Api.Meta;
 [ApiKind("", "v1", "Status")]
 public sealed partial record Status : ApiRecord
 {
-    [JsonPropertyName("apiVersion")]
-    public string? ApiVersion { get; init; }
-
     [JsonPropertyName("kind")]
     public string? Kind { get; init; }
+
+    [JsonPropertyName("apiVersion")]
+    public string? ApiVersion { get; init; }
 
     [JsonPropertyName("metadata"), Field(1)]
     public ListMeta? Metadata { get; init; }
@@ -36,23 +36,23 @@ public sealed partial record Status : ApiRecord
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails")]
 public sealed partial record StatusDetails : ApiRecord
 {
-    [JsonPropertyName("kind"), Field(3)]
-    public string? Kind { get; init; }
-
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
 
     [JsonPropertyName("group"), Field(2)]
     public string? Group { get; init; }
 
+    [JsonPropertyName("kind"), Field(3)]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("uid"), Field(6)]
+    public string? Uid { get; init; }
+
     [JsonPropertyName("causes"), Field(4, List = "atomic")]
     public IReadOnlyList<StatusCause>? Causes { get; init; }
 
     [JsonPropertyName("retryAfterSeconds"), Field(5)]
     public int? RetryAfterSeconds { get; init; }
-
-    [JsonPropertyName("uid"), Field(6)]
-    public string? Uid { get; init; }
 }
 
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause")]

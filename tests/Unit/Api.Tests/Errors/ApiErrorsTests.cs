@@ -54,7 +54,7 @@ public class ApiErrorsTests
     {
         var json = Encoding.UTF8.GetString(ApiErrors.NotFound(Pods, "x").ToUtf8Json());
         Assert.Contains("\"metadata\":{}", json, StringComparison.Ordinal);
-        Assert.Contains("\"details\":{\"kind\":\"pods\",\"name\":\"x\"}", json, StringComparison.Ordinal);
+        Assert.Contains("\"details\":{\"name\":\"x\",\"kind\":\"pods\"}", json, StringComparison.Ordinal);
         Assert.Contains("\"code\":404", json, StringComparison.Ordinal);
     }
 

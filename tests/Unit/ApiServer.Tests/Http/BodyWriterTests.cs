@@ -20,7 +20,7 @@ public sealed class BodyWriterTests
             byte[] json = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("{\"x\":", 50)) + value + new string('}', 50));
             var http = new DefaultHttpContext();
             await BodyWriter.WriteAsync(http, 200, new ResponseFormat(yaml, ObjectForm.Full, Pretty: !yaml), json);
-            return http.Response.ContentLength!.Value - json.Length;
+            return http.Response.ContentLength!.Value - json.Length - "\n".Length;
         }
 
         Assert.True(await GrowthAsync(100) > 0);

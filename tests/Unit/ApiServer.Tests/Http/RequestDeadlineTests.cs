@@ -43,7 +43,7 @@ public sealed class RequestDeadlineTests
         }));
         using var client = new HttpClient();
 
-        Assert.Equal("{}", await client.GetStringAsync(server.Address));
+        Assert.Equal("{}\n", await client.GetStringAsync(server.Address));
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class StaticDocument
     private readonly string _contentType;
 
     public StaticDocument(JsonNode document, string contentType)
-        : this(Encoding.UTF8.GetBytes(document.ToJsonString()), contentType)
+        : this(Encoding.UTF8.GetBytes(document.ToJsonString() + "\n"), contentType)
     {
     }
 

@@ -42,7 +42,7 @@ public static class ListResponse
         {
             byte[] head = writer.ListHead(page.Revision, page.Continue, page.Remaining);
             var parts = new Parts(head, (output, obj, isFirst) => writer.WriteItem(output, obj.Json, isFirst),
-                ObjectWriter.ListEnd.ToArray(), size - 1, format.Form == ObjectForm.Full);
+                (byte[])[.. ObjectWriter.ListEnd, (byte)'\n'], size - 1, format.Form == ObjectForm.Full);
             await SendAsync(request, format, page, parts, piecesPerSend);
             return;
         }

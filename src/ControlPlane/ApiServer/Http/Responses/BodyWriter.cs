@@ -21,21 +21,25 @@ public static class BodyWriter
 
     private const int IndentationBytes = 2 * 1024 * 1024;
 
-    public static ValueTask WriteAsync(HttpContext http, int status, ResponseFormat format, ReadOnlyMemory<byte> json)
+    private static readonly byte[] Newline = [(byte)'\n'];
+
+    /// <summary>Every body but protobuf ends with a newline, as in Kubernetes.</summary>
+    /// <param name="kindFirst">Whether JSON is to begin with <c>kind</c> and <c>apiVersion</c>.</param>
+    public static ValueTask WriteAsync(HttpContext http, int status, ResponseFormat format, ReadOnlyMemory<byte> json,
+        bool kindFirst = false)
     {
         if (!format.Protobuf)
             AuditedRequest.Of(http)?.SetResponse(json);
-        if ((format.Yaml || format.Pretty) && !format.Protobuf && MayBeIndented(json.Span))
-            json = Reformat(json, format.Yaml);
+        ReadOnlyMemory<byte>[] body = format.Protobuf ? [json] : Text(json, format, kindFirst && !format.Yaml);
         HttpResponse response = http.Response;
         response.StatusCode = status;
         response.ContentType = format.ContentType;
-        if (json.Length >= CompressFrom && AcceptsGzip(http.Request))
-            json = Compress(response, json);
-        response.ContentLength = json.Length;
+        if (LengthOf(body) >= CompressFrom && AcceptsGzip(http.Request))
+            body = [Compress(response, body)];
+        response.ContentLength = LengthOf(body);
         if (HttpMethods.IsHead(http.Request.Method))
             return default;
-        return BodySender.SendAsync(http, json);
+        return SendAsync(http, body);
     }
 
     public static bool AcceptsGzip(HttpRequest request) =>
@@ -63,6 +67,32 @@ public static class BodyWriter
     /// <summary>Each character of a warning stands for one byte, as in the warnings that are read from aggregated servers.
     /// For HTTP/1.1, Kestrel passes an empty name when it writes this header.</summary>
     public static Encoding? EncodingOf(string header) => header is "" or "Warning" ? Encoding.Latin1 : null;
+
+    private static ReadOnlyMemory<byte>[] Text(ReadOnlyMemory<byte> json, ResponseFormat format, bool kindFirst)
+    {
+        ReadOnlyMemory<byte>[] parts = kindFirst ? KindFirst.Parts(json) : [json];
+        if ((format.Yaml || format.Pretty) && MayBeIndented(json.Span))
+            return [Reformat(kindFirst ? Join(parts) : json, format.Yaml)];
+        return json.Span.EndsWith(Newline) ? parts : [.. parts, Newline];
+    }
+
+    private static int LengthOf(ReadOnlyMemory<byte>[] parts) => parts.Sum(part => part.Length);
+
+    private static ReadOnlyMemory<byte> Join(ReadOnlyMemory<byte>[] parts)
+    {
+        var whole = new ArrayBufferWriter<byte>(LengthOf(parts));
+        foreach (ReadOnlyMemory<byte> part in parts)
+            whole.Write(part.Span);
+        return whole.WrittenMemory;
+    }
+
+    private static async ValueTask SendAsync(HttpContext http, ReadOnlyMemory<byte>[] parts)
+    {
+        BodySender.Reserve(http.Response.BodyWriter, LengthOf(parts));
+        foreach (ReadOnlyMemory<byte> part in parts)
+            await BodySender.WriteAsync(http, part);
+        await BodySender.FlushAsync(http);
+    }
 
     /// <summary>Indentation can make a deep object 250 times as large, and the result is kept until the client has read it. Such an
     /// object is sent as compact JSON, which is also valid YAML.</summary>
@@ -100,11 +130,14 @@ public static class BodyWriter
         return buffer.WrittenSpan.ToArray();
     }
 
-    private static byte[] Compress(HttpResponse response, ReadOnlyMemory<byte> body)
+    private static byte[] Compress(HttpResponse response, ReadOnlyMemory<byte>[] body)
     {
-        var packed = new MemoryStream(body.Length / 4);
+        var packed = new MemoryStream(LengthOf(body) / 4);
         using (GZipStream gzip = Compressor(response, packed))
-            gzip.Write(body.Span);
+        {
+            foreach (ReadOnlyMemory<byte> part in body)
+                gzip.Write(part.Span);
+        }
         return packed.ToArray();
     }
 }

@@ -24,7 +24,7 @@ public static class ObjectResponse
             return BodyWriter.WriteAsync(request.Http, status, format, ProtobufFormOf(request, json, format.Form).Encode(json));
         }
         if (format.Form == ObjectForm.Full)
-            return BodyWriter.WriteAsync(request.Http, status, format, json);
+            return BodyWriter.WriteAsync(request.Http, status, format, json, kindFirst: !request.Resource.IsCustom);
         var buffer = new ArrayBufferWriter<byte>(json.Length);
         new ObjectWriter(request.Resource, format, Include(request.Http), request.Context.Time, printer).WriteObject(buffer, json);
         return BodyWriter.WriteAsync(request.Http, status, format, buffer.WrittenMemory);
