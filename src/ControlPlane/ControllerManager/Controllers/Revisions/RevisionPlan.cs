@@ -65,7 +65,7 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
                         ? $"{owner.Name}-{hash}"
                         : hash
                 },
-                Annotations = owner.Annotations.Where(a => a.Key != WellKnownLabels.LastApplied).ToDictionary(),
+                Annotations = owner.Annotations.ToDictionary(),
                 OwnerReferences = [ControllerReference.To(owner)],
             },
             Data = DataOf(template),

@@ -22,6 +22,22 @@ public sealed class RevisionTests
         AdoptsAsync(new DaemonSet { Metadata = Name, Spec = new() { Selector = Web, Template = Template("v1") } });
 
     [Fact]
+    public void A_new_revision_has_all_annotations_of_its_owner_and_an_existing_one_is_left_alone()
+    {
+        var applied = new Dictionary<string, string> { ["kubectl.kubernetes.io/last-applied-configuration"] = "{}" };
+        var owner = new DaemonSet { ApiVersion = "apps/v1", Kind = "DaemonSet", Metadata = Name with { Annotations = applied } };
+        var created = Plan([]).Current;
+        var earlier = created with { Metadata = created.Metadata! with { Annotations = null } };
+
+        Assert.Equal(applied, created.Annotations);
+        Assert.Same(earlier, Plan([earlier]).Current);
+        Assert.True(Plan([earlier]) is { Create: null, Update: null, Delete: [] });
+
+        RevisionPlan Plan(ControllerRevision[] known) =>
+            RevisionPlan.For(owner, "DaemonSet", Template("v1"), "controller-revision-hash", known, 10, null, new HashSet<string>());
+    }
+
+    [Fact]
     public async Task An_old_revision_that_is_in_use_again_is_not_deleted()
     {
         await using var client = new InMemoryApi().Client("test");
