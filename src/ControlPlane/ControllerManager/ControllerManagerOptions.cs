@@ -66,7 +66,8 @@ public sealed record ControllerManagerOptions
     [Flag("enable-garbage-collector", "Delete objects whose owners are deleted.")]
     public bool EnableGarbageCollector { get; init; } = true;
 
-    [Flag("root-ca-file", "The CA certificate that is published to every namespace as ConfigMap kube-root-ca.crt.")]
+    [Flag("root-ca-file",
+        "The CA certificate that is published to every namespace as ConfigMap kube-root-ca.crt. If empty, that of the kubeconfig.")]
     public string RootCaFile { get; init; } = "";
 
     [Flag("service-account-private-key-file", "Accepted for compatibility; the API server issues the tokens.")]

@@ -12,6 +12,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.RootCertificates;
 /// </summary>
 public sealed class RootCertificatePublisher : KeyedController
 {
+    private const string Name = "root-ca-certificate-publisher-controller";
     private const string ConfigMapName = "kube-root-ca.crt";
     private const string DataKey = "ca.crt";
     private const string Description =
@@ -21,7 +22,7 @@ public sealed class RootCertificatePublisher : KeyedController
     private readonly string _certificate;
 
     public RootCertificatePublisher(ControllerContext context, string certificate)
-        : base(context, "root-ca-certificate-publisher-controller")
+        : base(context, Name)
     {
         _certificate = certificate;
         var namespaces = Watch<Namespace>();
@@ -31,10 +32,11 @@ public sealed class RootCertificatePublisher : KeyedController
         maps.AddHandler(m => Queue.Add(m.Namespace), (_, m) => Queue.Add(m.Namespace), m => Queue.Add(m.Namespace));
     }
 
-    /// <summary>Returns null if no CA file is configured.</summary>
+    /// <summary>Without a file, it publishes the authority of the kubeconfig. If that has none, the ConfigMaps are created with an empty
+    /// value, because pods do not start without them. Unlike Kubernetes, an empty value does not replace another.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static RootCertificatePublisher? Create(ControllerContext context, string certificateFile) =>
-        certificateFile.Length == 0 ? null : new RootCertificatePublisher(context, File.ReadAllText(certificateFile));
+    public static RootCertificatePublisher Create(ControllerContext context, string certificateFile) => new(context,
+        certificateFile.Length > 0 ? File.ReadAllText(certificateFile) : context.ClientFor(Name).Config.CertificateAuthority?.Read() ?? "");
 
     protected override string NamespaceOf(string key) => key;
 
@@ -57,7 +59,7 @@ public sealed class RootCertificatePublisher : KeyedController
                         Data = data,
                     }, cancellationToken);
             }
-            else if (known.Data?.Count != 1 || known.Data.GetValueOrDefault(DataKey) != _certificate)
+            else if (_certificate.Length > 0 && (known.Data?.Count != 1 || known.Data.GetValueOrDefault(DataKey) != _certificate))
             {
                 await client.UpdateAsync(known with { Data = data, BinaryData = null }, cancellationToken);
             }

@@ -25,7 +25,7 @@ public sealed class TokenSecretController : KeyedController
     private readonly ILister<ServiceAccount> _accounts;
     private readonly string _authorityFile;
 
-    /// <param name="authorityFile">The certificate authority of the API servers; empty if it is not known.</param>
+    /// <param name="authorityFile">The certificate authority of the API servers; if empty, that of the kubeconfig.</param>
     public TokenSecretController(ControllerContext context, string authorityFile)
         : base(context, "serviceaccount-token-controller")
     {
@@ -76,6 +76,8 @@ public sealed class TokenSecretController : KeyedController
         bool changed = secret.Annotations.GetValueOrDefault(AccountUid) != account.Uid;
         if (_authorityFile.Length > 0)
             changed |= Put(data, "ca.crt", await File.ReadAllBytesAsync(_authorityFile, cancellationToken));
+        else if (Client.Config.CertificateAuthority is { } authority)
+            changed |= Put(data, "ca.crt", Encoding.UTF8.GetBytes(authority.Read()));
         changed |= Put(data, "namespace", Encoding.UTF8.GetBytes(secret.Namespace));
         if (data.GetValueOrDefault("token") is not { Length: > 0 } token || IsOfAnotherSecret(token, secret))
             changed |= Put(data, "token", Encoding.ASCII.GetBytes(await IssueAsync(secret, account, cancellationToken)));
