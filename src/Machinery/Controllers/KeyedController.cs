@@ -13,7 +13,7 @@ namespace MiniKube.Machinery.Controllers;
 
 /// <summary>A controller whose informers put the keys of objects on a queue, and whose workers reconcile one key at a time.
 /// A reconcile that throws is retried with growing delay.</summary>
-/// <param name="name">The source of the controller's events, and part of its client's user agent.</param>
+/// <param name="name">Part of its client's user agent, and the source of its events unless Kubernetes uses another.</param>
 /// <param name="workers">How many keys are reconciled at the same time; see <see cref="ReconcileLoop.RunAsync"/>.</param>
 /// <param name="retries">The delays after a reconcile has failed; null for the default.</param>
 public abstract class KeyedController(ControllerContext context, string name, int workers = 5, RetryBackoff? retries = null) : IController
@@ -28,7 +28,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     protected KubeClient Client { get; } = context.ClientFor(name);
 
-    protected IEventRecorder Events { get; } = context.EventsFor(name);
+    protected IEventRecorder Events { get; } = context.EventsFor(EventSources.Of(name));
 
     protected ILogger Log { get; } = context.Logs.CreateLogger(name);
 

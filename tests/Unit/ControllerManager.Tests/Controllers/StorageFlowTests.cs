@@ -228,7 +228,7 @@ public sealed class StorageFlowTests
         });
         await world.Api.UntilAsync(() => Failure() is not null, "the event");
         Assert.Equal(("Warning", "db"), ((string?)Failure()!["type"], (string?)Failure()!["involvedObject"]!["name"]));
-        Assert.Equal("create Claim data-db-0 for Pod db-0 in StatefulSet db failed error: refused", (string?)Failure()!["message"]);
+        Assert.Equal("Create Claim data-db-0 for Pod db-0 in StatefulSet db failed error: refused", (string?)Failure()!["message"]);
         Assert.Empty(world.Pods);
 
         JsonObject? Failure() => world.Api.All("events").FirstOrDefault(e => (string?)e["reason"] == "FailedCreate");

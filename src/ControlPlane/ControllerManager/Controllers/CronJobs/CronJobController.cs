@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
@@ -38,7 +39,10 @@ public sealed class CronJobController : KeyedController
         }
         catch (FormatException e)
         {
-            Events.Event(cron, "Warning", "UnparseableSchedule", $"unparseable schedule: {cron.Spec?.Schedule} : {e.Message}");
+            if (cron.Spec?.TimeZone is { Length: > 0 } zone && TimeZones.Find(zone) is null)
+                Events.Event(cron, "Warning", "UnknownTimeZone", $"invalid timeZone: \"{zone}\": unknown time zone {zone}");
+            else
+                Events.Event(cron, "Warning", "UnparseableSchedule", $"unparseable schedule: \"{cron.Spec?.Schedule}\" : {e.Message}");
             return;
         }
         try

@@ -41,6 +41,8 @@ public sealed record CronJobPlan
         var last = cron.Status?.LastScheduleTime?.Value ?? cron.Metadata?.CreationTimestamp?.Value ?? now;
         var latest = schedule.Latest(last, now);
         plan = plan with { CheckAgainAt = schedule.Next(latest ?? last) };
+        if (latest is null && plan.CheckAgainAt is null)
+            events.Add(("Warning", "InvalidSchedule", $"invalid schedule: {cron.Spec?.Schedule} : no date matches it"));
         var earliest = cron.Spec?.StartingDeadlineSeconds is { } limit && last.PlusSeconds(limit) < now ? now.AddSeconds(-limit) : last;
         if (latest is not { } due || due < earliest) return plan;
         if (HasMissedMany(schedule, earliest, due))
@@ -96,6 +98,8 @@ public sealed record CronJobPlan
                 events.Add(("Normal", "SawCompletedJob",
                     $"Saw completed job: {job.Name}, condition: {(JobVerdict.Find(job.Status, "Complete") is not null ? "Complete" : "Failed")}"));
         }
+        foreach (var job in jobs.Where(j => !JobVerdict.IsFinished(j.Status)).ExceptBy(Active(cron, jobs).Select(j => j.Uid), j => j.Uid))
+            events.Add(("Warning", "UnexpectedJob", $"Saw a job that the controller did not create or forgot: {job.Name}"));
         var succeeded = jobs.Where(j => JobVerdict.Find(j.Status, "Complete") is not null)
             .Select(j => j.Status!.CompletionTime?.Value)
             .Max();

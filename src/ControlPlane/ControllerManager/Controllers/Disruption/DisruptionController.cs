@@ -44,20 +44,24 @@ public sealed partial class DisruptionController : KeyedController
         (_scales, _time) = (new ScaleClient(Client, context.Time), context.Time);
         budgets.AddHandler(b => Queue.Add(b.Key), BudgetUpdated, b => Queue.CancelDelay(b.Key));
         Resync(budgets, b => Queue.Add(b.Key));
-        pods.AddHandler(EnqueueBudgets, PodUpdated, EnqueueBudgets);
+        pods.AddHandler(PodChanged, PodUpdated, pod => EnqueueBudgets(pod));
         pods.AddHandler(EnqueueIfDisrupted, (_, pod) => EnqueueIfDisrupted(pod), pod => Queue.CancelDelay(PodPrefix + pod.Key));
     }
 
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
         key.StartsWith(PodPrefix, StringComparison.Ordinal)
-            ? ResetIfStaleAsync(key, cancellationToken)
+            ? CheckPodAsync(key, cancellationToken)
             : UpdateAsync(key, cancellationToken);
 
     private async Task UpdateAsync(string key, CancellationToken cancellationToken)
     {
         if (_budgets.Get(key) is not { } budget) return;
         var selector = Selector.From(budget.Spec?.Selector);
-        var pods = _pods.InNamespace(budget.Namespace).Where(p => selector.Matches(p.Labels) && !p.IsTerminal).ToList();
+        var pods = _pods.InNamespace(budget.Namespace).Where(p => selector.Matches(p.Labels)).ToList();
+        if (pods.Count == 0) Events.Event(budget, "Normal", "NoPods", "No matching pods found");
+        pods.RemoveAll(p => p.IsTerminal);
+        foreach (var pod in DisruptionPlan.NotDeleted(budget, pods, Now))
+            Events.Event(pod, "Warning", "NotDeleted", $"Pod was expected by PDB {budget.Key} to be deleted but it wasn't");
         PodDisruptionBudgetStatus status;
         try
         {
@@ -158,12 +162,28 @@ public sealed partial class DisruptionController : KeyedController
     private void PodUpdated(Pod old, Pod now)
     {
         if (!old.Labels.SequenceEqual(now.Labels)) EnqueueBudgets(old);
-        EnqueueBudgets(now);
+        PodChanged(now);
     }
 
-    private void EnqueueBudgets(Pod pod)
+    private void PodChanged(Pod pod)
     {
-        foreach (var budget in _budgets.InNamespace(pod.Namespace).Where(b => Selector.MayMatch(b.Spec?.Selector, pod.Labels)))
-            Queue.Add(budget.Key);
+        if (EnqueueBudgets(pod) > 1) Queue.Add(PodPrefix + pod.Key);
+    }
+
+    private async Task CheckPodAsync(string key, CancellationToken cancellationToken)
+    {
+        await ResetIfStaleAsync(key, cancellationToken);
+        if (_pods.Get(key[PodPrefix.Length..]) is { IsActive: true } pod
+            && _budgets.InNamespace(pod.Namespace).Count(b => Selector.From(b.Spec?.Selector).Matches(pod.Labels)) > 1)
+            Events.Event(pod, "Warning", "MultiplePodDisruptionBudgets",
+                $"Pod \"{pod.Namespace}\"/\"{pod.Name}\" matches multiple PodDisruptionBudgets.");
+    }
+
+    /// <returns>The number of budgets that may select the pod.</returns>
+    private int EnqueueBudgets(Pod pod)
+    {
+        var budgets = _budgets.InNamespace(pod.Namespace).Where(b => Selector.MayMatch(b.Spec?.Selector, pod.Labels)).ToList();
+        foreach (var budget in budgets) Queue.Add(budget.Key);
+        return budgets.Count;
     }
 }

@@ -38,6 +38,12 @@ public static class DisruptionPlan
         };
     }
 
+    /// <summary>The pods whose eviction was allowed, but not followed by a deletion in time.</summary>
+    public static IEnumerable<Pod> NotDeleted(PodDisruptionBudget budget, IEnumerable<Pod> pods, DateTimeOffset now) =>
+        budget.Status?.DisruptedPods is { Count: > 0 } disrupted
+            ? pods.Where(p => !p.IsBeingDeleted && disrupted.TryGetValue(p.Name, out var at) && now - at.Value >= EvictionTimeout)
+            : [];
+
     /// <summary>Whether the budget is relative to the number of pods that controllers want.</summary>
     public static bool NeedsScale(PodDisruptionBudget budget) =>
         budget.Spec is { MaxUnavailable: not null } or { MinAvailable.Text: not null };

@@ -31,6 +31,9 @@ public sealed class EndpointSliceMirroringController : KeyedController
     {
         var (endpoints, service) = (_endpoints.Get(key), _services.Get(key));
         var plan = MirrorPlan.For(endpoints, service, _slices.ByIndex(ByEndpoints, key));
+        if (MirrorPlan.IsMirrored(endpoints, service) && MirrorPlan.Skipped(endpoints!) is > 0 and var skipped)
+            Events.Event(endpoints!, "Warning", "TooManyAddressesToMirror", $"A max of {MirrorPlan.MaxPerSubset} addresses can be "
+                + $"mirrored to EndpointSlices per Endpoints subset. {skipped} addresses were skipped");
         var client = Client.Resource<EndpointSlice>();
         if (plan.Create.Count > 0)
         {

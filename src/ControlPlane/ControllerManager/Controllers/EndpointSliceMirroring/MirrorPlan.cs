@@ -16,7 +16,7 @@ public static class MirrorPlan
     public const string ManagedBy = "endpointslicemirroring-controller.k8s.io";
 
     /// <summary>Further addresses of a subset are not mirrored. It is also the most that a slice can have.</summary>
-    private const int MaxPerSubset = 1000;
+    internal const int MaxPerSubset = 1000;
     private const string SkipLabel = "endpointslice.kubernetes.io/skip-mirror";
     private const string LeaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
 
@@ -44,6 +44,13 @@ public static class MirrorPlan
             if (!IsSame(reused, wanted)) update.Add(wanted with { Metadata = With(reused.Metadata!, wanted.Metadata!) });
         }
         return new EndpointSlicePlan(create, update, left);
+    }
+
+    /// <summary>The number of addresses that are not mirrored because there are too many.</summary>
+    public static int Skipped(Endpoints endpoints)
+    {
+        var all = (endpoints.Subsets ?? []).Sum(s => (s.Addresses?.Count ?? 0) + (s.NotReadyAddresses?.Count ?? 0));
+        return all > MaxPerSubset ? all - Slices(endpoints).Sum(s => s.Endpoints!.Count) : 0;
     }
 
     /// <summary>Removes the addresses that the Endpoints object no longer has, and adds nothing.</summary>

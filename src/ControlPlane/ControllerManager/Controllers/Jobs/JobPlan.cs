@@ -174,6 +174,8 @@ public sealed record JobPlan
         var start = (status.StartTime ?? job.Status?.StartTime)?.Value ?? now;
         status = status with { StartTime = start };
         if (verdict.Success) status = status with { CompletionTime = start > now ? start : now };
+        if (verdict.Success && status.Succeeded > job.Spec?.Completions)
+            events = [.. events, ("Warning", "TooManySucceededPods", "Too many succeeded pods running after completion count reached")];
         return new JobPlan
         {
             Status = status,

@@ -25,6 +25,11 @@ public static class ClaimRetention
         return owner is null || others.Any(r => r.Controller == true) ? others : [.. others, ControllerReference.To(owner)];
     }
 
+    /// <summary>Whether the policy may ask for a deletion that cannot happen, because the claim has another controller.</summary>
+    public static bool HasOtherController(StatefulSet set, Pod pod, PersistentVolumeClaim claim) =>
+        set.Spec?.PersistentVolumeClaimRetentionPolicy is { WhenDeleted: Delete } or { WhenScaled: Delete }
+        && claim.ControllerRef is { } owner && owner.Uid != set.Uid && owner.Uid != pod.Uid;
+
     /// <summary>The claim with the right owners, or null if it has them.</summary>
     public static PersistentVolumeClaim? Correct(StatefulSet set, int ordinal, Pod pod, PersistentVolumeClaim claim)
     {

@@ -92,7 +92,7 @@ public sealed class StatefulSetController : KeyedController
         {
             OwnerSelector.RequireMatch(set.Spec?.Selector, pod);
             await Client.Resource<Pod>().CreateAsync(pod, cancellationToken);
-            Events.Event(set, "Normal", "SuccessfulCreate", $"create Pod {pod.Name} in StatefulSet {set.Name} successful");
+            Events.Event(set, "Normal", "SuccessfulCreate", $"Create Pod {pod.Name} in StatefulSet {set.Name} successful");
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
@@ -100,7 +100,7 @@ public sealed class StatefulSetController : KeyedController
         }
         catch (StatusException e) when (!e.IsNamespaceTerminating)
         {
-            Events.Event(set, "Warning", "FailedCreate", $"create Pod {pod.Name} in StatefulSet {set.Name} failed error: {e.Message}");
+            Events.Event(set, "Warning", "FailedCreate", $"Create Pod {pod.Name} in StatefulSet {set.Name} failed error: {e.Message}");
             throw;
         }
     }
@@ -118,6 +118,9 @@ public sealed class StatefulSetController : KeyedController
                 var known = !StatefulPods.IsWanted(set, ordinal) && deleted.Contains(pod.Uid)
                     ? await claims.FindAsync(claim.Namespace, claim.Name, cancellationToken)
                     : _claims.Get(claim.Key);
+                if (known is not null && ClaimRetention.HasOtherController(set, pod, known))
+                    Events.Event(set, "Warning", "ConflictingController", $"PersistentVolumeClaim {claim.Name} has a conflicting "
+                        + "OwnerReference that acts as a managing controller, the retention policy is ignored for this claim");
                 if (known is not null && ClaimRetention.Correct(set, ordinal, pod, known) is { } corrected)
                 {
                     await RequireUnchangedAsync(set, cancellationToken);
@@ -143,7 +146,7 @@ public sealed class StatefulSetController : KeyedController
         try
         {
             await Client.Resource<PersistentVolumeClaim>().CreateAsync(claim, cancellationToken);
-            Events.Event(set, "Normal", "SuccessfulCreate", $"create Claim {claim.Name} Pod {pod.Name} in StatefulSet {set.Name} success");
+            Events.Event(set, "Normal", "SuccessfulCreate", $"Create Claim {claim.Name} Pod {pod.Name} in StatefulSet {set.Name} success");
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
@@ -152,7 +155,7 @@ public sealed class StatefulSetController : KeyedController
         catch (StatusException e) when (!e.IsNamespaceTerminating)
         {
             Events.Event(set, "Warning", "FailedCreate",
-                $"create Claim {claim.Name} for Pod {pod.Name} in StatefulSet {set.Name} failed error: {e.Message}");
+                $"Create Claim {claim.Name} for Pod {pod.Name} in StatefulSet {set.Name} failed error: {e.Message}");
             throw;
         }
     }
@@ -182,7 +185,7 @@ public sealed class StatefulSetController : KeyedController
         {
             await Client.Resource<Pod>().DeleteAsync(pod.Namespace, pod.Name,
                 new DeleteOptions { Preconditions = new Preconditions { Uid = pod.Uid } }, cancellationToken);
-            Events.Event(set, "Normal", "SuccessfulDelete", $"delete Pod {pod.Name} in StatefulSet {set.Name} successful");
+            Events.Event(set, "Normal", "SuccessfulDelete", $"Delete Pod {pod.Name} in StatefulSet {set.Name} successful");
         }
         catch (StatusException e) when (e.IsNotFound || e.IsConflict)
         {
