@@ -44,7 +44,8 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLife
     public static TheoryData<Func<HttpContext, Task>> Answers =>
     [
         http => new StaticDocument(new byte[Length], "application/json").WriteAsync(http),
-        http => BodyWriter.WriteAsync(http, 200, new ResponseFormat(false, ObjectForm.Full, false), new byte[Length - "\n".Length]).AsTask(),
+        http => BodyWriter.WriteAsync(http, 200, new ResponseFormat(false, ObjectForm.Full, false),
+            new byte[Length - "\n".Length]).AsTask(),
     ];
 
     private static StoredObject Large { get; } =
