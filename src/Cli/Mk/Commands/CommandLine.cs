@@ -16,23 +16,18 @@ public static class CommandLine
     {
         var (path, rest) = Split(root, words);
         var name = NameOf(path);
-        List<string> result = [.. path.Skip(1).Select(c => c.Name)];
-        var options = path.SelectMany(c => c.Options).ToList();
-        for (var i = 0; i < rest.Count; i++)
+        var result = new TypedWords(name, path is [_, var verb, ..] && KubectlCommand.ReadRoot().Subcommand(verb.Name) is not null);
+        var options = path.SelectMany(c => c.Options).Reverse().ToList(); // a command's own flag hides that of its parent
+        var i = 0;
+        for (; i < rest.Count && rest[i] != "--"; i++)
         {
             var word = rest[i];
-            if (word == "--")
-            {
-                result.AddRange(rest.Skip(i));
-                break;
-            }
-
             if (word.StartsWith("--", StringComparison.Ordinal)) Long(word, options, name, rest, ref i, result);
             else if (word.Length > 1 && word[0] == '-') Short(word, options, name, rest, ref i, result);
-            else result.Add(word);
+            else result.AddArgument(word);
         }
 
-        return result;
+        return [.. path.Skip(1).Select(c => c.Name), .. result.ForParser(), .. rest.Skip(i)];
     }
 
     /// <summary>Returns the command that the arguments select, even if its options are invalid.</summary>
@@ -56,8 +51,8 @@ public static class CommandLine
             if (words[i].StartsWith('-'))
             {
                 rest.Add(words[i]);
-                if (!words[i].Contains('=', StringComparison.Ordinal) && Find(known, words[i]) is { } option && TakesValue(option)
-                    && i + 1 < words.Count)
+                if (!words[i].Contains('=', StringComparison.Ordinal) && Find(known, words[i]) is { } option && i + 1 < words.Count
+                    && (option is ModeOption mode ? mode.Takes(words[i + 1]) : TakesValue(option)))
                     rest.Add(words[++i]);
                 continue;
             }
@@ -91,7 +86,7 @@ public static class CommandLine
             : $"error: unknown command \"{word}\"\n{close}See '{name} -h' for help and examples");
     }
 
-    private static void Long(string word, List<Option> options, string name, List<string> rest, ref int i, List<string> result)
+    private static void Long(string word, List<Option> options, string name, List<string> rest, ref int i, TypedWords result)
     {
         var equals = word.IndexOf('=');
         var flag = equals < 0 ? word : word[..equals];
@@ -99,7 +94,7 @@ public static class CommandLine
         Add(option, flag, equals < 0 ? null : word[(equals + 1)..], rest, ref i, result);
     }
 
-    private static void Short(string word, List<Option> options, string name, List<string> rest, ref int i, List<string> result)
+    private static void Short(string word, List<Option> options, string name, List<string> rest, ref int i, TypedWords result)
     {
         for (var at = 1; at < word.Length; at++)
         {
@@ -108,11 +103,11 @@ public static class CommandLine
             var tail = word[(at + 1)..];
             if (!TakesValue(option) && !tail.StartsWith('='))
             {
-                result.Add(flag);
+                result.AddFlag(option, flag, value: null);
                 continue;
             }
 
-            Add(option, flag, tail.Length == 0 ? null : tail.TrimStart('='), rest, ref i, result);
+            Add(option, flag, tail switch { "" => null, ['=', _, ..] => tail[1..], _ => tail }, rest, ref i, result);
             return;
         }
     }
@@ -122,17 +117,19 @@ public static class CommandLine
         new($"Error: unknown {(flag is ['-', var letter] ? $"shorthand flag: '{letter}' in {word}" : $"flag: {flag}")}\n"
             + $"See '{command} --help' for usage.");
 
-    private static void Add(Option option, string flag, string? value, List<string> rest, ref int i, List<string> result)
+    private static void Add(Option option, string flag, string? value, List<string> rest, ref int i, TypedWords result)
     {
         if (value is null && NeedsValue(option))
         {
             if (i + 1 >= rest.Count) throw new CommandLineException($"Error: flag needs an argument: {flag}");
             value = rest[++i];
         }
+        else if (value is null && option is ModeOption mode && i + 1 < rest.Count && mode.Takes(rest[i + 1]))
+        {
+            value = rest[++i];
+        }
 
-        // The parser ignores an empty value after =, and would take the next word instead.
-        if (value is "" && NeedsValue(option)) result.AddRange(flag, value);
-        else result.Add(value is null ? flag : $"{flag}={value}");
+        result.AddFlag(option, flag, value);
     }
 
     /// <summary>Whether the word after the option is its value.</summary>

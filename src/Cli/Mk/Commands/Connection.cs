@@ -43,6 +43,10 @@ public sealed class Connection
             "length of time to wait before giving up on a single server request, such as 10s (0 waits forever)",
             HelpName = "TIME"
         };
+    private readonly Option<bool> _insecure =
+        new("--insecure-skip-tls-verify") { Description = "do not check the server's certificate, which makes the connection insecure" };
+    private readonly Option<int> _verbosity =
+        new("--v", "-v") { Description = "log requests: 6 prints one line each, 7 adds headers, and 8 bodies", HelpName = "LEVEL" };
 
     // These are rarely used, and would fill the help of every verb. docs/reference/manifests-and-kubeconfig.md lists them.
     private readonly Option<string?> _clusterName = new("--cluster") { Hidden = true };
@@ -54,15 +58,14 @@ public sealed class Connection
     private readonly Option<string?> _serverName = new("--tls-server-name") { Hidden = true };
     private readonly Option<string?> _username = new("--username") { Hidden = true };
     private readonly Option<string?> _password = new("--password") { Hidden = true };
-    private readonly Option<bool> _insecure = new("--insecure-skip-tls-verify") { Hidden = true };
 
     /// <summary>Adds the options to a verb, and an action that gets a session opened with them.</summary>
     public Command Verb(Command command, Func<ApiSession, ParseResult, CancellationToken, Task<int>> act)
     {
         Option[] options =
         [
-            _kubeconfig, _context, _ns, _server, _token, _user, _groups, _timeout,
-            _clusterName, _userName, _uid, _authority, _certificate, _key, _serverName, _username, _password, _insecure,
+            _kubeconfig, _context, _ns, _server, _token, _user, _groups, _timeout, _insecure, _verbosity,
+            _clusterName, _userName, _uid, _authority, _certificate, _key, _serverName, _username, _password,
         ];
 
         // A verb's own option takes precedence, such as --user of `create rolebinding`.
@@ -86,7 +89,8 @@ public sealed class Connection
     }
 
     /// <summary>A session with the current context, for a command that has no other option than <c>--kubeconfig</c>.</summary>
-    public static ApiSession Open(string? kubeconfig) => Open(kubeconfig, new ConnectionChoice(), ns: null, timeout: null);
+    public static ApiSession Open(string? kubeconfig) =>
+        Open(kubeconfig, new ConnectionChoice(), ns: null, timeout: null, verbosity: 0);
 
     private ApiSession Open(ParseResult result)
     {
@@ -96,6 +100,7 @@ public sealed class Connection
             Context = Given(_context),
             ClusterName = Given(_clusterName),
             UserName = Given(_userName),
+            IsInputTaken = result.GetResult("--filename")?.Tokens.Any(token => token.Value.Split(',').Contains("-")) == true,
             Cluster = new KubeConfigCluster
             {
                 Server = Given(_server),
@@ -115,10 +120,10 @@ public sealed class Connection
                 AsGroups = result.GetValue(_groups),
             },
         };
-        return Open(Given(_kubeconfig), choice, Given(_ns), Given(_timeout));
+        return Open(Given(_kubeconfig), choice, Given(_ns), Given(_timeout), result.GetValue(_verbosity));
     }
 
-    private static ApiSession Open(string? kubeconfig, ConnectionChoice choice, string? ns, string? timeout)
+    private static ApiSession Open(string? kubeconfig, ConnectionChoice choice, string? ns, string? timeout, int verbosity)
     {
         var files = new KubeconfigSet(KubeconfigSet.Paths(kubeconfig));
         if (files.IsMissing && kubeconfig is not null) throw new CommandException($"stat {kubeconfig}: no such file or directory");
@@ -126,13 +131,21 @@ public sealed class Connection
             && Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is { Length: > 0 } && Directory.Exists(InClusterConfig.Folder);
         var config = isInPod ? choice.ResolveInCluster() : choice.Resolve(files, TimeProvider.System);
         var options = new KubeClientOptions { UserAgent = "mk" };
-        if (timeout is not null && ParseTimeout(timeout) is { Ticks: > 0 } limit) options = options with { Timeout = limit };
-        return new ApiSession(KubeClient.FromConfig(config, options), ns ?? config.Namespace, ns is not null);
+        var limit = timeout is null ? TimeSpan.Zero : ParseTimeout(timeout);
+        if (timeout is not null) options = options with { Timeout = limit > TimeSpan.Zero ? limit : Timeout.InfiniteTimeSpan };
+        if (verbosity >= RequestLog.LowestLevel)
+            options = options with { Intercept = connections => new RequestLog(verbosity, TimeProvider.System, connections) };
+        return new ApiSession(KubeClient.FromConfig(config, options), ns ?? config.Namespace, ns is not null) { StreamTimeout = limit };
     }
 
     /// <summary>A duration as kubectl reads it: a number without a unit is in seconds.</summary>
+    /// <returns>Zero if there is no limit.</returns>
     private static TimeSpan ParseTimeout(string text) =>
-        double.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var seconds)
-            ? TimeSpan.FromSeconds(seconds)
-            : ShortDuration.Parse(text);
+        (DurationOption.TryParse(text) ?? (text is [.., >= '0' and <= '9'] ? DurationOption.TryParse(text + "s") : null)) switch
+        {
+            null => throw new CommandException(
+                "Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed by a corresponding time unit (e.g. 1s | 2m | 3h)"),
+            { Ticks: > 0 } span when span < DurationOption.MaxLimit => span,
+            _ => TimeSpan.Zero,
+        };
 }

@@ -1,15 +1,14 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 
 namespace MiniKube.Cli.Mk.Commands;
 
 /// <summary><c>--dry-run=none|client|server</c>: nothing is sent, or the server checks the request and persists nothing.</summary>
 public sealed class DryRunOption
 {
-    private readonly Option<string?> _option =
-        new("--dry-run")
+    private readonly ModeOption _option =
+        new("--dry-run", "none, client (do not send the object) or server (do not persist it)", "client", "server", "none")
         {
-            Description = "none, client (do not send the object) or server (do not persist it)",
-            Arity = ArgumentArity.ZeroOrOne,
             HelpName = "WHERE",
         };
 
@@ -28,9 +27,8 @@ public sealed class DryRunOption
     public string Suffix(ParseResult arguments) =>
         Way(arguments) switch { "server" => " (server dry run)", "client" => " (dry run)", _ => "" };
 
-    private string Way(ParseResult arguments) => arguments.GetValue(_option) switch
+    private string Way(ParseResult arguments) => _option.Read(arguments) switch
     {
-        null when arguments.GetResult(_option) is not null => "client",
         null or "none" or "false" => "none",
         "client" or "true" => "client",
         "server" => "server",

@@ -3,8 +3,8 @@ using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
-using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -20,87 +20,99 @@ public static class OutputOption
             Description = "output format: json|yaml|name|wide|jsonpath=…|jsonpath-file=…|custom-columns=…",
             HelpName = "FORMAT",
             CompletionSources = { Allowed },
+            CustomParser = result => result.Tokens is [.., { Value: var text }]
+                ? text.ToLowerInvariant() is ("json" or "yaml" or "name") and var lower ? lower : text
+                : null,
         };
 
     /// <summary>Whether the output is the table that the server returns.</summary>
     public static bool IsTable(string? format) => format is null or "" or "wide";
 
-    /// <exception cref="CommandException">No such format, or its template is missing; in kubectl's words.</exception>
-    public static void RequireKnown(string? format)
+    /// <summary>Checks a format before anything is changed.</summary>
+    /// <param name="hasTables">Whether the error lists the formats of tables too.</param>
+    /// <exception cref="CommandException">No such format, or its template is missing or malformed; in kubectl's words.</exception>
+    public static void RequireKnown(string? format, bool hasTables = false)
     {
         if (string.IsNullOrEmpty(format)) return;
         var (name, argument) = Parts(format);
-        if (!Allowed.Contains(name))
+        if (!Allowed.Contains(name) || (format != name && name is "json" or "yaml" or "name" or "wide"))
+        {
+            // The templates of Go and kyaml are handed over to kubectl.
+            var all = Allowed.Where(f => hasTables || f is not ("custom-columns" or "custom-columns-file" or "wide"))
+                .Concat(["go-template", "go-template-file", "kyaml", "template", "templatefile"]).Order(StringComparer.Ordinal);
             throw new CommandException(
-                $"unable to match a printer suitable for the output format \"{format}\", allowed formats are: {string.Join(',', Allowed)}");
-        if (argument.Length > 0) return;
-        if (name.StartsWith("jsonpath", StringComparison.Ordinal))
-            throw new CommandException("template format specified but no template given");
-        if (name.StartsWith("custom-columns", StringComparison.Ordinal))
-            throw new CommandException("custom-columns format specified but no custom columns given");
+                $"unable to match a printer suitable for the output format \"{format}\", allowed formats are: {string.Join(',', all)}");
+        }
+
+        if (name.StartsWith("jsonpath", StringComparison.Ordinal)) _ = Template(name, argument);
+        if (name.StartsWith("custom-columns", StringComparison.Ordinal)) _ = Columns(name, argument);
     }
 
     /// <summary>The object (or List) in a format other than a table.</summary>
-    /// <exception cref="CommandException">Unknown format or malformed template; in kubectl's words.</exception>
-    public static string Format(string format, JsonObject document, Func<JsonObject, ResourceType> typeOf)
+    /// <exception cref="CommandException">Unknown format, or a template that does not fit; in kubectl's words.</exception>
+    public static string Format(string format, JsonObject document, Func<JsonObject, ResourceType> typeOf, bool withHeader = true)
     {
-        RequireKnown(format);
         var (name, argument) = Parts(format);
+        switch (name)
+        {
+            case "json": return PrettyJson.Format(document) + "\n";
+            case "yaml": return PrettyJson.Yaml(document);
+            case "name": return string.Concat(Items(document).Select(o => typeOf(o).Named((string?)o["metadata"]?["name"] ?? "") + "\n"));
+            case "custom-columns" or "custom-columns-file": return Columns(name, argument).Format(Items(document), withHeader);
+        }
+
+        RequireKnown(format);
         try
         {
-            return name switch
-            {
-                "json" => PrettyJson.Format(document) + "\n",
-                "yaml" => PrettyJson.Yaml(document),
-                "name" => string.Concat(Items(document).Select(o => typeOf(o).Named((string)o["metadata"]!["name"]!) + "\n")),
-                "jsonpath" => JsonPathTemplate.Parse(argument).Render(PrettyJson.Sorted(document)!.AsObject()),
-                "jsonpath-file" => JsonPathTemplate.Parse(File.ReadAllText(argument)).Render(PrettyJson.Sorted(document)!.AsObject()),
-                "jsonpath-as-json" =>
-                    PrettyJson.Format(
-                        new JsonArray(
-                            [.. JsonPathExpression.Parse(argument.Trim('{', '}')).Select(document, document).Select(n => n?.DeepClone())]))
-                            + "\n",
-                "custom-columns-file" => CustomColumns(ColumnsOf(File.ReadAllLines(argument)), document),
-                _ => CustomColumns(argument, document),
-            };
+            return Template(name, argument).Render(PrettyJson.Sorted(document)!, asJson: name == "jsonpath-as-json");
         }
         catch (FormatException e)
         {
-            throw new CommandException($"error parsing {name} {argument}, {e.Message}");
-        }
-        catch (IOException e)
-        {
-            throw new CommandException($"error reading --template {argument}, {e.Message}");
+            throw new CommandException($"error executing jsonpath {GoText.Quote(argument)}: Error executing template: {e.Message}");
         }
     }
 
+    /// <summary>Removes the managed fields if the format is JSON or YAML. Templates can still read them.</summary>
+    public static JsonObject WithoutManagedFields(string? format, JsonObject item)
+    {
+        if (format is "json" or "yaml") (item["metadata"] as JsonObject)?.Remove("managedFields");
+        return item;
+    }
+
     public static IReadOnlyList<JsonObject> Items(JsonObject document) =>
-        document["items"] is JsonArray items ? [.. items.Select(i => i!.AsObject())] : [document];
+        document["items"] is JsonArray items && document["metadata"]?["name"] is null ? [.. items.Select(i => i!.AsObject())] : [document];
 
     private static (string Name, string Argument) Parts(string format) =>
         format.IndexOf('=') is var equals and >= 0 ? (format[..equals], format[(equals + 1)..]) : (format, "");
 
-    /// <summary>A file of two lines: the headers, and below them the paths.</summary>
-    private static string ColumnsOf(string[] lines)
+    private static JsonPathTemplate Template(string name, string argument)
     {
-        string[][] parts = [.. lines.Take(2).Select(l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
-        if (parts.Length < 2 || parts[0].Length != parts[1].Length)
-            throw new CommandException("number of headers and field specifications don't match");
-        return string.Join(',', parts[0].Zip(parts[1], (h, p) => $"{h}:{p}"));
+        if (argument.Length == 0) throw new CommandException("template format specified but no template given");
+        var text = name == "jsonpath-file" ? ReadFile(argument) : argument;
+        try
+        {
+            return JsonPathTemplate.Parse(text);
+        }
+        catch (FormatException e)
+        {
+            throw new CommandException($"error parsing jsonpath {text}, {e.Message}");
+        }
     }
 
-    private static string CustomColumns(string argument, JsonObject document)
-    {
-        var columns = argument.Split(',').Select(c => c.Split(':', 2)).ToList();
-        if (columns.Any(c => c.Length != 2 || c[1].Length == 0))
-            throw new CommandException("unexpected custom-columns spec: " + argument + ", expected <header>:<json-path-expr>");
-        var paths = columns.Select(c => JsonPathExpression.Parse(c[1].Trim('{', '}'))).ToList();
-        return TextTable.Format([.. columns.Select(c => c[0])], Items(document).Select(o => paths.Select(p => Cell(p, o)).ToArray()));
-    }
+    private static CustomColumns Columns(string name, string argument) =>
+        argument.Length == 0 ? throw new CommandException("custom-columns format specified but no custom columns given")
+        : name == "custom-columns" ? CustomColumns.Parse(argument)
+        : CustomColumns.ParseFile(ReadFile(argument));
 
-    private static string Cell(JsonPathExpression path, JsonObject item)
+    private static string ReadFile(string path)
     {
-        var text = string.Join(',', path.Select(item, item).Where(n => n is not null).Select(JsonPathExpression.Text));
-        return text.Length == 0 ? "<none>" : text;
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (IOException e)
+        {
+            throw new CommandException($"error reading --template {path}, {e.Message}");
+        }
     }
 }

@@ -6,13 +6,20 @@ using MiniKube.Machinery.Api.Catalogue;
 namespace MiniKube.Cli.Mk.Commands;
 
 /// <summary>The flags of a verb that writes objects and prints them: <c>-o</c>, <c>--dry-run</c> and <c>--field-manager</c>.</summary>
-internal sealed class WriteFlags(string defaultManager)
+/// <param name="defaultManager">Null for a verb without <c>--field-manager</c>.</param>
+internal sealed class WriteFlags(string? defaultManager)
 {
+    /// <summary>The query of a write whose manager cannot be chosen. Like all others it is kubectl's, so that the programs can be mixed.
+    /// </summary>
+    public const string UsualManager = "fieldManager=kubectl";
+
     private readonly Option<string?> _output = OutputOption.Create();
-    private readonly Option<string> _manager = FieldManager(defaultManager);
+    private readonly Option<string> _manager = FieldManager(defaultManager ?? "");
     private int _printed;
 
     public DryRunOption DryRun { get; } = new();
+
+    public bool HasDryRun { get; init; } = true;
 
     public static Option<string> FieldManager(string defaultManager) => new("--field-manager")
     {
@@ -25,8 +32,8 @@ internal sealed class WriteFlags(string defaultManager)
     public Command Verb(Command command, Func<ApiSession, ParseResult, CancellationToken, Task<int>> act)
     {
         command.Options.Add(_output);
-        command.Options.Add(_manager);
-        DryRun.AddTo(command);
+        if (defaultManager is not null) command.Options.Add(_manager);
+        if (HasDryRun) DryRun.AddTo(command);
         return new Connection().Verb(command, (session, arguments, cancellation) =>
         {
             OutputOption.RequireKnown(arguments.GetValue(_output));
@@ -46,16 +53,20 @@ internal sealed class WriteFlags(string defaultManager)
     }
 
     public string Query(ParseResult arguments) =>
-        $"fieldManager={Uri.EscapeDataString(arguments.GetValue(_manager)!)}&{DryRun.Query(arguments)}".TrimEnd('&');
+        $"{(arguments.GetValue(_manager) is { Length: > 0 } name ? ApiPath.Parameter("fieldManager", name) : UsualManager)}&{DryRun.Query(arguments)}"
+            .TrimEnd('&');
+
+    public string? Format(ParseResult arguments) => arguments.GetValue(_output);
+
+    public bool HasFormat(ParseResult arguments) => !string.IsNullOrEmpty(Format(arguments));
 
     /// <param name="outcome">Follows the name of the object, unless an output format is chosen.</param>
     public async Task PrintAsync(ParseResult arguments, ResourceType type, JsonObject item, string outcome)
     {
         var format = arguments.GetValue(_output);
-        if (format is "json" or "yaml") (item["metadata"] as JsonObject)?.Remove("managedFields");
         if (_printed++ > 0 && format == "yaml") await Console.Out.WriteLineAsync("---");
         await Console.Out.WriteAsync(OutputOption.IsTable(format)
             ? $"{type.Named((string?)item["metadata"]?["name"] ?? "")} {outcome}\n"
-            : OutputOption.Format(format!, item, _ => type));
+            : OutputOption.Format(format!, OutputOption.WithoutManagedFields(format, item), _ => type));
     }
 }

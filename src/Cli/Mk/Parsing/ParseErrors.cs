@@ -31,7 +31,7 @@ internal static class ParseErrors
         return $"invalid argument \"{value}\" for {name}: {Problem(type, value)}";
     }
 
-    private static string Problem(Type type, string value) => Type.GetTypeCode(type) switch
+    public static string Problem(Type type, string value) => Type.GetTypeCode(type) switch
     {
         TypeCode.Boolean => "must be true or false",
         TypeCode.Double => "must be a number",

@@ -14,18 +14,20 @@ public static partial class ShortDuration
         if (text == "0") return TimeSpan.Zero;
         var matches = Part().Matches(text);
         if (matches.Count == 0 || matches.Sum(m => m.Length) != text.Length) return null;
-        var ticks = matches.Sum(m => double.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture) * Unit(m.Groups[2].Value).Ticks);
+        var ticks = matches.Sum(m => double.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture) * Ticks(m.Groups[2].Value));
         return ticks < long.MaxValue ? new TimeSpan((long)Math.Round(ticks)) : null;
     }
 
-    private static TimeSpan Unit(string unit) => unit switch
+    private static double Ticks(string unit) => unit switch
     {
-        "ms" => TimeSpan.FromMilliseconds(1),
-        "s" => TimeSpan.FromSeconds(1),
-        "m" => TimeSpan.FromMinutes(1),
-        _ => TimeSpan.FromHours(1),
+        "ns" => 1.0 / TimeSpan.NanosecondsPerTick,
+        "us" or "µs" => TimeSpan.TicksPerMicrosecond,
+        "ms" => TimeSpan.TicksPerMillisecond,
+        "s" => TimeSpan.TicksPerSecond,
+        "m" => TimeSpan.TicksPerMinute,
+        _ => TimeSpan.TicksPerHour,
     };
 
-    [GeneratedRegex(@"([0-9]+(?:\.[0-9]+)?)(ms|s|m|h)")]
+    [GeneratedRegex(@"([0-9]+\.?[0-9]*|\.[0-9]+)(ns|us|µs|ms|s|m|h)")]
     private static partial Regex Part();
 }

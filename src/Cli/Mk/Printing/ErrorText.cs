@@ -11,15 +11,7 @@ public static class ErrorText
         var status = error.Status;
         return status.Reason switch
         {
-            "Invalid" when status.Details is null or { Kind: null or "", Name: null or "", Causes: null or [] } =>
-                $"The request is invalid: {status.Message}",
-            "Invalid" when status.Details is { Kind: null or "", Name: null or "", Causes: [var cause] } =>
-                $"The request is invalid: {cause.Field}: {cause.Message}",
-            "Invalid" when status.Details?.Causes is { Count: > 1 } causes =>
-                $"The {status.Details.Kind} \"{status.Details.Name}\" is invalid: \n"
-                    + string.Join('\n', causes.Select(c => $"* {c.Field}: {c.Message}")),
-            "Invalid" =>
-                $"The {status.Details?.Kind} \"{status.Details?.Name}\" is invalid: {string.Join(", ", (status.Details?.Causes ?? []).Select(c => $"{c.Field}: {c.Message}"))}",
+            "Invalid" => Invalid(status),
             "Unauthorized" => $"error: You must be logged in to the server ({status.Message})",
             { Length: > 0 } reason => $"Error from server ({reason}): {status.Message}",
             _ => $"Error from server: {status.Message}",
@@ -31,4 +23,17 @@ public static class ErrorText
         string.IsNullOrEmpty(error.Status.Reason)
             ? $"Error from server: {doing}{error.Status.Message}"
             : $"Error from server ({error.Status.Reason}): {doing}{error.Status.Message}";
+
+    private static string Invalid(Status status)
+    {
+        List<string> causes = [.. (status.Details?.Causes ?? []).Select(c => $"{c.Field}: {c.Message}").Distinct()];
+        var isNamed = status.Details is not (null or { Kind: null or "", Name: null or "" });
+        var subject = isNamed ? $"The {status.Details!.Kind} \"{status.Details.Name}\" is invalid" : "The request is invalid";
+        return causes switch
+        {
+            [] => isNamed ? subject : $"{subject}: {status.Message}",
+            [var only] => $"{subject}: {only}",
+            _ => $"{subject}: \n* {string.Join("\n* ", causes)}",
+        };
+    }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Cli.Mk.Printing;
@@ -28,10 +29,12 @@ public sealed class JsonPathTemplate
         return new JsonPathTemplate(parts);
     }
 
-    public string Render(JsonNode root)
+    /// <param name="asJson">Prints the results of each path as a JSON array.</param>
+    /// <exception cref="FormatException">An index is out of bounds.</exception>
+    public string Render(JsonNode root, bool asJson = false)
     {
         var output = new StringBuilder();
-        Render(_parts, root, root, output);
+        Render(_parts, root, root, output, asJson);
         return output.ToString();
     }
 
@@ -49,9 +52,9 @@ public sealed class JsonPathTemplate
             position = end + 1;
             if (action == "end") return inRange ? parts : throw new FormatException("not in range, nothing to end");
             if (action.StartsWith("range ", StringComparison.Ordinal))
-                parts.Add(new Range(JsonPathExpression.Parse(action[6..].Trim()), ParseParts(template, ref position, inRange: true)));
-            else if (action.Length > 0 && action[0] is '"' or '\'') parts.Add(new Literal(Unescape(action)));
-            else parts.Add(new Value(JsonPathExpression.Parse(action)));
+                parts.Add(new Range(JsonPathExpression.ParseStrict(action[6..].Trim()), ParseParts(template, ref position, inRange: true)));
+            else if (action.Length > 1 && action[0] is '"' or '\'') parts.Add(new Literal(Unescape(action)));
+            else if (action.Length > 0) parts.Add(new Value(JsonPathExpression.ParseStrict(action)));
         }
 
         return inRange ? throw new FormatException("unclosed range") : parts;
@@ -63,7 +66,7 @@ public sealed class JsonPathTemplate
         .Replace("\\\"", "\"", StringComparison.Ordinal)
         .Replace("\\\\", "\\", StringComparison.Ordinal);
 
-    private static void Render(IReadOnlyList<Part> parts, JsonNode root, JsonNode? current, StringBuilder output)
+    private static void Render(IReadOnlyList<Part> parts, JsonNode root, JsonNode? current, StringBuilder output, bool asJson)
     {
         foreach (var part in parts)
         {
@@ -72,11 +75,14 @@ public sealed class JsonPathTemplate
                 case Literal literal:
                     output.Append(literal.Text);
                     break;
+                case Value value when asJson:
+                    output.Append(PrettyJson.Format(new JsonArray([.. value.Path.Select(root, current).Select(n => n?.DeepClone())]))).Append('\n');
+                    break;
                 case Value value:
-                    output.AppendJoin(' ', value.Path.Select(root, current).Select(JsonPathExpression.Text));
+                    output.AppendJoin(' ', value.Path.Select(root, current).Select(GoText.Plain));
                     break;
                 case Range range:
-                    foreach (var item in range.Path.Select(root, current)) Render(range.Body, root, item, output);
+                    foreach (var item in range.Path.Select(root, current)) Render(range.Body, root, item, output, asJson);
                     break;
             }
         }

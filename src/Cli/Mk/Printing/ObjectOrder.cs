@@ -14,18 +14,7 @@ public sealed class ObjectOrder : IComparer<JsonNode?>
     private ObjectOrder(string text, JsonPathExpression path) => (_text, _path) = (text, path);
 
     /// <exception cref="CommandException">The path is malformed.</exception>
-    public static ObjectOrder By(string path)
-    {
-        var bare = path.Trim().TrimStart('{').TrimEnd('}');
-        try
-        {
-            return new ObjectOrder("{" + (bare.StartsWith('.') ? bare : "." + bare) + "}", JsonPathExpression.Parse(bare));
-        }
-        catch (FormatException e)
-        {
-            throw new CommandException($"error parsing {path}, {e.Message}");
-        }
-    }
+    public static ObjectOrder By(string path) => new("{" + RelaxedPath.Bare(path) + "}", RelaxedPath.Parse(path));
 
     /// <exception cref="CommandException">No item has such a value.</exception>
     public IEnumerable<T> Sort<T>(IReadOnlyList<T> items, Func<T, JsonNode> of)

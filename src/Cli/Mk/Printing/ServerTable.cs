@@ -34,7 +34,7 @@ public sealed class ServerTable(JsonObject table)
             .Where(c => wide || c.Priority == 0)
             .Select(c => c.Index)];
 
-    public IReadOnlyList<JsonObject> Objects => [.. Rows.Select(r => r["object"]!.AsObject())];
+    public IReadOnlyList<JsonObject> Objects => [.. Rows.Select(r => r["object"] as JsonObject ?? [])];
 
     public IReadOnlyList<JsonObject> Rows => [.. (table["rows"]?.AsArray() ?? []).Select(r => r!.AsObject())];
 

@@ -10,7 +10,15 @@ public static class TextTable
 
     /// <param name="gap">Spaces between columns.</param>
     /// <param name="withHeader">False leaves it out, of the widths too.</param>
-    public static string Format(IReadOnlyList<string> header, IEnumerable<IReadOnlyList<string>> rows, int gap = 3, bool withHeader = true)
+    public static string Format(IReadOnlyList<string> header, IEnumerable<IReadOnlyList<string>> rows, int gap = 3,
+        bool withHeader = true) => Format(header, rows, gap, withHeader, minWidth: 0);
+
+    /// <summary>The tables of <c>get</c>, whose columns are at least six characters apart.</summary>
+    public static string LikeKubectl(IReadOnlyList<string> header, IEnumerable<IReadOnlyList<string>> rows, bool withHeader) =>
+        Format(header, rows, gap: 3, withHeader, minWidth: 3);
+
+    private static string Format(IReadOnlyList<string> header, IEnumerable<IReadOnlyList<string>> rows, int gap, bool withHeader,
+        int minWidth)
     {
         var lines = (withHeader ? rows.Prepend(header) : rows).Select(l => l.Select(TerminalText.Line).ToList()).ToList();
         var widths = Enumerable.Range(0, header.Count).Select(c => lines.Select(l => l[c].Length).DefaultIfEmpty().Max()).ToArray();
@@ -20,7 +28,7 @@ public static class TextTable
             for (var c = 0; c < line.Count; c++)
             {
                 if (c == line.Count - 1) text.Append(line[c]);
-                else text.Append(line[c].PadRight(Math.Min(widths[c], MaxWidth))).Append(' ', gap);
+                else text.Append(line[c].PadRight(Math.Clamp(widths[c], minWidth, MaxWidth))).Append(' ', gap);
             }
 
             text.Append('\n');

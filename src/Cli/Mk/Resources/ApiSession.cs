@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -13,6 +14,10 @@ namespace MiniKube.Cli.Mk.Resources;
 /// <see cref="StatusException"/> with the server's Status. Each warning of the server is printed once, to standard error.</summary>
 public sealed partial class ApiSession(KubeClient client, string ns, bool named = false) : IAsyncDisposable
 {
+    /// <summary>Lists are read in parts of this many objects, as kubectl reads them, so that a large one does not strain the server.
+    /// </summary>
+    private const int PageSize = 500;
+
     private readonly HashSet<string> _warned = [];
 
     /// <summary>The namespace of <c>-n</c>, else of the context, else <c>default</c>.</summary>
@@ -26,15 +31,8 @@ public sealed partial class ApiSession(KubeClient client, string ns, bool named 
     /// <summary>Warnings that arrive while this is set are not printed, not even if the server repeats them later.</summary>
     public bool DiscardsWarnings { get; set; }
 
-    /// <summary>Where a manifest's object belongs.</summary>
-    /// <exception cref="CommandException">It names another namespace than <c>-n</c>.</exception>
-    public string NamespaceOf(JsonObject item)
-    {
-        if ((string?)item["metadata"]?["namespace"] is not { Length: > 0 } own) return Namespace;
-        if (!NamespaceIsNamed || own == Namespace) return own;
-        throw new CommandException(
-            $"the namespace from the provided object \"{own}\" does not match the namespace \"{Namespace}\". You must pass '--namespace={own}' to perform this operation.");
-    }
+    /// <summary>The time of <c>--request-timeout</c>, which also ends a stream. Zero without it.</summary>
+    public TimeSpan StreamTimeout { get; init; }
 
     public Task<JsonObject> GetAsync(string path, CancellationToken cancellationToken, string accept = "application/json") =>
         SendAsync(HttpMethod.Get, path, null, null, cancellationToken, accept);
@@ -42,6 +40,44 @@ public sealed partial class ApiSession(KubeClient client, string ns, bool named 
     /// <summary>The object or list at <paramref name="path"/> as a typed record.</summary>
     public async Task<T> GetAsync<T>(string path, CancellationToken cancellationToken) =>
         ApiJson.FromDocument<T>(await GetAsync(path, cancellationToken));
+
+    /// <summary>A whole list or table, however many parts it has.</summary>
+    public async Task<JsonObject> ListAsync(string path, CancellationToken cancellationToken, string accept = "application/json")
+    {
+        Task<JsonObject> PageAsync(string? token) =>
+            GetAsync(ApiPath.With(path, ApiPath.Parameter("continue", token), $"limit={PageSize}"), cancellationToken, accept);
+        var list = await PageAsync(token: null);
+        var member = list.ContainsKey("rows") ? "rows" : "items";
+        for (var page = list; (string?)page["metadata"]?["continue"] is { Length: > 0 } token;)
+        {
+            page = await PageAsync(token);
+            var more = page[member] as JsonArray ?? [];
+            JsonNode?[] moved = [.. more];
+            more.Clear();
+            foreach (var item in moved) (list[member] ??= new JsonArray()).AsArray().Add(item);
+        }
+
+        return list;
+    }
+
+    /// <inheritdoc cref="ListAsync(string, CancellationToken, string)"/>
+    public async Task<T> ListAsync<T>(string path, CancellationToken cancellationToken) =>
+        ApiJson.FromDocument<T>(await ListAsync(path, cancellationToken));
+
+    /// <summary>Follows a stream until it ends, or until <see cref="StreamTimeout"/> has passed.</summary>
+    public async Task FollowAsync(Func<CancellationToken, Task> follow, CancellationToken cancellationToken)
+    {
+        using var limit = DurationOption.Limit(StreamTimeout);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            await follow(either.Token);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            // As in kubectl, this is a success.
+        }
+    }
 
     /// <summary>Creates an object, and returns it as the server answers: a review comes back with its status.</summary>
     public async Task<T> CreateAsync<T>(string path, T item, CancellationToken cancellationToken)

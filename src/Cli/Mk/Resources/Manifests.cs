@@ -20,8 +20,11 @@ public static class Manifests
     /// <param name="validates">Whether an object without a kind counts as a malformed document.</param>
     /// <exception cref="CommandException">A file is missing. Then nothing is read.</exception>
     public static IEnumerable<(string File, JsonObject Object)> Read(IReadOnlyList<string> sources, bool recursive, bool validates,
-        Action<CommandException> failed) =>
-        ManifestSources.Expand(sources, recursive).SelectMany(source => ReadOne(source, validates, failed));
+        Action<CommandException> failed) => ReadFiles(ManifestSources.Expand(sources, recursive), validates, failed);
+
+    /// <summary>The same for the result of <see cref="ManifestSources.Expand"/>.</summary>
+    public static IEnumerable<(string File, JsonObject Object)> ReadFiles(IReadOnlyList<string> files, bool validates,
+        Action<CommandException> failed) => files.SelectMany(source => ReadOne(source, validates, failed));
 
     private static IEnumerable<(string, JsonObject)> ReadOne(string source, bool validates, Action<CommandException> failed)
     {

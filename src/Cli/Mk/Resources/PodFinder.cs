@@ -18,6 +18,7 @@ public static class PodFinder
     public static async Task<Pod> FindAsync(ApiSession session, string word, CancellationToken cancellationToken, bool tellChoice = false)
     {
         var parts = word.Split('/', 2);
+        if (parts[^1].Length == 0) throw new CommandException("resource name may not be empty");
         var pods = ApiPath.Of<Pod>(session.Namespace);
         if (parts.Length == 1 || parts[0] is "pod" or "pods" or "po")
             return await session.GetAsync<Pod>($"{pods}/{Uri.EscapeDataString(parts[^1])}", cancellationToken);

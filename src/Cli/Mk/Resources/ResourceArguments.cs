@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
 
 namespace MiniKube.Cli.Mk.Resources;
@@ -5,39 +6,56 @@ namespace MiniKube.Cli.Mk.Resources;
 /// <summary>What the user named: an object of a resource, or all of them if the name is null.</summary>
 public sealed record ResourceTarget(ResourceType Type, string? Name)
 {
-    /// <summary>The namespace a manifest names; null is the session's.</summary>
-    public string? Namespace { get; init; }
+    /// <summary>Empty for all namespaces, and for a cluster-scoped resource.</summary>
+    public string Namespace { get; init; } = "";
+
+    /// <summary>The object as a file has it, if it was named by a file.</summary>
+    public JsonObject? Manifest { get; init; }
+
+    /// <summary>The name of that file, for messages.</summary>
+    public string File { get; init; } = "";
 }
 
-/// <summary>Reads <c>pods</c>, <c>pod web</c>, <c>pod/web deploy/api</c>, <c>pods,services</c>, <c>all</c>.</summary>
-public static class ResourceArguments
+/// <summary>The arguments that name objects: <c>pods</c>, <c>pod web</c>, <c>pod/web deploy/api</c>, <c>pods,services</c>, <c>all</c>.
+/// </summary>
+/// <param name="Names">The names after the one type.</param>
+/// <param name="Pairs">Names that each have a type of their own. Then there are no other types and names.</param>
+public sealed record ResourceArguments(IReadOnlyList<string> Types, IReadOnlyList<string> Names,
+    IReadOnlyList<(string Type, string Name)> Pairs)
 {
+    /// <summary>The targets of words that need no selectors. A type alone stands for all of its objects.</summary>
     /// <exception cref="CommandException">In kubectl's words.</exception>
-    public static IReadOnlyList<ResourceTarget> Parse(IReadOnlyList<string> words, ResourceCatalog catalog)
-    {
-        if (words.Count == 0)
-            throw new CommandLineException(
-                "You must specify the type of resource to get. Use \"mk api-resources\" for a complete list of supported resources.\n\nerror: Required resource not specified.");
-        if (words.Any(w => w.Contains('/', StringComparison.Ordinal)))
-        {
-            if (words.FirstOrDefault(w => !w.Contains('/', StringComparison.Ordinal)) is not null)
-                throw new CommandException(
-                    "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'mk get resource/<resource_name>' instead of 'mk get resource resource/<resource_name>'");
-            return [.. words.Select(w => Slashed(w, catalog))];
-        }
+    public static IReadOnlyList<ResourceTarget> Parse(IReadOnlyList<string> words, ResourceCatalog catalog) =>
+        words.Contains("") ? throw new CommandException("resource name may not be empty") : Split(words).Resolve(catalog);
 
-        if (words.Contains("")) throw new CommandException("resource name may not be empty");
-        var types = words[0].Split(',', StringSplitOptions.RemoveEmptyEntries).SelectMany(w => Types(w, catalog)).ToList();
-        if (words.Count == 1) return [.. types.Select(t => new ResourceTarget(t, null))];
-        return [.. types.SelectMany(t => words.Skip(1).Select(name => new ResourceTarget(t, name)))];
+    /// <exception cref="CommandException">The forms are mixed, or one is incomplete; in kubectl's words.</exception>
+    public static ResourceArguments Split(IReadOnlyList<string> words)
+    {
+        if (words.Count == 0) return new([], [], []);
+        List<string> types = [.. words[0].Split(',').Distinct()];
+        if (types.Count > 1 && words.Count > 1) words = [.. types.SelectMany(type => words.Skip(1).Select(name => $"{type}/{name}"))];
+        var slashed = words.Count(w => w.Contains('/', StringComparison.Ordinal));
+        if (slashed == 0) return new(types, [.. words.Skip(1)], []);
+        return slashed == words.Count ? new([], [], [.. words.Select(Pair)]) : throw new CommandException(
+            "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'mk get resource/<resource_name>' instead of 'mk get resource resource/<resource_name>'");
     }
 
-    private static IReadOnlyList<ResourceType> Types(string word, ResourceCatalog catalog) =>
-        catalog.InCategory(word) is { Count: > 0 } category ? category : [catalog.Resolve(word)];
-
-    private static ResourceTarget Slashed(string word, ResourceCatalog catalog) => word.Split('/') switch
+    /// <exception cref="CommandException">The server does not have a type, or a name follows a category of several.</exception>
+    public IReadOnlyList<ResourceTarget> Resolve(ResourceCatalog catalog)
     {
-        [{ Length: > 0 } type, { Length: > 0 } name] => new ResourceTarget(catalog.Resolve(type), name),
-        _ => throw new CommandException("arguments in resource/name form must have a single resource and name"),
+        if (Pairs.Count > 0) return [.. Pairs.Select(pair => new ResourceTarget(catalog.Resolve(pair.Type), pair.Name))];
+        var types = Types.SelectMany(word => catalog.InCategory(word) is [_, ..] category ? category : [catalog.Resolve(word)])
+            .Distinct().ToList();
+        if (Names.Count == 0) return [.. types.Select(type => new ResourceTarget(type, null))];
+        return types is [var only]
+            ? [.. Names.Select(name => new ResourceTarget(only, name))]
+            : throw new CommandException("you must specify only one resource");
+    }
+
+    private static (string, string) Pair(string word) => word.Split('/') switch
+    {
+        [{ Length: > 0 } type, { Length: > 0 } name] when type.Split(',').Distinct().Count() == 1 => (type, name),
+        [_, _] => throw new CommandException("arguments in resource/name form must have a single resource and name"),
+        _ => throw new CommandException("arguments in resource/name form may not have more than one slash"),
     };
 }

@@ -8,6 +8,6 @@ public static class ResourceNames
     extension(ResourceType type)
     {
         /// <summary><c>pod/web</c>, <c>deployment.apps/web</c>: how output names an object.</summary>
-        public string Named(string name) => $"{(type.Group.Length == 0 ? type.Singular : $"{type.Singular}.{type.Group}")}/{name}";
+        public string Named(string name) => $"{type.Kind.ToLowerInvariant()}{(type.Group.Length == 0 ? "" : ".")}{type.Group}/{name}";
     }
 }

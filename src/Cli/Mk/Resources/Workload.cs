@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -10,23 +12,22 @@ namespace MiniKube.Cli.Mk.Resources;
 /// <summary>What Deployments, StatefulSets and DaemonSets have in common for <c>mk rollout</c>.</summary>
 internal sealed record Workload(IKubeObject Item, PodTemplateSpec? Template, RolloutStatus Status)
 {
+    public const string ChangeCause = "kubernetes.io/change-cause";
+    public const string Revision = "deployment.kubernetes.io/revision";
+
     private static readonly RolloutStatus OnDelete =
         new("rollout status is only available for RollingUpdate strategy type", HasFailed: true);
 
     public bool IsPaused => Item is Deployment { Spec.Paused: true };
 
     /// <returns>Null if the object is of a kind without rollouts.</returns>
-    public static async Task<Workload?> ReadAsync(ApiSession session, ResourceTarget target, CancellationToken cancellationToken)
+    public static Workload? Of(ResourceType type, JsonObject item) => (type.Group, type.Kind) switch
     {
-        var item = await session.GetAsync(target.Type.Path(session.Namespace, target.Name), cancellationToken);
-        return (target.Type.Group, target.Type.Kind) switch
-        {
-            ("apps", "Deployment") => Of(ApiJson.FromDocument<Deployment>(item)),
-            ("apps", "StatefulSet") => Of(ApiJson.FromDocument<StatefulSet>(item)),
-            ("apps", "DaemonSet") => Of(ApiJson.FromDocument<DaemonSet>(item)),
-            _ => null,
-        };
-    }
+        ("apps", "Deployment") => Of(ApiJson.FromDocument<Deployment>(item)),
+        ("apps", "StatefulSet") => Of(ApiJson.FromDocument<StatefulSet>(item)),
+        ("apps", "DaemonSet") => Of(ApiJson.FromDocument<DaemonSet>(item)),
+        _ => null,
+    };
 
     /// <summary>The oldest revision comes first.</summary>
     public async Task<IReadOnlyList<WorkloadRevision>> HistoryAsync(ApiSession session, CancellationToken cancellationToken)
@@ -48,10 +49,23 @@ internal sealed record Workload(IKubeObject Item, PodTemplateSpec? Template, Rol
         new(set, set.Spec?.Template, set.Spec?.UpdateStrategy?.Type == "OnDelete" ? OnDelete : RolloutStatus.Of(set));
 
     private static long Number(ReplicaSet set) =>
-        long.TryParse(set.Annotations.GetValueOrDefault("deployment.kubernetes.io/revision"), CultureInfo.InvariantCulture, out var number)
-            ? number
-            : 0;
+        long.TryParse(set.Annotations.GetValueOrDefault(Revision), CultureInfo.InvariantCulture, out var number) ? number : 0;
 }
 
 /// <param name="Item">A ReplicaSet or a ControllerRevision.</param>
-internal sealed record WorkloadRevision(IKubeObject Item, long Number, PodTemplateSpec Template);
+internal sealed record WorkloadRevision(IKubeObject Item, long Number, PodTemplateSpec Template)
+{
+    public string? Cause => Item.Annotations.GetValueOrDefault(Workload.ChangeCause) is { Length: > 0 } cause ? cause : null;
+
+    /// <summary>The history of a Deployment shows the cause among the annotations of the template.</summary>
+    public PodTemplateSpec TemplateWithCause => Item is not ReplicaSet || Cause is not { } cause ? Template : Template with
+    {
+        Metadata = (Template.Metadata ?? new()) with
+        {
+            Annotations = new Dictionary<string, string>(Template.Metadata?.Annotations ?? Enumerable.Empty<KeyValuePair<string, string>>())
+            {
+                [Workload.ChangeCause] = cause,
+            },
+        },
+    };
+}

@@ -17,7 +17,14 @@ public sealed class JsonPathExpression
     }
 
     /// <exception cref="FormatException">The path is malformed.</exception>
-    public static JsonPathExpression Parse(string path)
+    public static JsonPathExpression Parse(string path) => Parse(path, isStrict: false);
+
+    /// <summary>As for kubectl's templates: <see cref="Select"/> throws <see cref="FormatException"/> if an index is out of bounds.
+    /// </summary>
+    /// <exception cref="FormatException">The path is malformed.</exception>
+    public static JsonPathExpression ParseStrict(string path) => Parse(path, isStrict: true);
+
+    private static JsonPathExpression Parse(string path, bool isStrict)
     {
         var text = path.Trim();
         var fromRoot = text.StartsWith('$');
@@ -39,7 +46,8 @@ public sealed class JsonPathExpression
             else if (text[i] == '[')
             {
                 var end = CloseBracket(text, i);
-                steps.Add(Bracket(text[(i + 1)..end].Trim()));
+                var inside = text[(i + 1)..end].Trim();
+                steps.Add(isStrict ? StrictBracket(inside) : Bracket(inside));
                 i = end + 1;
             }
             else
@@ -127,6 +135,22 @@ public sealed class JsonPathExpression
         if (int.TryParse(inside, CultureInfo.InvariantCulture, out var index))
             return n => n is JsonArray a && (index < 0 ? a.Count + index : index) is var at && at >= 0 && at < a.Count ? [a[at]] : [];
         throw new FormatException($"invalid array index {inside}");
+    }
+
+    /// <summary>Also reads unions, such as <c>[0,2]</c> or <c>['name','uid']</c>.</summary>
+    private static Func<JsonNode?, IEnumerable<JsonNode?>> StrictBracket(string inside)
+    {
+        if (!inside.StartsWith('?') && FindClose(inside, 0, ',') is >= 0 and var comma)
+        {
+            var (first, others) = (StrictBracket(inside[..comma].Trim()), StrictBracket(inside[(comma + 1)..].Trim()));
+            return n => first(n).Concat(others(n));
+        }
+
+        var select = Bracket(inside);
+        if (!int.TryParse(inside, CultureInfo.InvariantCulture, out var index)) return select;
+        return n => n is JsonArray a && (index >= a.Count || index < -a.Count)
+            ? throw new FormatException($"array index out of bounds: index {(index < 0 ? a.Count + index : index)}, length {a.Count}")
+            : select(n);
     }
 
     private static Func<JsonNode?, IEnumerable<JsonNode?>> Slice(string inside)

@@ -46,6 +46,9 @@ public sealed record KubeClientOptions
     /// <summary>If set, requests use this handler instead of the client's own connections. The caller keeps ownership.</summary>
     public HttpMessageHandler? Handler { get; init; }
 
+    /// <summary>Wraps the client's own connections, for example to log the requests. It does not apply to <see cref="Handler"/>.</summary>
+    public Func<HttpMessageHandler, HttpMessageHandler>? Intercept { get; init; }
+
     /// <summary>For interactive clients, which must detect an unresponsive server within seconds.</summary>
     public KubeClientOptions WithQuickPings() => this with { PingInterval = TimeSpan.FromSeconds(4) };
 }

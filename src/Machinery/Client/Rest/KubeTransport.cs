@@ -31,7 +31,7 @@ internal sealed class KubeTransport : IDisposable
         _credentials = config.Credentials;
         if (options.Qps > 0) _rate = new(null, options.Burst, TimeSpan.FromSeconds(1 / options.Qps), options.TimeProvider);
         _log = options.LoggerFactory.CreateLogger<KubeTransport>();
-        Handler = options.Handler ?? NewHandler(config);
+        Handler = options.Handler ?? options.Intercept?.Invoke(NewHandler(config)) ?? NewHandler(config);
         Invoker = new HttpMessageInvoker(Handler, disposeHandler: options.Handler is null);
     }
 

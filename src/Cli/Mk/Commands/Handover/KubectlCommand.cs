@@ -4,6 +4,8 @@ namespace MiniKube.Cli.Mk.Commands.Handover;
 /// </summary>
 internal sealed class KubectlCommand
 {
+    private static readonly Lazy<KubectlCommand> Listed = new(Read);
+
     private readonly KubectlCommand? _parent;
     private readonly string _flags;
     private readonly Dictionary<string, KubectlCommand> _subcommands = [];
@@ -14,7 +16,9 @@ internal sealed class KubectlCommand
 
     private KubectlCommand Root => _parent?.Root ?? this;
 
-    public static KubectlCommand ReadRoot()
+    public static KubectlCommand ReadRoot() => Listed.Value;
+
+    private static KubectlCommand Read()
     {
         using var text = new StreamReader(typeof(KubectlCommand).Assembly.GetManifestResourceStream("kubectl.txt")!);
         var rows = text.ReadToEnd().Split('\n').Where(l => l is [not '#', ..]).Select(l => l.Split(':', 2)).ToList();

@@ -1,9 +1,10 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands.Verbs.Creating;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.Applying;
+using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
@@ -14,20 +15,17 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 public sealed class CreateCommand
 {
     private readonly Argument<string[]> _words = Words.Argument("TYPE", "one of the commands below");
-    private readonly Option<string?> _output = OutputOption.Create();
-    private readonly Option<string> _validate =
-        new("--validate") { Description = "strict, warn or ignore: what to do about unknown fields", DefaultValueFactory = _ => "strict" };
-    private readonly ManifestOptions _manifests = new();
-    private int _created;
+    private readonly ObjectChoice _choice = new(description: null, ChosenBy.Files | ChosenBy.Labels);
+    private readonly WriteFlags _write = new("kubectl-create");
+    private readonly ValidateOption _validate = new();
 
     public static Command Build()
     {
         var create = new CreateCommand();
-        var command = new Command("create", "Create a resource from a file or from stdin") { create._output, create._validate };
-        create._manifests.AddTo(command);
+        var command = create._choice.AddTo(new Command("create", "Create a resource from a file or from stdin") { create._validate.Option });
         foreach (var generator in Generators()) command.Subcommands.Add(generator);
         command.Arguments.Add(create._words);
-        return new Connection().Verb(command, create.RunAsync);
+        return create._write.Verb(command, create.RunAsync);
     }
 
     private static IEnumerable<Command> Generators() =>
@@ -43,38 +41,26 @@ public sealed class CreateCommand
     {
         if (arguments.GetValue(_words) is { Length: > 0 } unknown)
             throw Words.Mistake(arguments, $"Unexpected args: [{string.Join(' ', unknown)}]");
-        var failures = new Failures();
-        var objects = _manifests.ReadWithFiles(arguments, failures, ApplyCommand.Validation(arguments.GetValue(_validate)) != "Ignore")
-            .ToList();
-        if (objects.Count == 0 && failures.Count == 0) throw new CommandException("no objects passed to create");
-        if (objects.Count == 0) return await failures.ReportAsync();
-        var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
-        foreach (var (file, item) in objects)
-        {
-            try
-            {
-                await CreateAsync(session, catalog, arguments, item, file, cancellationToken);
-            }
-            catch (Exception e) when (e is StatusException or CommandException)
-            {
-                failures.Add(e is StatusException refusal ? Failures.While("creating", file, refusal) : e);
-            }
-        }
-
-        return await failures.ReportAsync();
+        var query = _choice.QueryOfFiles(arguments, _validate.IsOn(arguments));
+        var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
+        return await objects.ForEachAsync(ObjectReading.None, chosen => CreateAsync(session, arguments, chosen, cancellationToken),
+            "no objects passed to create", cancellationToken);
     }
 
-    private async Task CreateAsync(ApiSession session, ResourceCatalog catalog, ParseResult arguments, JsonObject item, string file,
-        CancellationToken cancellationToken)
+    private async Task CreateAsync(ApiSession session, ParseResult arguments, ChosenObject chosen, CancellationToken cancellationToken)
     {
-        var type = catalog.ForManifest(item, file);
-        var ns = type.Namespaced ? session.NamespaceOf(item) : session.Namespace;
-        var path = $"{type.Path(ns)}?fieldManager=kubectl-create&fieldValidation={ApplyCommand.Validation(arguments.GetValue(_validate))}&{_manifests.DryRunQuery(arguments)}".TrimEnd(
-            '&');
-        var made = _manifests.IsClientDryRun(arguments)
-            ? item
-            : await session.CreateFromManifestAsync(path, item, cancellationToken);
-        if (_created++ > 0 && arguments.GetValue(_output) == "yaml") await Console.Out.WriteLineAsync("---");
-        await Generator.PrintAsync(arguments.GetValue(_output), made, type, _manifests.DryRunSuffix(arguments));
+        var (type, ns, _) = chosen.Address;
+        var item = LastApplied.Renew(chosen.Item, ns);
+        try
+        {
+            var path = ApiPath.With(type.Path(ns), _write.Query(arguments), _validate.Query(arguments));
+            if (!_write.DryRun.IsClient(arguments)) item = await session.CreateFromManifestAsync(path, item, cancellationToken);
+        }
+        catch (StatusException e)
+        {
+            throw Failures.While("creating", chosen.File, e);
+        }
+
+        await _write.PrintAsync(arguments, type, item, "created" + _write.DryRun.Suffix(arguments));
     }
 }

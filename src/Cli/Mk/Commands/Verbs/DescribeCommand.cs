@@ -1,10 +1,7 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Describing;
-using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api.Errors;
+using MiniKube.Cli.Mk.Resources.Choosing;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -14,83 +11,51 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 /// </summary>
 public sealed class DescribeCommand(TimeProvider time)
 {
-    private readonly Argument<string[]> _words = Words.Argument("RESOURCE", "TYPE [NAME...] or TYPE/NAME");
-    private readonly Option<string?> _labels = new("--selector", "-l") { Description = "label selector to filter on, such as app=web" };
-    private readonly Option<bool> _everywhere = new("--all-namespaces", "-A")
-    {
-        Description = "list the requested objects across all namespaces",
-    };
-    private readonly Option<bool> _showEvents = new("--show-events")
-    {
-        Description = "display events related to the object",
-        DefaultValueFactory = _ => true,
-    };
+    private readonly ObjectChoice _choice =
+        new("TYPE [NAME...] or TYPE/NAME", ChosenBy.Files | ChosenBy.Labels | ChosenBy.AllNamespaces) { TypeMeansAll = true };
+    private readonly Option<bool?> _showEvents =
+        new("--show-events") { Description = "display events related to the object (default: if there is only one object)" };
 
     public static Command Build(TimeProvider time)
     {
         var describe = new DescribeCommand(time);
-        return new Connection().Verb(
-            new Command("describe", "Show details of a specific resource or group of resources")
-            {
-                describe._words, describe._labels, describe._everywhere, describe._showEvents,
-            }, describe.RunAsync);
+        var command = new Command("describe", "Show details of a specific resource or group of resources") { describe._showEvents };
+        return new Connection().Verb(describe._choice.AddTo(command), describe.RunAsync);
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        if (arguments.GetValue(_words) is not { Length: > 0 } given)
+        var query = _choice.Query(arguments);
+        if (query is { Words.Count: 0, Files.Count: 0 })
             throw new CommandLineException(
                 "error: You must specify the type of resource to describe. Use \"mk api-resources\" for a complete list of supported resources.");
-        var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
-        var (shown, failures) = (0, 0);
-        foreach (var target in ResourceArguments.Parse(given, catalog))
+        var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
+        var found = await objects.ReadAsync(ObjectReading.Live, cancellationToken).ToListAsync(cancellationToken);
+        var withEvents = arguments.GetValue(_showEvents) ?? (found.Count == 1 && objects.Failures.Count == 0);
+        Task<string> TextAsync(ChosenObject chosen) =>
+            Descriptions.OfAsync(session, chosen.Item, chosen.Address.Type, withEvents, time.GetUtcNow(), cancellationToken);
+
+        if (objects.Failures is { Count: 1, AreAllNotFound: true } && await AlikeAsync(session, objects, query, cancellationToken) is [_, ..] alike)
         {
-            try
-            {
-                foreach (var item in await ItemsAsync(session, target, arguments, cancellationToken))
-                {
-                    if (shown++ > 0) await Console.Out.WriteAsync("\n\n");
-                    await Console.Out.WriteAsync(
-                        await Descriptions.OfAsync(session, item, target.Type, arguments.GetValue(_showEvents), time.GetUtcNow(),
-                            cancellationToken));
-                }
-            }
-            catch (StatusException e) when (e.IsNotFound)
-            {
-                failures++;
-                await Console.Error.WriteLineAsync(ErrorText.Of(e));
-            }
+            foreach (var chosen in alike) await Console.Out.WriteLineAsync(await TextAsync(chosen));
+            return 0;
         }
 
-        if (shown == 0 && failures == 0)
-            await Console.Error.WriteLineAsync(arguments.GetValue(_everywhere)
-                ? "No resources found"
-                : $"No resources found in {session.Namespace} namespace.");
-        return failures == 0 ? 0 : 1;
+        var shown = 0;
+        foreach (var chosen in found)
+            await objects.Failures.TryAsync(async () => await Console.Out.WriteAsync((shown++ > 0 ? "\n\n" : "") + await TextAsync(chosen)));
+        if (found.Count == 0 && objects.Failures.Count == 0)
+            await Console.Error.WriteLineAsync(query.AllNamespaces ? "No resources found" : $"No resources found in {session.Namespace} namespace.");
+        return await objects.Failures.ReportAsync();
     }
 
-    /// <summary>The object of that name, or if there is none, all whose names begin with it.</summary>
-    private async Task<IReadOnlyList<JsonObject>> ItemsAsync(ApiSession session, ResourceTarget target, ParseResult arguments,
+    /// <summary>The objects whose names begin with the one name that was not found. Unlike in kubectl, also for <c>TYPE/NAME</c>.</summary>
+    private static async Task<List<ChosenObject>> AlikeAsync(ApiSession session, ChosenObjects objects, ObjectQuery query,
         CancellationToken cancellationToken)
     {
-        var collection = target.Type.Path(arguments.GetValue(_everywhere) ? null : session.Namespace);
-        try
-        {
-            var query = target.Name is null && arguments.GetValue(_labels) is { } selector
-                ? "?labelSelector=" + Uri.EscapeDataString(selector)
-                : "";
-            var answer =
-                await session.GetAsync((target.Name is null ? collection : target.Type.Path(session.Namespace, target.Name)) + query,
-                    cancellationToken);
-            return OutputOption.Items(answer);
-        }
-        catch (StatusException e) when (e.IsNotFound && target.Name is not null)
-        {
-            var all = OutputOption.Items(await session.GetAsync(collection, cancellationToken));
-            List<JsonObject> alike = [.. all.Where(
-                o => ((string?)o["metadata"]?["name"])?.StartsWith(target.Name, StringComparison.Ordinal) == true)];
-            if (alike.Count == 0) throw;
-            return alike;
-        }
+        if (query.Files.Count > 0 || objects.Targets().ToList() is not [{ Name: { } prefix }]) return [];
+        var all = new ChosenObjects(session, objects.Catalog, new ObjectQuery { Words = [query.Words[0].Split('/')[0]], TypeMeansAll = true });
+        return await all.ReadAsync(ObjectReading.Live, cancellationToken)
+            .Where(chosen => chosen.Address.Name.StartsWith(prefix, StringComparison.Ordinal)).ToListAsync(cancellationToken);
     }
 }

@@ -1,12 +1,10 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Meta.Validation;
-using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 
@@ -17,7 +15,7 @@ public sealed class DrainCommand(TimeProvider time)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
 
-    private readonly Argument<string> _node = new("NODE") { Arity = ArgumentArity.ZeroOrOne };
+    private readonly NodeCommands _nodes = new();
     private readonly Option<bool> _ignoreDaemonSets = new("--ignore-daemonsets") { Description = "ignore DaemonSet-managed pods" };
     private readonly Option<bool> _deleteEmptyDir =
         new("--delete-emptydir-data") { Description = "continue even if there are pods using emptyDir (the data will be deleted)" };
@@ -36,13 +34,9 @@ public sealed class DrainCommand(TimeProvider time)
             Description =
             "delete the pods instead of evicting them, which bypasses checking PodDisruptionBudgets"
         };
-    private readonly DryRunOption _dryRun = new();
-    private readonly Option<string> _timeout =
-        new("--timeout")
-        {
-            Description = "length of time to wait before giving up, such as 60s (0s waits forever)",
-            DefaultValueFactory = _ => "0s",
-        };
+    private readonly DurationOption _timeout = new("--timeout", "length of time to wait before giving up, such as 60s (0s waits forever)");
+
+    private DryRunOption DryRun => _nodes.DryRun;
 
     public static Command Build(TimeProvider time)
     {
@@ -61,120 +55,55 @@ public sealed class DrainCommand(TimeProvider time)
     {
         var command = new Command("drain", "Drain node in preparation for maintenance")
         {
-            drain._node, drain._ignoreDaemonSets, drain._deleteEmptyDir, drain._force, drain._timeout, drain._grace, drain._disableEviction,
+            drain._ignoreDaemonSets, drain._deleteEmptyDir, drain._force, drain._timeout, drain._grace, drain._disableEviction,
         };
-        drain._dryRun.AddTo(command);
-        return command;
+        return drain._nodes.AddTo(command);
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var name = arguments.GetValue(_node) ?? throw Words.Mistake(arguments, "USAGE: drain NODE [flags]");
-        name = name[(name.LastIndexOf('/') + 1)..];
-        if (_dryRun.IsClient(arguments))
+        List<(string Node, List<string> Problems)> pending = [];
+        foreach (var name in await _nodes.MarkAsync(session, arguments, unschedulable: true, cancellationToken))
         {
-            await session.GetAsync(ApiPath.Of<Node>(name: name), cancellationToken);
-            await Console.Out.WriteLineAsync($"node/{name} cordoned (dry run)");
-        }
-        else
-        {
-            await NodeCommands.MarkAsync(session, name, true, "cordoned" + _dryRun.Suffix(arguments), _dryRun.Query(arguments),
-                cancellationToken);
+            if (await DrainAsync(session, name, arguments, cancellationToken) is [_, ..] problems) pending.Add((name, problems));
+            else await Console.Out.WriteLineAsync($"node/{name} drained{DryRun.Suffix(arguments)}");
         }
 
-        var pods = await PodsAsync(session, name, cancellationToken);
-        var leaving = pods.Where(p => p.ControllerRef?.Kind != "DaemonSet").ToList();
-        RequireAllowed(arguments, name, pods, leaving);
-        await WarnAsync(pods, leaving);
-        if (_dryRun.IsClient(arguments))
-        {
-            foreach (var pod in leaving) await Console.Out.WriteLineAsync($"evicting pod {pod.Key} (dry run)");
-            await Console.Out.WriteLineAsync($"node/{name} drained (dry run)");
-            return 0;
-        }
+        return pending.Count == 0 ? 0 : throw new CommandLineException(string.Join('\n',
+        [
+            .. pending.Select(p => $"error: unable to drain node \"{p.Node}\" due to error: {Failures.Join(p.Problems)}, continuing command..."),
+            "There are pending nodes to be drained:", .. pending.Select(p => " " + p.Node),
+            .. pending is [var only] ? only.Problems : pending.Select(p => Failures.Join(p.Problems)),
+        ]));
+    }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (ShortDuration.Parse(arguments.GetValue(_timeout)!) is { Ticks: > 0 } span) limit.CancelAfter(span);
+    /// <returns>Why the node is not drained.</returns>
+    private async Task<List<string>> DrainAsync(ApiSession session, string node, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var consent = new DrainConsent(arguments.GetValue(_ignoreDaemonSets), arguments.GetValue(_deleteEmptyDir), arguments.GetValue(_force));
+        var (leaving, problems, warnings) = await DrainPlan.ReadAsync(session, node, consent, cancellationToken);
+        if (problems.Count > 0) return problems;
+        if (warnings.Count > 0) await Console.Error.WriteLineAsync("Warning: " + string.Join("; ", warnings));
+        foreach (var pod in DryRun.IsClient(arguments) || !arguments.GetValue(_disableEviction) ? leaving : [])
+            await Console.Out.WriteLineAsync($"evicting pod {pod.Key}{DryRun.Suffix(arguments)}");
+        if (DryRun.IsClient(arguments)) return [];
+        using var limit = DurationOption.Limit(_timeout.Read(arguments));
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            await Task.WhenAll(leaving.Select(p => EvictAsync(session, p, arguments, limit.Token)));
+            await Task.WhenAll(leaving.Select(p => EvictAsync(session, p, arguments, either.Token)));
+            return [];
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Failed(name, "global timeout reached: " + arguments.GetValue(_timeout));
+            return ["global timeout reached: " + arguments.GetValue(_timeout)];
         }
-
-        await Console.Out.WriteLineAsync($"node/{name} drained{_dryRun.Suffix(arguments)}");
-        return 0;
-    }
-
-    /// <summary>The pods of the node, except mirror pods. Those that name a DaemonSet that does not exist have no controller.</summary>
-    private static async Task<List<Pod>> PodsAsync(ApiSession session, string node, CancellationToken cancellationToken)
-    {
-        var list = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName={Uri.EscapeDataString(node)}",
-            cancellationToken);
-        List<Pod> pods = [];
-        foreach (var pod in list.Items.Where(p => !p.Annotations.ContainsKey(MirrorPod.Annotation)))
-        {
-            var isOrphan = pod.ControllerRef is { Kind: "DaemonSet" } owner && (NameRules.Dns1123Subdomain(owner.Name ?? "") is not null
-                || await IsMissingAsync(session, ApiPath.Of<DaemonSet>(pod.Namespace, owner.Name), cancellationToken));
-            pods.Add(isOrphan ? pod with { Metadata = pod.Metadata! with { OwnerReferences = null } } : pod);
-        }
-
-        return pods;
-    }
-
-    /// <summary>A node that drains itself may not read DaemonSets.</summary>
-    private static async Task<bool> IsMissingAsync(ApiSession session, string daemonSet, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await TryGetAsync<DaemonSet>(session, daemonSet, cancellationToken) is null;
-        }
-        catch (StatusException e) when (e.IsForbidden)
-        {
-            return false;
-        }
-    }
-
-    private static bool IsFinished(Pod pod) => pod.IsTerminal;
-
-    private void RequireAllowed(ParseResult arguments, string name, List<Pod> pods, List<Pod> leaving)
-    {
-        List<string> problems = [];
-        var daemons = pods.Except(leaving).ToList();
-        if (daemons.Count > 0 && !arguments.GetValue(_ignoreDaemonSets))
-            problems.Add("cannot delete DaemonSet-managed Pods (use --ignore-daemonsets to ignore): "
-                + string.Join(", ", daemons.Select(p => p.Key)));
-        var local = leaving.Where(p => !IsFinished(p) && p.Spec?.Volumes?.Any(v => v.EmptyDir is not null) == true).ToList();
-        if (local.Count > 0 && !arguments.GetValue(_deleteEmptyDir))
-            problems.Add("cannot delete Pods with local storage (use --delete-emptydir-data to override): "
-                + string.Join(", ", local.Select(p => p.Key)));
-        var bare = leaving.Where(p => !IsFinished(p) && p.ControllerRef is null).ToList();
-        if (bare.Count > 0 && !arguments.GetValue(_force))
-            problems.Add("cannot delete Pods that declare no controller (use --force to override): "
-                + string.Join(", ", bare.Select(p => p.Key)));
-        if (problems.Count > 0) throw Failed(name, problems.Count == 1 ? problems[0] : $"[{string.Join(", ", problems)}]");
-    }
-
-    private static CommandLineException Failed(string node, string reason) =>
-        new($"error: unable to drain node \"{node}\" due to error: {reason}, continuing command...\nThere are pending nodes to be drained:\n {node}\n{reason}");
-
-    private static async Task WarnAsync(List<Pod> pods, List<Pod> leaving)
-    {
-        List<string> warnings = [];
-        var bare = leaving.Where(p => !IsFinished(p) && p.ControllerRef is null).ToList();
-        var daemons = pods.Except(leaving).ToList();
-        if (bare.Count > 0) warnings.Add("deleting Pods that declare no controller: " + string.Join(", ", bare.Select(p => p.Key)));
-        if (daemons.Count > 0) warnings.Add("ignoring DaemonSet-managed Pods: " + string.Join(", ", daemons.Select(p => p.Key)));
-        if (warnings.Count > 0) await Console.Error.WriteLineAsync("Warning: " + string.Join("; ", warnings));
     }
 
     private async Task EvictAsync(ApiSession session, Pod pod, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (ns, name) = (pod.Namespace, pod.Name);
         var path = ApiPath.Of<Pod>(ns, name);
-        await Console.Out.WriteLineAsync($"evicting pod {ns}/{name}{_dryRun.Suffix(arguments)}");
         while (true)
         {
             try
@@ -198,13 +127,13 @@ public sealed class DrainCommand(TimeProvider time)
             }
         }
 
-        if (_dryRun.IsServer(arguments)) return;
+        if (DryRun.IsServer(arguments)) return;
         // A node that drains itself may list only its own pods, and gets no answer about one that is gone.
         var selector = Uri.EscapeDataString($"spec.nodeName={pod.Spec?.NodeName},metadata.name={name}");
         while (await TryGetAsync<PodList>(session, $"{ApiPath.Of<Pod>(ns)}?fieldSelector={selector}", cancellationToken) is { } list
             && list.Items.Any(left => left.Uid == pod.Uid))
             await Task.Delay(TimeSpan.FromMilliseconds(300), time, cancellationToken);
-        await Console.Out.WriteLineAsync($"pod/{name} evicted");
+        await Console.Out.WriteLineAsync($"pod/{name} {(arguments.GetValue(_disableEviction) ? "deleted" : "evicted")}");
     }
 
     /// <summary>Requests the eviction of a pod, or with <c>--disable-eviction</c> its deletion.</summary>
@@ -212,7 +141,7 @@ public sealed class DrainCommand(TimeProvider time)
     {
         var options = new JsonObject();
         if (arguments.GetValue(_grace) is >= 0 and var seconds) options["gracePeriodSeconds"] = seconds;
-        if (_dryRun.IsServer(arguments)) options["dryRun"] = new JsonArray("All");
+        if (DryRun.IsServer(arguments)) options["dryRun"] = new JsonArray("All");
         if (arguments.GetValue(_disableEviction))
         {
             options["apiVersion"] = "v1";

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
@@ -50,7 +51,7 @@ internal sealed class EventsCommand(TimeProvider time)
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         OutputOption.RequireKnown(arguments.GetValue(_output));
-        var types = (arguments.GetValue(_types) ?? []).SelectMany(t => t.Split(',')).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var types = CommaLists.Split(arguments.GetValue(_types)).ToHashSet(StringComparer.OrdinalIgnoreCase);
         if (!types.IsSubsetOf(Types)) throw new CommandException("valid --types are Normal or Warning");
         bool IsWanted(Event item) => types.Count == 0 || types.Contains(item.Type ?? "");
         var ns = arguments.GetValue(_everywhere) ? null : session.Namespace;
@@ -58,11 +59,14 @@ internal sealed class EventsCommand(TimeProvider time)
         var events = session.Client.Resource<Event>();
         if (arguments.GetValue(_watch))
         {
-            await foreach (var change in events.WatchAsync(ns, options, cancellationToken))
+            await session.FollowAsync(async limit =>
             {
-                if (change.Type is WatchEventType.Added or WatchEventType.Modified && IsWanted(change.Object))
-                    await PrintAsync(arguments, [change.Object]);
-            }
+                await foreach (var change in events.WatchAsync(ns, options, limit))
+                {
+                    if (change.Type is WatchEventType.Added or WatchEventType.Modified && IsWanted(change.Object))
+                        await PrintAsync(arguments, [change.Object]);
+                }
+            }, cancellationToken);
         }
         else if ((await events.ListAsync(ns, options, cancellationToken)).Items.Where(IsWanted).OrderBy(Latest).ToList() is [_, ..] found)
         {

@@ -72,6 +72,8 @@ public sealed class LogsCommand(TimeProvider time)
             throw new CommandException($"{option.Name} does not apply to the log of a process");
     }
 
+    private string? Labels(ParseResult arguments) => arguments.GetValue(_selector)?.Trim() is { Length: > 0 } labels ? labels : null;
+
     private string? ProcessLog(ParseResult arguments)
     {
         if (arguments.GetValue(_words) is not [var name] || OpenCluster(arguments) is not { } cluster) return null;
@@ -96,10 +98,12 @@ public sealed class LogsCommand(TimeProvider time)
                 .SelectMany(p => Containers(p, arguments).Select(c => (Pod: p, Container: c)))
                 .ToList();
         using var turn = new SemaphoreSlim(1);
-        var copies =
-            streams.Select(s => (Func<Task>)(() => CopyAsync(session, s.Pod, s.Container, arguments, turn, cancellationToken)));
-        if (arguments.GetValue(_follow)) await Task.WhenAll(copies.Select(c => c()));
-        else foreach (var copy in copies) await copy();
+        await session.FollowAsync(async limit =>
+        {
+            var copies = streams.Select(s => (Func<Task>)(() => CopyAsync(session, s.Pod, s.Container, arguments, turn, limit)));
+            if (arguments.GetValue(_follow)) await Task.WhenAll(copies.Select(c => c()));
+            else foreach (var copy in copies) await copy();
+        }, cancellationToken);
         return 0;
     }
 
@@ -108,7 +112,7 @@ public sealed class LogsCommand(TimeProvider time)
     {
         using var stream = await session.StreamAsync(Path(session, pod.Name, chosen, arguments), "*/*", cancellationToken);
         var (many, named) = (arguments.GetValue(_follow)
-            && (arguments.GetValue(_selector) is not null || arguments.GetValue(_allContainers)), arguments.GetValue(_prefix));
+            && (Labels(arguments) is not null || arguments.GetValue(_allContainers)), arguments.GetValue(_prefix));
         if (!many && !named)
         {
             await StandardOutput.CopyAsync(stream.Body, cancellationToken);
@@ -134,7 +138,7 @@ public sealed class LogsCommand(TimeProvider time)
 
     private async Task<IReadOnlyList<Pod>> PodsAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        if (arguments.GetValue(_selector) is { } labels)
+        if (Labels(arguments) is { } labels)
         {
             if (arguments.GetValue(_words) is { Length: > 0 }) throw new CommandException("only a selector (-l) or a POD name is allowed");
             var list = await session.GetAsync<PodList>(
@@ -180,7 +184,7 @@ public sealed class LogsCommand(TimeProvider time)
         if (arguments.GetValue(_follow)) query.Add("follow=true");
         if (arguments.GetValue(_previous)) query.Add("previous=true");
         if (arguments.GetValue(_timestamps)) query.Add("timestamps=true");
-        if ((arguments.GetValue(_tail) ?? (arguments.GetValue(_selector) is null ? -1 : TailOfMany)) is >= 0 and var lines)
+        if ((arguments.GetValue(_tail) ?? (Labels(arguments) is null ? -1 : TailOfMany)) is >= 0 and var lines)
             query.Add($"tailLines={lines}");
         if (arguments.GetValue(_since) is { } span) query.Add($"sinceSeconds={(long)Math.Ceiling(ShortDuration.Parse(span).TotalSeconds)}");
         if (arguments.GetValue(_sinceTime) is { } moment) query.Add($"sinceTime={Uri.EscapeDataString(moment)}");

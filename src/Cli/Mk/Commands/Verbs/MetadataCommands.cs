@@ -2,111 +2,134 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api.Errors;
+using MiniKube.Cli.Mk.Resources.Applying;
+using MiniKube.Cli.Mk.Resources.Choosing;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Patch;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
 /// <summary><c>mk label</c> and <c>mk annotate</c>: <c>KEY=VALUE</c> sets, <c>KEY-</c> removes.</summary>
 public sealed class MetadataCommands
 {
-    private readonly ObjectChoice _choice = new("TYPE NAME... or TYPE/NAME..., then KEY=VALUE or KEY-");
+    private readonly ObjectChoice _choice = new("TYPE NAME... or TYPE/NAME..., then KEY=VALUE or KEY-", ChosenBy.Anything);
     private readonly Option<bool> _overwrite = new("--overwrite") { Description = "allow existing values to be overwritten" };
-    private readonly Option<bool> _list = new("--list") { Description = "display the current labels or annotations" };
-    private readonly DryRunOption _dryRun = new();
-    private readonly string _member;
+    private readonly Option<bool> _list = new("--list") { Description = "display the labels or annotations, and change nothing" };
+    private readonly WriteFlags _write;
     private readonly string _noun;
 
-    private MetadataCommands(string member, string noun) => (_member, _noun) = (member, noun);
+    private MetadataCommands(string verb, string noun) => (_write, _noun) = (new WriteFlags("kubectl-" + verb), noun);
 
-    public static Command Label() => new MetadataCommands("labels", "label").Build("label", "Update the labels on a resource");
+    private bool IsLabel => _noun == "label";
 
-    public static Command Annotate() =>
-        new MetadataCommands("annotations", "annotation").Build("annotate", "Update the annotations on a resource");
+    public static Command Label() => Build("label", "label", "Update the labels on a resource");
 
-    private Command Build(string verb, string description)
+    public static Command Annotate() => Build("annotate", "annotation", "Update the annotations on a resource");
+
+    private static Command Build(string verb, string noun, string description)
     {
-        var command = _choice.AddTo(new Command(verb, description) { _overwrite, _list });
-        _dryRun.AddTo(command);
-        return new Connection().Verb(command, RunAsync);
+        var metadata = new MetadataCommands(verb, noun);
+        var command = new Command(verb, description) { metadata._overwrite, metadata._list };
+        return metadata._write.Verb(metadata._choice.AddTo(command), metadata.RunAsync);
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var words = _choice.All(arguments);
-        var changes = words.SkipWhile(w => !IsChange(w)).ToList();
-        if (changes.Count == 0 && !arguments.GetValue(_list)) throw new CommandException($"at least one {_noun} update is required");
-        var failures = 0;
-        foreach (var address in await _choice.AddressesAsync(session, arguments, changes, cancellationToken))
-        {
-            try
-            {
-                await ChangeAsync(session, arguments, address, changes, cancellationToken);
-            }
-            catch (Exception e) when (e is StatusException or CommandException)
-            {
-                failures++;
-                await Console.Error.WriteLineAsync(e is StatusException status ? ErrorText.Of(status) : "error: " + e.Message);
-            }
-        }
-
-        return failures == 0 ? 0 : 1;
+        var (query, words) = ObjectChoice.SplitChanges(_choice.Query(arguments), _noun, ObjectChoice.IsPair);
+        var changes = Parse(words);
+        var lists = arguments.GetValue(_list);
+        if (lists && IsLabel && _write.HasFormat(arguments)) throw new CommandException("--list and --output may not be specified together");
+        if (changes.Count == 0 && !lists) throw new CommandException($"at least one {_noun} update is required");
+        var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
+        return await objects.ForEachAsync(ObjectReading.Live, chosen => lists
+            ? ListAsync(chosen.Address, Apply(chosen.Item, changes, arguments.GetValue(_overwrite)), objects.IsSingle)
+            : ChangeAsync(session, arguments, chosen, changes, cancellationToken), ifNone: null, cancellationToken);
     }
 
-    private async Task ChangeAsync(ApiSession session, ParseResult arguments, ObjectAddress address, List<string> words,
-        CancellationToken cancellationToken)
+    /// <returns>The value of each key, or null to remove it.</returns>
+    private OrderedDictionary<string, string?> Parse(List<string> words)
     {
-        var current = (await session.GetAsync(address.Path, cancellationToken))["metadata"]?[_member] as JsonObject ?? [];
-        var changes = await ChangesAsync(words, current, arguments.GetValue(_overwrite));
-        if (changes.Count > 0 && !_dryRun.IsClient(arguments))
-        {
-            var patch = new JsonObject { ["metadata"] = new JsonObject { [_member] = changes.DeepClone() } };
-            await session.SendAsync(HttpMethod.Patch,
-                $"{address.Path}?fieldManager=kubectl-{_noun}&{_dryRun.Query(arguments)}".TrimEnd('&'), patch,
-                "application/merge-patch+json", cancellationToken);
-        }
-
-        if (arguments.GetValue(_list))
-        {
-            foreach (var (key, value) in current.OrderBy(p => p.Key, StringComparer.Ordinal))
-                await Console.Out.WriteLineAsync($"{key}={(string?)value}");
-            return;
-        }
-
-        await Console.Out.WriteLineAsync($"{address.Display} {Outcome(changes, current)}{_dryRun.Suffix(arguments)}");
-    }
-
-    private string Outcome(JsonObject changes, JsonObject current)
-    {
-        if (_noun == "annotation") return "annotated";
-        var differs = changes.Any(c => (string?)current[c.Key] != (string?)c.Value);
-        if (!differs) return "not labeled";
-        return changes.All(c => c.Value is null) ? "unlabeled" : "labeled";
-    }
-
-    private static bool IsChange(string word) => word.Contains('=', StringComparison.Ordinal) || (word.EndsWith('-') && word.Length > 1);
-
-    private async Task<JsonObject> ChangesAsync(List<string> words, JsonObject current, bool overwrite)
-    {
-        var changes = new JsonObject();
-        List<string> clashes = [];
+        OrderedDictionary<string, string?> changes = [];
         foreach (var word in words)
         {
-            var equals = word.IndexOf('=');
-            var key = equals < 0 ? word[..^1] : word[..equals];
-            if (equals >= 0 && !overwrite && (string?)current[key] is { } old && old != word[(equals + 1)..])
-                clashes.Add($"'{key}' already has a value ({old})");
-            if (equals < 0 && current[key] is null)
+            var (key, value) = word.Split('=', 2) is [[_, ..] name, var text] ? (name, text) : (word[..^1], null);
+            if (IsLabel && value is not null)
             {
-                if (_noun == "label") await Console.Out.WriteLineAsync($"label \"{key}\" not found.");
-                continue;
+                if (value.Contains('=', StringComparison.Ordinal)) throw new CommandException($"invalid label spec: {word}");
+                if (NameRules.LabelValue(value) is { } problem)
+                    throw new CommandException($"invalid label value: {GoText.Quote(word)}: {problem}");
             }
 
-            changes[key] = equals < 0 ? null : word[(equals + 1)..];
+            if (changes.TryGetValue(key, out var earlier) && (earlier is null) != (value is null))
+            {
+                throw new CommandException(IsLabel
+                    ? "can not both modify and remove a label in the same command"
+                    : $"can not both modify and remove the following annotation(s) in the same command: {key}");
+            }
+
+            changes[key] = value;
         }
 
-        if (clashes.Count == 0) return changes;
-        throw new CommandException(_noun == "label"
-            ? $"{clashes[0]}, and --overwrite is false"
-            : $"--overwrite is false but found the following declared annotation(s): {string.Join("; ", clashes)}");
+        return changes;
+    }
+
+    private async Task ChangeAsync(ApiSession session, ParseResult arguments, ChosenObject chosen,
+        OrderedDictionary<string, string?> changes, CancellationToken cancellationToken)
+    {
+        var (before, sends) = (Members(chosen.Item), !_write.DryRun.IsClient(arguments));
+        foreach (var (key, _) in changes.Where(c => IsLabel && sends && c.Value is null && !before.ContainsKey(c.Key)))
+            await Console.Out.WriteLineAsync($"label {GoText.Quote(key)} not found.");
+        var item = Apply(chosen.Item, changes, arguments.GetValue(_overwrite));
+        var differing = changes.Where(c => (string?)before[c.Key] != c.Value).ToList();
+        if (sends && (differing.Count > 0 || !IsLabel))
+        {
+            item = await session.SendAsync(HttpMethod.Patch, $"{chosen.Address.Path}?{_write.Query(arguments)}",
+                ThreeWayPatch.Between(chosen.Item, item, chosen.Item, schema: null), PatchMediaTypes.Merge, cancellationToken);
+        }
+
+        var outcome = (differing.Exists(c => c.Value is not null), differing.Exists(c => c.Value is null)) switch
+        {
+            _ when !IsLabel => "annotated",
+            (true, true) => "modified",
+            (true, false) => "labeled",
+            (false, true) => "unlabeled",
+            _ => "not labeled",
+        };
+        await _write.PrintAsync(arguments, chosen.Address.Type, item, outcome + _write.DryRun.Suffix(arguments));
+    }
+
+    private async Task ListAsync(ObjectAddress address, JsonObject item, bool isSingle)
+    {
+        if (!isSingle) await Console.Out.WriteLineAsync($"Listing {_noun}s for {address.Type.Kind}.{address.Type.Group}/{address.Name}:");
+        foreach (var (key, value) in Members(item).OrderBy(p => p.Key, StringComparer.Ordinal))
+            await Console.Out.WriteLineAsync($"{(isSingle ? "" : " ")}{key}={(string?)value}");
+    }
+
+    private JsonObject Members(JsonObject item) => item["metadata"]?[_noun + "s"] as JsonObject ?? [];
+
+    /// <returns>A changed copy.</returns>
+    private JsonObject Apply(JsonObject item, OrderedDictionary<string, string?> changes, bool overwrite)
+    {
+        var members = Members(item).DeepClone().AsObject();
+        List<string> clashes = [];
+        foreach (var (key, value) in changes)
+        {
+            var mayChange = overwrite || value is null || (!IsLabel && key == Workload.ChangeCause);
+            if (!mayChange && (string?)members[key] is { } old && old != value) clashes.Add($"'{key}' already has a value ({old})");
+            if (value is null) members.Remove(key);
+            else members[key] = value;
+        }
+
+        if (clashes.Count > 0)
+        {
+            throw new CommandException(IsLabel
+                ? Failures.Join(clashes.Select(clash => clash + ", and --overwrite is false"))
+                : $"--overwrite is false but found the following declared annotation(s): {string.Join("; ", clashes)}");
+        }
+
+        var changed = item.DeepClone().AsObject();
+        (changed["metadata"] ??= new JsonObject())[_noun + "s"] = members;
+        return changed;
     }
 }

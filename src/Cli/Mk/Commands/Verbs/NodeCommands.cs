@@ -2,99 +2,80 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
-/// <summary><c>mk cordon</c>, <c>mk uncordon</c> and <c>mk taint</c>.</summary>
-public static class NodeCommands
+/// <summary><c>mk cordon</c> and <c>mk uncordon</c>, and their part of <c>mk drain</c>.</summary>
+internal sealed class NodeCommands
 {
-    private const string MergePatch = "application/merge-patch+json";
+    private readonly ObjectChoice _choice = new("names of the nodes", ChosenBy.Labels, "NODE");
 
-    public static Command Cordon() => Mark("cordon", "Mark node as unschedulable", true, "cordoned");
+    public DryRunOption DryRun { get; } = new();
 
-    public static Command Uncordon() => Mark("uncordon", "Mark node as schedulable", false, "uncordoned");
+    public static Command Cordon() => Build("cordon", "Mark node as unschedulable", unschedulable: true);
 
-    public static Command Taint()
+    public static Command Uncordon() => Build("uncordon", "Mark node as schedulable", unschedulable: false);
+
+    public Command AddTo(Command command)
     {
-        var words = Words.Argument("ARGS", "node NODE... KEY=VALUE:EFFECT... to add taints, KEY[:EFFECT]- to remove them");
-        var overwrite = new Option<bool>("--overwrite") { Description = "allow taints to be overwritten" };
-        var all = new Option<bool>("--all") { Description = "select all nodes in the cluster" };
-        var labels = new Option<string?>("--selector", "-l") { Description = "label selector to filter on, such as zone=a" };
-        return new Connection().Verb(new Command("taint", "Update the taints on one or more nodes") { words, overwrite, all, labels },
-            async (session, arguments, cancellation) =>
-            {
-                var given = arguments.GetValue(words)!.Where((w, i) => i > 0 || w is not ("node" or "nodes" or "no")).ToList();
-                IReadOnlyList<string> nodes = [.. given.TakeWhile(
-                    w => !w.Contains(':', StringComparison.Ordinal) && !w.EndsWith('-') && !w.Contains('=', StringComparison.Ordinal))];
-                var changes = given.Skip(nodes.Count).Select(TaintChange.Parse).ToList();
-                if (changes.Count == 0) throw new CommandException("at least one taint update is required");
-                if (arguments.GetValue(all) || arguments.GetValue(labels) is not null)
-                    nodes = await NamesAsync(session, arguments.GetValue(labels), cancellation);
-                if (nodes.Count == 0) throw new CommandException("one or more resources must be specified as <resource> <name>");
-                foreach (var name in nodes) await TaintAsync(session, name, changes, arguments.GetValue(overwrite), cancellation);
-                return 0;
-            });
+        DryRun.AddTo(command);
+        return _choice.AddTo(command);
     }
 
-    private static async Task TaintAsync(ApiSession session, string name, List<TaintChange> changes, bool overwrite,
+    /// <summary>Sets spec.unschedulable of the chosen nodes, and prints the outcomes. If one cannot be read, none is changed.</summary>
+    /// <returns>The names of the nodes.</returns>
+    public async Task<List<string>> MarkAsync(ApiSession session, ParseResult arguments, bool unschedulable,
         CancellationToken cancellationToken)
     {
-        var path = NodePath(name);
-        var node = await session.GetAsync<Node>(path, cancellationToken);
-        List<Taint> taints = [.. node.Spec?.Taints ?? []];
-        foreach (var change in changes) change.Apply(taints, overwrite, name);
-        var patch = new JsonObject
+        var suffix = DryRun.Suffix(arguments);
+        var objects = new ChosenObjects(session, ResourceCatalog.BuiltIn(), Query(arguments));
+        List<ChosenObject> nodes = [];
+        await foreach (var chosen in objects.ReadAsync(ObjectReading.Live, cancellationToken))
         {
-            ["metadata"] = new JsonObject { ["resourceVersion"] = node.ResourceVersion },
-            ["spec"] = new JsonObject { ["taints"] = new JsonArray([.. taints.Select(t => ApiJson.ToDocument(t))]) },
-        };
-        await session.SendAsync(HttpMethod.Patch, path + "?fieldManager=kubectl-taint", patch, MergePatch, cancellationToken);
-        await Console.Out.WriteLineAsync(
-            $"node/{name} {(changes.TrueForAll(c => c.Removes) ? "untainted" : changes.Exists(c => c.Removes) ? "modified" : "tainted")}");
-    }
-
-    /// <summary>The names of all nodes, or of those with the labels.</summary>
-    internal static async Task<IReadOnlyList<string>> NamesAsync(ApiSession session, string? labels, CancellationToken cancellationToken)
-    {
-        var list = await session.GetAsync<NodeList>(ApiPath.Of<Node>()
-            + (labels is null ? "" : "?labelSelector=" + Uri.EscapeDataString(labels)), cancellationToken);
-        return [.. list.Items.Select(n => n.Name)];
-    }
-
-    /// <summary>Sets spec.unschedulable, and prints the outcome.</summary>
-    /// <param name="query">Added to the request, such as <c>dryRun=All</c>; empty for nothing.</param>
-    public static async Task MarkAsync(ApiSession session, string name, bool unschedulable, string done, string query,
-        CancellationToken cancellationToken)
-    {
-        var node = await session.GetAsync<Node>(NodePath(name), cancellationToken);
-        var already = (node.Spec?.Unschedulable ?? false) == unschedulable;
-        if (!already)
-        {
-            var patch = new JsonObject { ["spec"] = new JsonObject { ["unschedulable"] = unschedulable ? true : null } };
-            await session.SendAsync(HttpMethod.Patch, $"{NodePath(name)}?fieldManager=mk&{query}".TrimEnd('&'), patch, MergePatch,
-                cancellationToken);
+            var type = chosen.Address.Type;
+            nodes.Add(type.Kind == "Node" ? chosen : throw new CommandException(
+                $"expected resource of type node, got \"{type.Group}/{type.Version}, Resource={type.Plural}\""));
         }
 
-        await Console.Out.WriteLineAsync($"node/{name} {(already ? "already " : "")}{done}");
+        objects.Failures.ThrowFirst();
+        foreach (var (address, item, _) in nodes)
+        {
+            var already = (ApiJson.FromDocument<Node>(item).Spec?.Unschedulable ?? false) == unschedulable;
+            if (!already && !DryRun.IsClient(arguments))
+            {
+                var patch = new JsonObject { ["spec"] = new JsonObject { ["unschedulable"] = unschedulable ? true : null } };
+                await session.SendAsync(HttpMethod.Patch, ApiPath.With(address.Path, WriteFlags.UsualManager, DryRun.Query(arguments)),
+                    patch, PatchMediaTypes.StrategicMerge, cancellationToken);
+            }
+
+            await Console.Out.WriteLineAsync($"{address.Display} {(already ? "already " : "")}{(unschedulable ? "" : "un")}cordoned{suffix}");
+        }
+
+        return [.. nodes.Select(node => node.Address.Name)];
     }
 
-    private static string NodePath(string name) => ApiPath.Of<Node>(name: name);
-
-    private static Command Mark(string verb, string description, bool unschedulable, string done)
+    private static Command Build(string verb, string description, bool unschedulable)
     {
-        var names = Words.Argument("NODE", "names of the nodes");
-        var labels = new Option<string?>("--selector", "-l") { Description = "label selector to filter on, such as zone=a" };
-        return new Connection().Verb(new Command(verb, description) { names, labels }, async (session, arguments, cancellation) =>
+        var nodes = new NodeCommands();
+        return new Connection().Verb(nodes.AddTo(new Command(verb, description)), async (session, arguments, cancellation) =>
         {
-            IReadOnlyList<string> nodes = arguments.GetValue(names) ?? [];
-            if (nodes.Count == 0 && arguments.GetValue(labels) is null) throw Words.Mistake(arguments, $"USAGE: {verb} NODE [flags]");
-            if (arguments.GetValue(labels) is { } selector) nodes = await NamesAsync(session, selector, cancellation);
-            foreach (var name in nodes)
-                await MarkAsync(session, name[(name.LastIndexOf('/') + 1)..], unschedulable, done, "", cancellation);
+            await nodes.MarkAsync(session, arguments, unschedulable, cancellation);
             return 0;
         });
+    }
+
+    private ObjectQuery Query(ParseResult arguments)
+    {
+        var query = _choice.Query(arguments);
+        if (query.Words.Count == 0 && !_choice.HasLabelFlag(arguments))
+            throw Words.Mistake(arguments, $"USAGE: {arguments.CommandResult.Command.Name} NODE [flags]");
+        if (!query.HasSelector) return query.OfType("nodes");
+        return query.Words.Count == 0
+            ? query with { Words = ["nodes"] }
+            : throw Words.Mistake(arguments, "cannot specify both a node name and a --selector option");
     }
 }

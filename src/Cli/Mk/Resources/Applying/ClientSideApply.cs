@@ -32,9 +32,9 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
             var current = await CurrentAsync(address, cancellationToken);
             if (current is null) return await CreateNewAsync(modified, address, cancellationToken);
             var patch = ThreeWayPatch.Between(LastApplied.Of(current), modified, current, address.Type.Schema);
-            if (SendsNothing) return new AppliedObject("configured", Preview(current, patch, address));
             if (current["metadata"]?["annotations"]?[LastApplied.Annotation] is null && conflicts == 0) await WarnAsync(address);
             if (patch.Count == 0) return new AppliedObject("unchanged", current);
+            if (SendsNothing) return new AppliedObject("configured", Preview(current, patch, address));
             try
             {
                 var media = address.Type.Schema is null ? PatchMediaTypes.Merge : PatchMediaTypes.StrategicMerge;
@@ -85,30 +85,10 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
     private async Task<AppliedObject> RecreateAsync(JsonObject modified, JsonObject original, ObjectAddress address,
         CancellationToken cancellationToken)
     {
-        await session.SendAsync(HttpMethod.Delete, address.Path,
-            new JsonObject { ["apiVersion"] = "v1", ["kind"] = "DeleteOptions", ["gracePeriodSeconds"] = 0 }, null, cancellationToken);
-        while (await ObjectAddress.TryGetAsync(session, address, cancellationToken) is { } left
-            && left["metadata"]?["deletionTimestamp"] is not null)
-            await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
-        try
-        {
-            return await CreateAsync(RemoveNulls(modified), address, cancellationToken) with { Outcome = "configured" };
-        }
-        catch (StatusException refusal)
-        {
-            try
-            {
-                await CreateAsync(original, address, cancellationToken);
-            }
-            catch (StatusException e)
-            {
-                throw new CommandException(
-                    $"An error occurred force-replacing the existing object with the newly provided one:\n\n{refusal.Message}.\n\n"
-                    + $"Additionally, an error occurred attempting to restore the original object:\n\n{e.Message}");
-            }
-
-            throw;
-        }
+        var uid = await new Deletion().SendAsync(session, address, cancellationToken);
+        await Deletion.WaitAsync(new ObjectWatch(session, TimeProvider.System), address, uid, CancellationToken.None, cancellationToken);
+        return await Deletion.RecreateAsync(RemoveNulls(modified), original, item => CreateAsync(item, address, cancellationToken))
+            with { Outcome = "configured" };
     }
 
     private async Task<AppliedObject> CreateAsync(JsonObject modified, ObjectAddress address, CancellationToken cancellationToken)
@@ -154,6 +134,6 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
     private string Query() => $"fieldManager={Uri.EscapeDataString(manager)}&{query}".TrimEnd('&');
 
     private static Task WarnAsync(ObjectAddress address) => Console.Error.WriteLineAsync(
-        $"Warning: resource {address.Type.Plural}/{address.Name} is missing the {LastApplied.Annotation} annotation which is required by apply. "
-        + "apply should only be used on resources created declaratively by either create --save-config or apply. The missing annotation will be patched automatically.");
+        $"Warning: resource {address.Type.Plural}/{address.Name} is missing the {LastApplied.Annotation} annotation which is required by mk apply. "
+        + "mk apply should only be used on resources created declaratively by either mk create --save-config or mk apply. The missing annotation will be patched automatically.");
 }

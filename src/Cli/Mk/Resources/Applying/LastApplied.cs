@@ -22,6 +22,10 @@ public static class LastApplied
         return modified;
     }
 
+    /// <summary>For other verbs than apply: a manifest that has the annotation gets a current one.</summary>
+    public static JsonObject Renew(JsonObject manifest, string ns) =>
+        $"{(manifest["metadata"]?["annotations"] as JsonObject)?[Annotation]}".Length > 0 ? Annotate(manifest, ns) : manifest;
+
     /// <summary>What an object says was applied last; null where it was never applied.</summary>
     public static JsonObject? Of(JsonObject current)
     {

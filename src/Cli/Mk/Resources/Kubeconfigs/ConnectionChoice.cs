@@ -13,6 +13,9 @@ public sealed record ConnectionChoice
 
     public string? UserName { get; init; }
 
+    /// <summary>Whether the command reads standard input, which a credential plugin then cannot have.</summary>
+    public bool IsInputTaken { get; init; }
+
     /// <summary>Its members that are set replace those of the chosen cluster.</summary>
     public KubeConfigCluster Cluster { get; init; } = new();
 
@@ -48,7 +51,7 @@ public sealed record ConnectionChoice
             DefaultProxy = EnvironmentProxy.OfProcess,
             Credentials = user.AuthProvider is { } provider && config.Token is null
                 ? new OidcProvider(userFile!.File, userName, time).Credentials(provider)
-                : user.Exec is { } exec && !hasOwn ? new ExecPlugin(exec, cluster).Credentials(time) : null,
+                : user.Exec is { } exec && !hasOwn ? new ExecPlugin(exec, cluster) { IsInputTaken = IsInputTaken }.Credentials(time) : null,
         };
     }
 

@@ -20,6 +20,8 @@ public sealed class ExecPlugin(KubeConfigExec exec, KubeConfigCluster cluster)
     private const string Group = "client.authentication.k8s.io";
     private const int NoSuchFile = 2;
 
+    public bool IsInputTaken { get; init; }
+
     private string? Mode => string.IsNullOrEmpty(exec.InteractiveMode) ? DefaultMode(exec.ApiVersion) : exec.InteractiveMode;
 
     /// <summary>Null for a version that requires <c>interactiveMode</c>.</summary>
@@ -42,9 +44,12 @@ public sealed class ExecPlugin(KubeConfigExec exec, KubeConfigCluster cluster)
 
     private async Task<ClientCredential> RunAsync(CancellationToken cancellationToken)
     {
-        if (Mode == "Always" && Console.IsInputRedirected)
-            throw new KubeConfigException("exec plugin cannot support interactive mode: standard input is not a terminal");
-        var isInteractive = Mode != "Never" && !Console.IsInputRedirected;
+        var obstacle = Console.IsInputRedirected ? "standard input is not a terminal"
+            : IsInputTaken ? "used by stdin resource manifest reader"
+            : null;
+        if (Mode == "Always" && obstacle is not null)
+            throw new KubeConfigException($"exec plugin cannot support interactive mode: {obstacle}");
+        var isInteractive = Mode != "Never" && obstacle is null;
         using var process = Start(isInteractive);
         try
         {

@@ -8,12 +8,15 @@ namespace MiniKube.Machinery.Api.Schema.Yaml;
 /// <summary>JSON as YAML in the form of Kubernetes: lists are not indented, and text has quotes only where it needs them.</summary>
 public static partial class YamlText
 {
-    public static string From(ReadOnlyMemory<byte> json)
+    public static string From(ReadOnlyMemory<byte> json) => From(json, int.MaxValue);
+
+    /// <param name="width">A text that passes this column continues on the next line, at a space.</param>
+    public static string From(ReadOnlyMemory<byte> json, int width)
     {
         using var document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
         var text = new StringWriter();
         var emitter = new Emitter(text,
-            new EmitterSettings(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024, newLine: "\n"));
+            new EmitterSettings(bestIndent: 2, bestWidth: width, isCanonical: false, maxSimpleKeyLength: 1024, newLine: "\n"));
         emitter.Emit(new StreamStart());
         emitter.Emit(new DocumentStart(null, null, isImplicit: true));
         Write(emitter, document.RootElement);
@@ -55,12 +58,11 @@ public static partial class YamlText
         // The emitter would copy control characters into a literal block, where they are invalid and can inject escape sequences.
         ScalarStyle style = text.Any(c => char.IsControl(c) && c is not ('\n' or '\t')) ? ScalarStyle.DoubleQuoted
             : text.Contains('\n', StringComparison.Ordinal) ? ScalarStyle.Literal
-            : YamlScalars.LooksTyped(text) || !ReadsAsText().IsMatch(text) ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
+            : YamlScalars.LooksTyped(text) || TimeOrDate().IsMatch(text) ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
         emitter.Emit(new Scalar(null, null, text, style, isPlainImplicit: true, isQuotedImplicit: true));
     }
 
-    /// <summary>Text that no YAML reader takes for a number, a truth value, a date or null.</summary>
-    [GeneratedRegex(
-        @"^(?!(?i:true|false|yes|no|on|off|y|n|null|~|\.inf|\.nan)$)(?!(?!\.$)[-+.0-9][0-9_.,:xobeE+\-]*$)(?!\d{4}-\d\d-\d\d).+$")]
-    private static partial Regex ReadsAsText();
+    /// <summary>What other readers of YAML take for a number in base 60, such as <c>12:30</c>, or for a timestamp.</summary>
+    [GeneratedRegex(@"^([-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?|[0-9]{4}(-[0-9][0-9]?){2}([Tt ][0-9][0-9]?:[0-9:.Z+-]+)?)$")]
+    private static partial Regex TimeOrDate();
 }

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Applying;
+using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
@@ -14,7 +15,7 @@ namespace MiniKube.Cli.Mk.Commands.Verbs.Changing;
 /// fails, the file with the changes is kept.</summary>
 internal sealed class EditCommand
 {
-    private readonly NamedObjects _objects = new() { AcceptsTypes = true };
+    private readonly ObjectChoice _choice = new("TYPE NAME... or TYPE/NAME...", ChosenBy.Files) { TypeMeansAll = true };
     private readonly Option<string> _manager = WriteFlags.FieldManager("kubectl-edit");
     private readonly Option<string?> _subresource = PatchCommand.Subresource();
     private readonly Option<string?> _output = new("--output", "-o")
@@ -30,7 +31,7 @@ internal sealed class EditCommand
         {
             edit._output, edit._subresource, edit._manager,
         };
-        return new Connection().Verb(edit._objects.AddTo(command), edit.RunAsync);
+        return new Connection().Verb(edit._choice.AddTo(command), edit.RunAsync);
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -39,13 +40,11 @@ internal sealed class EditCommand
         if (format is not ("json" or "yaml"))
             throw new CommandException(
                 $"unable to match a printer suitable for the output format \"{format}\", allowed formats are: json,yaml");
-        List<Original> originals = [];
-        foreach (var (address, _) in await _objects.FindAsync(session, arguments, cancellationToken))
-        {
-            var item = await session.GetAsync(PatchCommand.PathOf(address, arguments.GetValue(_subresource)), cancellationToken);
-            originals.Add(new Original(address, WithoutManagedFields(item)));
-        }
-
+        var query = _choice.Query(arguments) with { Subresource = arguments.GetValue(_subresource) };
+        var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
+        var originals = await objects.ReadAsync(ObjectReading.Live, cancellationToken)
+            .Select(chosen => new Original(chosen.Address, WithoutManagedFields(chosen.Item))).ToListAsync(cancellationToken);
+        if (objects.Failures.Count > 0) return await objects.Failures.ReportAsync();
         if (originals.Count == 0) throw new CommandException("edit cancelled, no objects found");
         var file = new EditedFile(format);
         var isDone = false;
@@ -65,13 +64,7 @@ internal sealed class EditCommand
     private async Task EditAsync(ApiSession session, ParseResult arguments, List<Original> originals, EditedFile file,
         CancellationToken cancellationToken)
     {
-        var shown = originals is [var one] ? one.Item : new JsonObject
-        {
-            ["apiVersion"] = "v1",
-            ["kind"] = "List",
-            ["metadata"] = new JsonObject(),
-            ["items"] = new JsonArray([.. originals.Select(o => o.Item.DeepClone())]),
-        };
+        var shown = originals is [var one] ? one.Item : ObjectLists.Of(originals.Select(o => o.Item.DeepClone().AsObject()));
         var first = arguments.GetValue(_output) == "json" ? PrettyJson.Format(shown) + "\n" : PrettyJson.Yaml(shown);
         var text = first;
         List<string> problems = [];
@@ -127,7 +120,7 @@ internal sealed class EditCommand
         var (address, before) = original;
         var schema = (string?)before["kind"] == address.Type.Kind ? address.Type.Schema : null;
         var patch = JsonNode.DeepEquals(before, edited) ? [] : ThreeWayPatch.Between(before, edited, before, schema);
-        var path = PatchCommand.PathOf(address, arguments.GetValue(_subresource))
+        var path = address.PathOf(arguments.GetValue(_subresource))
             + $"?fieldManager={Uri.EscapeDataString(arguments.GetValue(_manager)!)}&fieldValidation=Strict";
         var name = $"{address.Type.GroupResource} \"{address.Name}\"";
         try

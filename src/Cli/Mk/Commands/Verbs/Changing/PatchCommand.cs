@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Changing;
@@ -9,7 +10,7 @@ namespace MiniKube.Cli.Mk.Commands.Verbs.Changing;
 /// <summary><c>mk patch TYPE NAME -p PATCH</c>.</summary>
 internal sealed class PatchCommand
 {
-    private readonly NamedObjects _objects = new();
+    private readonly ObjectChoice _choice = new("TYPE NAME... or TYPE/NAME...", ChosenBy.Files);
     private readonly WriteFlags _write = new("kubectl-patch");
     private readonly Option<string?> _patch = new("--patch", "-p") { Description = "the patch, in JSON or YAML", HelpName = "PATCH" };
     private readonly Option<string?> _file = new("--patch-file") { Description = "file that contains the patch", HelpName = "FILE" };
@@ -25,14 +26,11 @@ internal sealed class PatchCommand
     {
         var patch = new PatchCommand();
         var command = new Command("patch", "Update fields of a resource") { patch._patch, patch._file, patch._type, patch._subresource };
-        return patch._write.Verb(patch._objects.AddTo(command), patch.RunAsync);
+        return patch._write.Verb(patch._choice.AddTo(command), patch.RunAsync);
     }
 
     public static Option<string?> Subresource() =>
         new("--subresource") { Description = "operate on this subresource of the object, such as status", HelpName = "NAME" };
-
-    public static string PathOf(ObjectAddress address, string? subresource) =>
-        string.IsNullOrEmpty(subresource) ? address.Path : $"{address.Path}/{Uri.EscapeDataString(subresource)}";
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -45,16 +43,17 @@ internal sealed class PatchCommand
             _ => throw new CommandException("cannot specify --patch and --patch-file together"),
         };
         var patch = PatchText.Parse(arguments.GetValue(_type)!, text);
-        return await NamedObjects.ForEachAsync(await _objects.FindAsync(session, arguments, cancellationToken),
-            target => PatchAsync(session, arguments, target, patch, cancellationToken));
+        var query = _choice.Query(arguments) with { Subresource = arguments.GetValue(_subresource) };
+        var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
+        return await objects.ForEachAsync(ObjectReading.UnlessInFile,
+            target => PatchAsync(session, arguments, target, patch, cancellationToken), "no objects passed to patch", cancellationToken);
     }
 
-    private async Task PatchAsync(ApiSession session, ParseResult arguments, NamedObject target, PatchText patch,
+    private async Task PatchAsync(ApiSession session, ParseResult arguments, ChosenObject target, PatchText patch,
         CancellationToken cancellationToken)
     {
-        var type = target.Address.Type;
-        var path = PathOf(target.Address, arguments.GetValue(_subresource));
-        var before = target.Manifest ?? await session.GetAsync(path, cancellationToken);
+        var (type, before) = (target.Address.Type, target.Item);
+        var path = target.Address.PathOf(arguments.GetValue(_subresource));
         JsonObject after;
         try
         {
@@ -69,7 +68,7 @@ internal sealed class PatchCommand
         }
 
         // The subresource scale is of a kind of its own.
-        if ((string?)after["kind"] == "Scale") type = type with { Group = "autoscaling", Singular = "scale" };
+        if ((string?)after["kind"] == "Scale") type = type with { Group = "autoscaling", Kind = "Scale" };
         await _write.PrintAsync(arguments, type, after, JsonNode.DeepEquals(before, after) ? "patched (no change)" : "patched");
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
@@ -13,7 +14,7 @@ namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 /// <summary><c>mk autoscale</c>: creates a HorizontalPodAutoscaler for an object of any kind that can be scaled.</summary>
 internal sealed class AutoscaleCommand
 {
-    private readonly NamedObjects _objects = new();
+    private readonly ObjectChoice _choice = new("TYPE NAME... or TYPE/NAME...", ChosenBy.Files);
     private readonly WriteFlags _write = new("kubectl-autoscale");
     private readonly Option<string?> _name = new("--name") { Description = "name of the autoscaler (default: that of the object)" };
     private readonly Option<int?> _min = new("--min") { Description = "lower limit for the number of pods" };
@@ -29,7 +30,7 @@ internal sealed class AutoscaleCommand
         {
             scale._name, scale._min, scale._max, scale._cpu, scale._memory, scale._cpuPercent,
         };
-        return scale._write.Verb(scale._objects.AddTo(command), scale.RunAsync);
+        return scale._write.Verb(scale._choice.AddTo(command), scale.RunAsync);
     }
 
     /// <param name="text">A percentage of the request, or a quantity. A bare number is in millicores or mebibytes.</param>
@@ -57,10 +58,10 @@ internal sealed class AutoscaleCommand
     {
         var limits = Limits(arguments);
         var type = BuiltInResources.ForKind("autoscaling/v2", "HorizontalPodAutoscaler")!;
-        return await NamedObjects.ForEachAsync(await _objects.FindAsync(session, arguments, cancellationToken), async target =>
+        var objects = await _choice.ResolveAsync(session, arguments, cancellationToken);
+        return await objects.ForEachAsync(ObjectReading.UnlessInFile, async target =>
         {
             var (scaled, _, name) = target.Address;
-            await target.ReadAsync(session, cancellationToken);
             await RequireScaleAsync(session, scaled, cancellationToken);
             var spec = limits.DeepClone();
             spec["scaleTargetRef"] = new JsonObject { ["apiVersion"] = scaled.ApiVersion, ["kind"] = scaled.Kind, ["name"] = name };
@@ -69,7 +70,7 @@ internal sealed class AutoscaleCommand
             item["status"] = new JsonObject { ["currentMetrics"] = null, ["desiredReplicas"] = 0 };
             await _write.PrintAsync(arguments, type, await _write.CreateAsync(session, arguments, type, item, cancellationToken),
                 (_write.DryRun.IsClient(arguments) ? "created" : "autoscaled") + _write.DryRun.Suffix(arguments));
-        });
+        }, "no objects passed to autoscale", cancellationToken);
     }
 
     /// <summary>The spec without its target.</summary>

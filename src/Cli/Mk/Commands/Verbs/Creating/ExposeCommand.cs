@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
@@ -14,7 +15,7 @@ namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 /// <summary><c>mk expose</c>: creates a Service with the selector, ports and labels of another object, unless flags name others.</summary>
 internal sealed class ExposeCommand
 {
-    private readonly NamedObjects _objects = new();
+    private readonly ObjectChoice _choice = new("TYPE NAME... or TYPE/NAME...", ChosenBy.Files);
     private readonly WriteFlags _write = new("kubectl-expose");
     private readonly Overrides _overrides = new();
     private readonly Option<string?> _name = new("--name") { Description = "name of the service (default: that of the object)" };
@@ -42,18 +43,18 @@ internal sealed class ExposeCommand
             expose._name, expose._port, expose._targetPort, expose._protocol, expose._type, expose._selector, expose._labels,
             expose._clusterIP, expose._externalIP, expose._balancerIP, expose._affinity,
         };
-        return expose._write.Verb(expose._overrides.AddTo(expose._objects.AddTo(command)), expose.RunAsync);
+        return expose._write.Verb(expose._overrides.AddTo(expose._choice.AddTo(command)), expose.RunAsync);
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken) =>
-        await NamedObjects.ForEachAsync(await _objects.FindAsync(session, arguments, cancellationToken), async target =>
+        await (await _choice.ResolveAsync(session, arguments, cancellationToken)).ForEachAsync(ObjectReading.UnlessInFile, async target =>
         {
             var type = BuiltInResources.Of<Service>();
-            var source = SourceOf(target.Address.Type, await target.ReadAsync(session, cancellationToken));
+            var source = SourceOf(target.Address.Type, target.Item);
             var service = _overrides.Apply(arguments, ServiceFor(source, arguments).ToJson(), type);
             await _write.PrintAsync(arguments, type, await _write.CreateAsync(session, arguments, type, service, cancellationToken),
                 "exposed" + _write.DryRun.Suffix(arguments));
-        });
+        }, ifNone: null, cancellationToken);
 
     private ExposedService ServiceFor(Source source, ParseResult arguments)
     {

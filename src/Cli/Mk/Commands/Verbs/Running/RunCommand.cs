@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands.Verbs.Creating;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
@@ -53,12 +54,19 @@ internal sealed class RunCommand(TimeProvider time)
         List<(ResourceType Type, JsonObject Item)> created = [(Pods, pod)];
         try
         {
-            var exitCode = await NamedObjects.ForEachAsync(words.Before.Take(arguments.GetValue(_expose) ? 1 : 0), async name =>
+            var failures = new Failures();
+            if (arguments.GetValue(_expose))
             {
-                var service = await _write.CreateAsync(session, arguments, Services, _pod.Service(arguments, name), cancellationToken);
-                created.Add((Services, service));
-                await _write.PrintAsync(arguments, Services, service, outcome);
-            });
+                await failures.TryAsync(async () =>
+                {
+                    var service = _pod.Service(arguments, words.Before[0]);
+                    service = await _write.CreateAsync(session, arguments, Services, service, cancellationToken);
+                    created.Add((Services, service));
+                    await _write.PrintAsync(arguments, Services, service, outcome);
+                });
+            }
+
+            var exitCode = await failures.ReportAsync();
             if (!attaches)
             {
                 await _write.PrintAsync(arguments, Pods, pod, outcome);

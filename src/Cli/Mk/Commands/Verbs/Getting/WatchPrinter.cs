@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 
-namespace MiniKube.Cli.Mk.Commands.Verbs;
+namespace MiniKube.Cli.Mk.Commands.Verbs.Getting;
 
 /// <summary>Prints a list and then its changes, in columns as wide as the first rows needed.</summary>
 /// <param name="withEvents">Each change begins with its kind: a first column of a table, a wrapping object otherwise.</param>
