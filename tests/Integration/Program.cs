@@ -1,3 +1,9 @@
 using MiniKube.Integration.Tests.Answers;
+using MiniKube.Integration.Tests.CommandLines;
 
-return await CompareCommand.RunAsync(args);
+return await (args switch
+{
+    [MkClient.Argument] => MkClient.ServeAsync(),
+    ["kubectl", .. var rest] => CompareLinesCommand.RunAsync(rest),
+    _ => CompareCommand.RunAsync(args),
+});

@@ -1,0 +1,69 @@
+using System.Text.RegularExpressions;
+
+namespace MiniKube.Integration.Tests.CommandLines;
+
+/// <summary>What a program did with a line.</summary>
+/// <param name="Writes">One line for each request, and for each changed entry of the kubeconfig.</param>
+/// <param name="ExitCode">Null if it did not end.</param>
+internal sealed partial record Outcome(string Writes, int? ExitCode, string Output, string Error)
+{
+    /// <summary>The kinds of differences, worst first.</summary>
+    public static readonly string[] Kinds = ["write", "exit code", "output", "error text"];
+
+    private static readonly (Regex Pattern, string Replacement)[] Everywhere =
+    [
+        (new(@"\b20(?!20)\d\d-\d\d-\d\d[T ]\d\d:\d\d:\d\d(Z|\.\d+ \+0000)"), "TIME"), // the times of the fixtures are in 2020
+        (new(@"\b(debugger|debugger-n\d|kube-api-access)-[a-z0-9]{5}\b|(?<=\bgenerated-)[a-z0-9]{5}\b"), "RANDOM"),
+    ];
+
+    private static readonly (Regex Pattern, string Replacement)[] InText =
+    [
+        (new(@"(?m)^[IWE]\d{4} [\d:.]+ +\d+ [\w.]+:\d+\] "), ""),
+        (new(@"\bmk\b"), "kubectl"),
+        (new(@"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b"), "UID"),
+        (new(@"\beyJ[\w-]+\.[\w-]+\.[\w-]+"), "TOKEN"),
+        (new(@"(?<=HOME/tmp/)[\w-]+"), "RANDOM"),
+    ];
+
+    /// <summary>Whether the line would have changed the cluster or the kubeconfig, had the server accepted it.</summary>
+    public bool HasWritten { get; init; }
+
+    /// <summary>Whether mk passes the line to kubectl, or refuses it by name.</summary>
+    public bool IsHandedOver => ExitCode > 0 && Writes.Length == 0 && Handover().IsMatch(Error);
+
+    public string this[string kind] => kind switch
+    {
+        "write" => Writes,
+        "exit code" => ExitCode is { } code ? $"{code}" : "did not end",
+        "output" => Output,
+        _ => Error,
+    };
+
+    /// <summary>Hides what differs between two runs of the same program.</summary>
+    public Outcome Normalize(Line line)
+    {
+        // kubectl evicts in parallel, and lists labels in the order of a Go map.
+        bool isUnordered = line.Verb == "drain" || (line.Verb is "label" or "annotate" && line.Text.Contains("--list", StringComparison.Ordinal));
+        string Hide(string text, IEnumerable<(Regex Pattern, string Replacement)> rules)
+        {
+            text = rules.Aggregate(text, (t, rule) => rule.Pattern.Replace(t, rule.Replacement));
+            return isUnordered ? string.Join('\n', text.Split('\n').Order(StringComparer.Ordinal)) : text;
+        }
+
+        return this with
+        {
+            Writes = Hide(Writes, Everywhere),
+            Output = Hide(line.Verb == "get" ? Age().Replace(Output, "AGE ") : Output, [.. Everywhere, .. InText]),
+            Error = Hide(Error, [.. Everywhere, .. InText]),
+        };
+    }
+
+    public override string ToString() =>
+        string.Concat(Kinds.Where(kind => this[kind].Length > 0).Select(kind => $"[{kind}] {this[kind].TrimEnd('\n')}\n"));
+
+    [GeneratedRegex(@"\bmk (does not|cannot) |only kubectl has ")]
+    private static partial Regex Handover();
+
+    [GeneratedRegex(@"(?<=  )(AGE|\d+[smh](\d+[sm])?)( +|$)", RegexOptions.Multiline)]
+    private static partial Regex Age();
+}

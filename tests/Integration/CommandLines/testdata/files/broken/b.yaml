@@ -1,0 +1,3 @@
+apiVersion: v1
+knd: ConfigMap
+metadata: {name: x}

@@ -1,0 +1,4 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: two, labels: {id: two}}
+data: {a: changed}

@@ -1,0 +1,2 @@
+s/tier: front/tier: edited/
+s/"tier": "front"/"tier": "edited"/

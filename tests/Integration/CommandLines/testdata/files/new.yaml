@@ -1,0 +1,4 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: fresh, labels: {app: web}}
+data: {a: changed}

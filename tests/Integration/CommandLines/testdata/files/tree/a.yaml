@@ -1,0 +1,4 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: one, labels: {id: one, app: web}}
+data: {a: changed}

@@ -1,0 +1,5 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: two, labels: {id: two}}
+data: {a: changed}
+absent: 1
