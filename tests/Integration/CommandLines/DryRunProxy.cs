@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -13,7 +14,7 @@ namespace MiniKube.Integration.Tests.CommandLines;
 /// Records the writes of one program, and forwards them as dry runs, so that every line starts from the same state. What a line has
 /// deleted is absent for the rest of that line, because some commands wait for that.
 /// </summary>
-internal sealed class DryRunProxy : IAsyncDisposable
+internal sealed partial class DryRunProxy : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly HttpClient _server;
@@ -78,8 +79,8 @@ internal sealed class DryRunProxy : IAsyncDisposable
         if (write is { IsQuestion: false, IsDryRun: false }) target += (target.Contains('?') ? "&" : "?") + "dryRun=All";
 
         // A list or watch of one deleted object selects a name that no object has.
-        if (request.Query["fieldSelector"].ToString().Split('=') is ["metadata.name", var name] && _deleted.ContainsKey($"{request.Path}/{name}"))
-            target = $"{request.Path}{QueryString.Create(request.Query.Where(q => q.Key != "fieldSelector")).Add("fieldSelector", "metadata.name=-")}";
+        if (NameSelector().Match(target) is { Success: true } name && _deleted.ContainsKey($"{request.Path}/{name.Value}"))
+            target = target.Insert(name.Index, "deleted-");
         var message = new HttpRequestMessage(new HttpMethod(request.Method), _server.BaseAddress + target.TrimStart('/'))
         {
             Content = write?.DryRunContent(),
@@ -124,4 +125,7 @@ internal sealed class DryRunProxy : IAsyncDisposable
             ["code"] = 404,
         };
     }
+
+    [GeneratedRegex(@"(?<=fieldSelector=[^&]*metadata\.name(%3D|=))[\w.-]+")]
+    private static partial Regex NameSelector();
 }

@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.Integration.Tests.CommandLines;
 
@@ -13,7 +15,7 @@ internal sealed partial record Outcome(string Writes, int? ExitCode, string Outp
     private static readonly (Regex Pattern, string Replacement)[] Everywhere =
     [
         (new(@"\b20(?!20)\d\d-\d\d-\d\d[T ]\d\d:\d\d:\d\d(Z|\.\d+ \+0000)"), "TIME"), // the times of the fixtures are in 2020
-        (new(@"\b(debugger|debugger-n\d|kube-api-access)-[a-z0-9]{5}\b|(?<=\bgenerated-)[a-z0-9]{5}\b"), "RANDOM"),
+        (new(@"\b(debugger|debugger-n\d|app-x|kube-api-access)-[a-z0-9]{5}\b|(?<=\bgenerated-)[a-z0-9]{5}\b"), "RANDOM"),
     ];
 
     private static readonly (Regex Pattern, string Replacement)[] InText =
@@ -47,19 +49,25 @@ internal sealed partial record Outcome(string Writes, int? ExitCode, string Outp
         string Hide(string text, IEnumerable<(Regex Pattern, string Replacement)> rules)
         {
             text = rules.Aggregate(text, (t, rule) => rule.Pattern.Replace(t, rule.Replacement));
-            return isUnordered ? string.Join('\n', text.Split('\n').Order(StringComparer.Ordinal)) : text;
+            return isUnordered ? string.Join('\n', text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)) : text;
         }
 
         return this with
         {
             Writes = Hide(Writes, Everywhere),
-            Output = Hide(line.Verb == "get" ? Age().Replace(Output, "AGE ") : Output, [.. Everywhere, .. InText]),
+            Output = Hide(line.Verb == "get" ? Age().Replace(Output, "AGE ") : WithSortedJson(Output), [.. Everywhere, .. InText]),
             Error = Hide(Error, [.. Everywhere, .. InText]),
         };
     }
 
     public override string ToString() =>
         string.Concat(Kinds.Where(kind => this[kind].Length > 0).Select(kind => $"[{kind}] {this[kind].TrimEnd('\n')}\n"));
+
+    /// <summary>Except in <c>get</c>, kubectl prints the members of many objects in the order of its Go types.</summary>
+    private static string WithSortedJson(string text) => JsonDocument().Replace(text, json => SortedJson.Write(JsonNode.Parse(json.Value)));
+
+    [GeneratedRegex(@"^\{\n(    .*\n)+\}$", RegexOptions.Multiline)]
+    private static partial Regex JsonDocument();
 
     [GeneratedRegex(@"\bmk (does not|cannot) |only kubectl has ")]
     private static partial Regex Handover();
