@@ -27,14 +27,14 @@ public sealed class CommandLineTests
         Assert.Equal(expected, string.Join(' ', CommandLine.Normalize(CommandTree.Build(TimeProvider.System), words.Split(' '))));
 
     [Theory]
-    [InlineData("get pods --bogus", "Error: unknown flag: --bogus\nSee 'mk get --help' for usage.")]
-    [InlineData("get pods -Z", "Error: unknown shorthand flag: 'Z' in -Z\nSee 'mk get --help' for usage.")]
-    [InlineData("get pods -o", "Error: flag needs an argument: -o")]
-    [InlineData("auth can-i get pods --nope=x", "Error: unknown flag: --nope\nSee 'mk auth can-i --help' for usage.")]
-    [InlineData("nonsense", "Error: unknown command \"nonsense\" for \"mk\"\nRun 'mk --help' for usage.")]
-    [InlineData("-n x gte pods", "Error: unknown command \"gte\" for \"mk\"\n\nDid you mean this?\n\tget\n\nRun 'mk --help' for usage.")]
-    [InlineData("--bogus x get pods", "Error: unknown flag: --bogus\nSee 'mk --help' for usage.")]
-    [InlineData("-v 6 get pods", "Error: unknown shorthand flag: 'v' in -v\nSee 'mk --help' for usage.")]
+    [InlineData("get pods --bogus", "error: unknown flag: --bogus\nSee 'mk get --help' for usage.")]
+    [InlineData("get pods -Z", "error: unknown shorthand flag: 'Z' in -Z\nSee 'mk get --help' for usage.")]
+    [InlineData("get pods -o", "error: flag needs an argument: 'o' in -o\nSee 'mk get --help' for usage.")]
+    [InlineData("auth can-i get pods --nope=x", "error: unknown flag: --nope\nSee 'mk auth can-i --help' for usage.")]
+    [InlineData("nonsense", "error: unknown command \"nonsense\" for \"mk\"\nRun 'mk --help' for usage.")]
+    [InlineData("-n x gte pods", "error: unknown command \"gte\" for \"mk\"\n\nDid you mean this?\n\tget\n\nRun 'mk --help' for usage.")]
+    [InlineData("--bogus x get pods", "error: unknown flag: --bogus\nSee 'mk --help' for usage.")]
+    [InlineData("-Z 6 get pods", "error: unknown shorthand flag: 'Z' in -Z\nSee 'mk --help' for usage.")]
     [InlineData("rollout bogus", "error: unknown command \"bogus\"\nSee 'mk rollout -h' for help and examples")]
     public void What_is_unknown_is_told_and_never_taken_for_an_argument(string words, string message) =>
         Assert.Equal(message,

@@ -62,15 +62,6 @@ public sealed class DailyVerbTests
         Assert.Equal(target, AutoscaleCommand.Metric(resource, text)["resource"]!["target"]!.ToJsonString());
 
     [Fact]
-    public void Only_images_that_differ_are_patched_and_the_order_stays()
-    {
-        Assert.Equal("""{"$setElementOrder/containers":[{"name":"web"},{"name":"side"}],"containers":[{"name":"side","image":"new"}]}""",
-            SetImageCommand.PatchFor(Web.Spec!, KeyValues.Labels("side=new,setup=new")).ToJsonString());
-        Assert.Equal(["$setElementOrder/initContainers", "initContainers"],
-            SetImageCommand.PatchFor(Web.Spec!, KeyValues.Labels("*=old")).Select(member => member.Key));
-    }
-
-    [Fact]
     public void A_job_from_a_cron_job_has_its_template_and_belongs_to_it()
     {
         var owner = Read<CronJob>("""

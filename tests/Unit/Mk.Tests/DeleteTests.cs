@@ -10,7 +10,7 @@ public sealed class DeleteTests : ApiCommandTests
     {
         ServeConfigMaps(http => FakeApi.JsonAsync(http, """{"kind": "Status", "apiVersion": "v1", "status": "Success"}"""));
         var deleted = await RunAsync("delete", "configmap", "one", "--dry-run=server");
-        Assert.Equal((0, "configmap \"one\" deleted (server dry run)\n"), (deleted.ExitCode, deleted.Output));
+        Assert.Equal((0, "configmap \"one\" deleted from default namespace (server dry run)\n"), (deleted.ExitCode, deleted.Output));
         Assert.Contains("\"dryRun\":[\"All\"]", Assert.Single(Changes()).Body, StringComparison.Ordinal);
     }
 }

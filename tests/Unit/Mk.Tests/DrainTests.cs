@@ -12,9 +12,9 @@ public sealed class DrainTests : ApiCommandTests
         """;
 
     [Theory]
-    [InlineData("--disable-eviction=false")]
-    [InlineData("--disable-eviction=true")]
-    public async Task A_dry_run_on_the_server_asks_it_to_persist_nothing(string way)
+    [InlineData("--disable-eviction=false", "evicting pod default/web (server dry run)\n")]
+    [InlineData("--disable-eviction=true", "")]
+    public async Task A_dry_run_on_the_server_asks_it_to_persist_nothing(string way, string evicting)
     {
         Api.Handler = (http, _) => FakeApi.JsonAsync(http, http.Request.Path.Value switch
         {
@@ -24,12 +24,7 @@ public sealed class DrainTests : ApiCommandTests
         });
         var drained = await RunAsync("drain", "node-1", "--force", "--dry-run=server", way);
         Assert.Equal(0, drained.ExitCode);
-        Assert.Equal("""
-            node/node-1 cordoned (server dry run)
-            evicting pod default/web (server dry run)
-            node/node-1 drained (server dry run)
-
-            """, drained.Output);
+        Assert.Equal($"node/node-1 cordoned (server dry run)\n{evicting}node/node-1 drained (server dry run)\n", drained.Output);
         Assert.Equal(2, Changes().Count);
         Assert.All(Changes(), r => Assert.Contains("dryRun", r.Path + r.Body, StringComparison.Ordinal));
     }

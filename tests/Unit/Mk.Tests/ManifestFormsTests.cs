@@ -113,7 +113,7 @@ public sealed class ManifestFormsTests : ApiCommandTests, IDisposable
         var deleted = await RunAsync("delete", "-f", file, "--wait=false", "-o", "name");
 
         Assert.Equal((1, "configmap/b\n"), (deleted.ExitCode, deleted.Output));
-        Assert.EndsWith($"ensure CRDs are installed first\nError from server (Forbidden): error when deleting \"{file}\": no\n",
+        Assert.StartsWith($"Error from server (Forbidden): error when deleting \"{file}\": no\nresource mapping not found for name: \"x\"",
             deleted.Error, StringComparison.Ordinal);
     }
 
@@ -154,7 +154,7 @@ public sealed class ManifestFormsTests : ApiCommandTests, IDisposable
             """);
 
         Assert.Equal(0, (await RunAsync("get", resource, "-o", "name")).ExitCode);
-        Assert.Equal(["/api", "/apis", $"/apis/example.com/{version}/things"], Api.Requests.Select(r => r.Path));
+        Assert.Equal(["/api", "/apis", $"/apis/example.com/{version}/things?limit=500"], Api.Requests.Select(r => r.Path));
     }
 
     private JsonNode Sent() => JsonNode.Parse(Assert.Single(Changes()).Body)!;

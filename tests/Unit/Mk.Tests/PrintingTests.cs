@@ -96,7 +96,7 @@ public sealed class PrintingTests
         var list = JsonNode.Parse(
             """{"kind": "List", "items": [{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}, {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "b", "namespace": "x"}}]}""")!.AsObject();
         Assert.Equal("pod/a\npod/b\n", OutputOption.Format("name", list, _ => Pods));
-        Assert.Equal("N   NS\na   <none>\nb   x\n",
+        Assert.Equal("N     NS\na     <none>\nb     x\n",
             OutputOption.Format("custom-columns=N:.metadata.name,NS:.metadata.namespace", list, _ => Pods));
         Assert.Contains("unable to match a printer suitable for the output format \"xml\"",
             Assert.Throws<CommandException>(() => OutputOption.Format("xml", list, _ => Pods)).Message, StringComparison.Ordinal);

@@ -41,9 +41,10 @@ public sealed class RolloutTests : ApiCommandTests
     {
         Serve(kind);
         Assert.EndsWith("/db rolled back\n", (await RunAsync("rollout", "undo", kind, "db")).Output, StringComparison.Ordinal);
-        var template = JsonNode.Parse(Assert.Single(Changes()).Body)![0]!["value"]!;
+        var template = JsonNode.Parse(Assert.Single(Changes()).Body)!;
+        template = kind == "Deployment" ? template[0]!["value"]! : template["spec"]!["template"]!;
         Assert.Equal("db:1", (string?)template["spec"]!["containers"]![0]!["image"]);
-        Assert.Null(template["$patch"]);
+        Assert.Equal(kind == "Deployment" ? null : "replace", (string?)template["$patch"]);
     }
 
     [Theory]

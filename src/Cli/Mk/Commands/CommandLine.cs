@@ -82,7 +82,7 @@ public static class CommandLine
         var close = Suggestions.For(word,
             command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name).Concat(ofKubectl?.SubcommandNames ?? []));
         throw new CommandLineException(command is RootCommand
-            ? $"Error: unknown command \"{word}\" for \"{name}\"\n{close}Run '{name} --help' for usage."
+            ? $"error: unknown command \"{word}\" for \"{name}\"\n{close}Run '{name} --help' for usage."
             : $"error: unknown command \"{word}\"\n{close}See '{name} -h' for help and examples");
     }
 
@@ -114,14 +114,14 @@ public static class CommandLine
 
     /// <param name="word">The word that contains the flag.</param>
     internal static CommandLineException UnknownFlag(string command, string flag, string word) =>
-        new($"Error: unknown {(flag is ['-', var letter] ? $"shorthand flag: '{letter}' in {word}" : $"flag: {flag}")}\n"
+        new($"error: unknown {(flag is ['-', var letter] ? $"shorthand flag: '{letter}' in {word}" : $"flag: {flag}")}\n"
             + $"See '{command} --help' for usage.");
 
     private static void Add(Option option, string flag, string? value, List<string> rest, ref int i, TypedWords result)
     {
         if (value is null && NeedsValue(option))
         {
-            if (i + 1 >= rest.Count) throw new CommandLineException($"Error: flag needs an argument: {flag}");
+            if (i + 1 >= rest.Count) throw result.Mistake($"flag needs an argument: {(flag is ['-', var letter] ? $"'{letter}' in " : "")}{flag}");
             value = rest[++i];
         }
         else if (value is null && option is ModeOption mode && i + 1 < rest.Count && mode.Takes(rest[i + 1]))

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Kubeconfigs;
@@ -100,7 +101,8 @@ public sealed class Connection
             Context = Given(_context),
             ClusterName = Given(_clusterName),
             UserName = Given(_userName),
-            IsInputTaken = result.GetResult("--filename")?.Tokens.Any(token => token.Value.Split(',').Contains("-")) == true,
+            IsInputTaken = result.CommandResult.Children.OfType<OptionResult>().Where(flag => flag.Option.Name == "--filename")
+                .SelectMany(flag => flag.Tokens).Any(token => token.Value.Split(',').Contains("-")),
             Cluster = new KubeConfigCluster
             {
                 Server = Given(_server),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -19,16 +20,15 @@ internal sealed class TypedWords(string command, bool isOfKubectl)
         if (isOfKubectl && value is not null)
         {
             value = GoValues.Convert(option, value, out var problem);
-            if (problem is not null)
-            {
-                throw new CommandLineException(
-                    $"error: invalid argument \"{value}\" for \"{option.Name}\" flag: {problem}\nSee '{command} -h' for help and examples");
-            }
+            var names = string.Join(", ", option.Aliases.Where(alias => alias is ['-', _]).Append(option.Name));
+            if (problem is not null) throw Mistake($"invalid argument {GoText.Quote(value)} for \"{names}\" flag: {problem}");
         }
 
         if (isOfKubectl && !option.ValueType.IsArray) _words.RemoveAll(word => word.Option == option);
         _words.Add((option, flag, value));
     }
+
+    public CommandLineException Mistake(string message) => new($"error: {message}\nSee '{command} --help' for usage.");
 
     public IEnumerable<string> ForParser()
     {

@@ -20,6 +20,7 @@ public static class Age
             _ when hours < 48 => Text($"{hours}h"),
             _ when days < 8 => hours % 24 == 0 ? Text($"{days}d") : Text($"{days}d{hours % 24}h"),
             _ when days < 730 => Text($"{days}d"),
+            _ when days < 8 * 365 && days % 365 > 0 => Text($"{days / 365}y{days % 365}d"),
             _ => Text($"{days / 365}y"),
         };
     }

@@ -59,8 +59,8 @@ public sealed class Failures
     {
         IEnumerable<string> lines = _groups switch
         {
-            [[StatusException only]] => [ErrorText.Of(only)],
-            [[var only]] => [only.Message.StartsWith("error: ", StringComparison.Ordinal) ? only.Message : "error: " + only.Message],
+            [[StatusException only]] => [ErrorText.Of(only).TrimEnd('\n')],
+            [[var only]] => [(only.Message.StartsWith("error: ", StringComparison.Ordinal) ? "" : "error: ") + only.Message.TrimEnd('\n')],
             [var only] => only.Select(AmongOthers),
             _ => _groups.Select(group => group is [var one] ? AmongOthers(one) : Join(group.Select(e => e.Message))),
         };

@@ -13,3 +13,16 @@
   before: 34
   kinds: [output]
   remove: '(?<= deleted) from \S+ namespace'
+
+- reason: mk says what a flag takes, where kubectl names a function of Go.
+  kinds: [error text]
+  remove: '(?m)(?<=" flag: )(strconv\.|time: |must be |value out of range).*$'
+
+- reason: In mk, --dry-run alone or with a truth value is not deprecated.
+  kinds: [error text]
+  remove: '(?m)^--dry-run\S* is deprecated .*\n?'
+
+- reason: A patch of taints replaces them all, so mk names the node's version. kubectl can drop a taint that was just added.
+  line: '\btaint\b'
+  kinds: [write]
+  remove: '"metadata":\{"resourceVersion":"\d+"\},'

@@ -40,7 +40,7 @@ public sealed class DeleteCommand(TimeProvider time)
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var deletion = await DeletionAsync(arguments);
-        var query = _choice.Query(arguments) with { ExcludesNames = _choice.HasAll(arguments) };
+        var query = _choice.QueryOfSelectorOrAll(arguments) with { ExcludesNames = _choice.HasAll(arguments) };
         var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
         await CheckAsync(arguments, deletion);
 

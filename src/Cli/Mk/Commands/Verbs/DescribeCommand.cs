@@ -25,7 +25,7 @@ public sealed class DescribeCommand(TimeProvider time)
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var query = _choice.Query(arguments);
+        var query = _choice.Query(arguments) with { OverridesNamespace = true };
         if (query is { Words.Count: 0, Files.Count: 0 })
             throw new CommandLineException(
                 "error: You must specify the type of resource to describe. Use \"mk api-resources\" for a complete list of supported resources.");

@@ -41,7 +41,7 @@ internal sealed class ReplaceCommand(TimeProvider time)
         if (!isForced && _deleting.Timeout.Read(arguments) != TimeSpan.Zero) throw new CommandException("--timeout must have --force specified");
         if (isForced && _write.DryRun.Suffix(arguments).Length > 0) throw new CommandException("--dry-run can not be used when --force is set");
         if (isForced && arguments.GetValue(_subresource) is { Length: > 0 })
-            throw new CommandException("--subresource cannot be used with --force");
+            throw new CommandException("mk cannot use --subresource with --force, which deletes whole objects");
         var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
         return isForced
             ? await RecreateAsync(session, arguments, objects, deletion, cancellationToken)

@@ -72,6 +72,7 @@ public sealed class ServerSideApply(ApiSession session, string manager, bool for
             return live;
         var annotations = new JsonObject { [LastApplied.Annotation] = text.DeepClone() };
         var metadata = new JsonObject { ["name"] = address.Name, ["annotations"] = annotations };
+        if (address.Type.Namespaced) metadata["namespace"] = address.Namespace;
         var config = new JsonObject { ["apiVersion"] = address.Type.ApiVersion, ["kind"] = address.Type.Kind, ["metadata"] = metadata };
         return await SendAsync(config, address, "kubectl-last-applied", forces: false, cancellationToken);
     }

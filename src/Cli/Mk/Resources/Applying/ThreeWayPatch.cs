@@ -36,6 +36,7 @@ public sealed class ThreeWayPatch
         foreach (var (name, value) in modified)
         {
             var field = schema?.Type == SchemaType.Object ? schema.Find(name) : null;
+            if (value is null && current.TryGetPropertyValue(name, out var live) && live is null) continue;
             if (value is null) patch[name] = null;
             else Member(patch, name, original[name], value, current[name], field,
                 field?.Node ?? (schema?.Type == SchemaType.Map ? schema.Element : null));

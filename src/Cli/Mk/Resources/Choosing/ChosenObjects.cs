@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources.History;
 using MiniKube.Cli.Mk.Resources.Reading;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Selectors;
 
@@ -88,12 +89,11 @@ internal sealed class ChosenObjects
             if (response is null) continue;
             foreach (var item in target.Name is null ? ObjectLists.Items(response, target.Type) : [response])
             {
-                if (!Matches(item)) continue;
                 var metadata = item["metadata"];
                 var address = target.Name is { } name
                     ? new ObjectAddress(target.Type, target.Namespace, name)
-                    : new ObjectAddress(target.Type, (string?)metadata?["namespace"] ?? "", (string?)metadata?["name"] ?? "");
-                yield return new ChosenObject(address, item, target.File);
+                    : new ObjectAddress(target.Type, (string?)metadata?["namespace"] ?? target.Namespace, (string?)metadata?["name"] ?? "");
+                if (Matches(item) && IsInNamedNamespace(target.Type, address.Namespace)) yield return new(address, item, target.File);
             }
         }
     }
@@ -138,13 +138,7 @@ internal sealed class ChosenObjects
             if (Catalog.ForManifest(item, file, unreadable.Add) is not { } type) continue;
             var metadata = (item["metadata"] ??= new JsonObject()).AsObject();
             var ns = (string?)metadata["namespace"] is { Length: > 0 } own ? own : Namespace;
-            if (type.Namespaced && _session.NamespaceIsNamed && !_query.AllNamespaces && ns != Namespace)
-            {
-                if (Matches(item)) Failures.Add(new CommandException(
-                    $"the namespace from the provided object \"{ns}\" does not match the namespace \"{Namespace}\". You must pass '--namespace={ns}' to perform this operation."));
-                continue;
-            }
-
+            if (!IsInNamedNamespace(type, ns, reports: Matches(item))) continue;
             if (type.Namespaced && ns.Length > 0) metadata["namespace"] = ns;
             else metadata.Remove("namespace");
             yield return new ResourceTarget(type, (string?)metadata["name"] ?? "")
@@ -156,6 +150,15 @@ internal sealed class ChosenObjects
         }
 
         Failures.AddGroup(unreadable);
+    }
+
+    private bool IsInNamedNamespace(ResourceType type, string ns, bool reports = true)
+    {
+        if (!type.Namespaced || ns == Namespace || !_session.NamespaceIsNamed || _query is { AllNamespaces: true, OverridesNamespace: true })
+            return true;
+        var message = $"the namespace from the provided object \"{ns}\" does not match the namespace \"{Namespace}\". You must pass '--namespace={ns}' to perform this operation.";
+        if (reports) Failures.Add(new CommandException(message));
+        return false;
     }
 
     private async Task<JsonObject?> TryFetchAsync(ResourceTarget target, string accept, string parameters,

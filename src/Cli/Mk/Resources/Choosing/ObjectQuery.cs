@@ -24,10 +24,14 @@ internal sealed record ObjectQuery
     /// <c>--all</c>.</summary>
     public bool TypeMeansAll { get; init; }
 
-    /// <summary>Whether <c>--all</c> was given to a verb that refuses it beside a name, as <c>delete</c> does.</summary>
+    /// <summary>Whether <c>--all</c> was given to a verb that refuses it beside a name or a selector, as <c>delete</c> does.</summary>
     public bool ExcludesNames { get; init; }
 
     public bool AllNamespaces { get; init; }
+
+    /// <summary>Whether <c>-A</c> overrides <c>-n</c>, as for the verbs that only show objects. For all others, the two contradict each
+    /// other.</summary>
+    public bool OverridesNamespace { get; init; }
 
     public string? Subresource { get => field is "" ? null : field; init; }
 
@@ -45,6 +49,7 @@ internal sealed record ObjectQuery
     /// <exception cref="CommandException">Nothing is chosen, or the parts contradict each other; in kubectl's words.</exception>
     public void RequireUnambiguous(ResourceArguments named)
     {
+        if (ExcludesNames && HasSelector) throw new CommandException("setting 'all' parameter but found a non empty selector. ");
         if ((Files.Count > 0 ? ProblemWithFiles(named) : ProblemWithWords(named)) is { } problem) throw new CommandException(problem);
     }
 
@@ -52,7 +57,7 @@ internal sealed record ObjectQuery
         named.Types.Count > 0 ? "when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well"
         : named.Pairs.Count > 0 ? "resource/name arguments cannot be provided when a path is specified"
         // Unlike kubectl, which ignores the selector and acts on every object of the files.
-        : Fields.Length > 0 ? "--field-selector cannot be used with -f"
+        : Fields.Length > 0 ? "mk cannot apply --field-selector to the objects of -f"
         : null;
 
     private string? ProblemWithWords(ResourceArguments named)

@@ -1,11 +1,11 @@
+using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Changing;
 
 /// <summary>The variables that <c>mk set env</c> sets and removes. Of several values for a name, the first one counts.</summary>
-internal sealed record EnvChanges(List<EnvVar> Set, List<string> Removed)
+internal sealed partial record EnvChanges(List<EnvVar> Set, List<string> Removed)
 {
     /// <param name="input">The word <c>-</c> stands for its lines, without comments.</param>
     /// <exception cref="CommandException">A word is not a change, or two contradict each other.</exception>
@@ -23,9 +23,8 @@ internal sealed record EnvChanges(List<EnvVar> Set, List<string> Removed)
             }
             else if (word.Split('=', 2) is [var name, var value])
             {
-                changes.Set.Add(NameRules.EnvVarName(name) is { } problem
-                    ? throw new CommandException($"{GoText.Quote(name)} is not a valid key name: {problem}")
-                    : Variable(name, value));
+                changes.Set.Add(Name().IsMatch(name) ? Variable(name, value) : throw new CommandException(
+                    $"{GoText.Quote(name)} is not a valid key name: a valid environment variable name must consist of alphabetic characters, digits, '_', '-', or '.', and must not start with a digit (e.g. 'my.env-name',  or 'MY_ENV.NAME',  or 'MyEnvName1', regex used for validation is '[-._a-zA-Z][-._a-zA-Z0-9]*')"));
             }
             else
             {
@@ -75,4 +74,8 @@ internal sealed record EnvChanges(List<EnvVar> Set, List<string> Removed)
     }
 
     private static EnvVar Variable(string name, string value) => new() { Name = name, Value = value.Length > 0 ? value : null };
+
+    /// <summary>kubectl accepts fewer names than servers do.</summary>
+    [GeneratedRegex(@"^(?!\.\z|\.\.)[-._a-zA-Z][-._a-zA-Z0-9]*\z")]
+    private static partial Regex Name();
 }

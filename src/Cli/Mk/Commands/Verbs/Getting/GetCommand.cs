@@ -41,6 +41,7 @@ public sealed class GetCommand(TimeProvider time)
         var watches = arguments.GetValue(_watch) || arguments.GetValue(_watchOnly);
         var query = _choice.Query(arguments) with
         {
+            OverridesNamespace = true,
             Subresource = watches ? null : arguments.GetValue(_subresource),
             Moment = await MomentAsync(session, arguments, cancellationToken),
         };

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Describing;
 using MiniKube.Cli.Mk.Resources;
@@ -74,10 +73,15 @@ internal sealed class RolloutUndo
         }
     }
 
-    /// <summary>A ControllerRevision has the patch as its data.</summary>
     private static JsonNode Patch(Workload workload, WorkloadRevision revision)
     {
-        if (revision.Item is ControllerRevision { Data: { ValueKind: JsonValueKind.Object } data }) return JsonObject.Create(data)!;
+        if (revision.Item is ControllerRevision)
+        {
+            var template = ApiJson.ToDocument(revision.Template);
+            template["$patch"] = "replace";
+            return new JsonObject { ["spec"] = new JsonObject { ["template"] = template } };
+        }
+
         var annotations = workload.Item.Annotations.Where(a => OwnAnnotations.Contains(a.Key))
             .Concat(revision.Item.Annotations.Where(a => !OwnAnnotations.Contains(a.Key))).ToDictionary();
         return new JsonArray(
