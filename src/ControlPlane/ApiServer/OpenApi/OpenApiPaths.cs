@@ -11,20 +11,6 @@ public sealed class OpenApiPaths(OpenApiSchemas schemas, bool v3)
     private static readonly string[] PatchTypes = [PatchMediaTypes.Json, PatchMediaTypes.Merge, PatchMediaTypes.StrategicMerge,
         PatchMediaTypes.ApplyYaml];
 
-    private static readonly (string Name, string Type)[] WriteParameters = [("dryRun", "string"), ("fieldManager", "string"),
-        ("fieldValidation", "string")];
-
-    private static readonly (string Name, string Type)[] ListParameters =
-    [
-        ("allowWatchBookmarks", "boolean"), ("continue", "string"), ("fieldSelector", "string"), ("labelSelector", "string"),
-        ("limit", "integer"),
-        ("resourceVersion", "string"), ("resourceVersionMatch", "string"), ("sendInitialEvents", "boolean"), ("timeoutSeconds", "integer"),
-        ("watch", "boolean"),
-    ];
-
-    private static readonly (string Name, string Type)[] DeleteParameters =
-        [("dryRun", "string"), ("gracePeriodSeconds", "integer"), ("orphanDependents", "boolean"), ("propagationPolicy", "string")];
-
     public JsonObject Of(IEnumerable<ResourceType> resources)
     {
         var paths = new JsonObject();
@@ -51,8 +37,8 @@ public sealed class OpenApiPaths(OpenApiSchemas schemas, bool v3)
             if (verbs.Contains(verb)) item[method] = Operation(r, s, verb);
         if (item.Count == 0) return;
         List<JsonNode> parameters = [];
-        if (path.Contains("{name}", StringComparison.Ordinal)) parameters.Add(Parameter("name", "path", "string"));
-        if (path.Contains("{namespace}", StringComparison.Ordinal)) parameters.Add(Parameter("namespace", "path", "string"));
+        if (path.Contains("{name}", StringComparison.Ordinal)) parameters.Add(Parameter(OpenApiParameter.ObjectName, "path"));
+        if (path.Contains("{namespace}", StringComparison.Ordinal)) parameters.Add(Parameter(OpenApiParameter.Namespace, "path"));
         if (parameters.Count > 0) item["parameters"] = new JsonArray([.. parameters]);
         paths[path] = item;
     }
@@ -67,22 +53,14 @@ public sealed class OpenApiPaths(OpenApiSchemas schemas, bool v3)
             ["x-kubernetes-action"] = verb == "create" ? "post" : verb == "update" ? "put" : verb,
             ["x-kubernetes-group-version-kind"] = new JsonObject { ["group"] = group, ["kind"] = s?.Kind ?? r.Kind, ["version"] = version },
         };
-        var parameters = Parameters(verb).Select(p => (JsonNode)Parameter(p.Name, "query", p.Type)).ToList();
+        var parameters = OpenApiParameter.Of(verb).Select(p => (JsonNode)Parameter(p, "query")).ToList();
         Body(operation, parameters, verb, type, r.Schema!.IsStructural);
         if (parameters.Count > 0) operation["parameters"] = new JsonArray([.. parameters]);
-        operation["responses"] = Responses(verb == "list" && type is not null && s is null ? type + "List" : type);
+        operation["responses"] = verb == "list" && type is not null && s is null
+            ? Responses(type + "List", $"List of {r.Plural}, or a stream of their changes if watch is set.")
+            : Responses(type, "OK");
         return operation;
     }
-
-    private static (string Name, string Type)[] Parameters(string verb) => verb switch
-    {
-        "create" or "update" => WriteParameters,
-        "patch" => [.. WriteParameters, ("force", "boolean")],
-        "list" => ListParameters,
-        "delete" => DeleteParameters,
-        "deletecollection" => [.. DeleteParameters, .. ListParameters.Where(p => p.Name is "fieldSelector" or "labelSelector" or "limit")],
-        _ => [],
-    };
 
     private void Body(JsonObject operation, List<JsonNode> parameters, string verb, string? type, bool isStructural)
     {
@@ -118,18 +96,19 @@ public sealed class OpenApiPaths(OpenApiSchemas schemas, bool v3)
             });
     }
 
-    private JsonObject Responses(string? type)
+    private JsonObject Responses(string? type, string description)
     {
-        var ok = new JsonObject { ["description"] = "OK" };
+        var ok = new JsonObject { ["description"] = description };
         if (type is not null && v3)
             ok["content"] = new JsonObject { ["application/json"] = new JsonObject { ["schema"] = schemas.Reference(type) } };
         else if (type is not null) ok["schema"] = schemas.Reference(type);
         return new JsonObject { ["200"] = ok, ["401"] = new JsonObject { ["description"] = "Unauthorized" } };
     }
 
-    private JsonObject Parameter(string name, string place, string type)
+    private JsonObject Parameter(OpenApiParameter described, string place)
     {
-        var parameter = new JsonObject { ["name"] = name, ["in"] = place };
+        var (name, type, description) = described;
+        var parameter = new JsonObject { ["name"] = name, ["in"] = place, ["description"] = description };
         if (place == "path") parameter["required"] = true;
         if (v3) parameter["schema"] = new JsonObject { ["type"] = type, ["uniqueItems"] = true };
         else (parameter["type"], parameter["uniqueItems"]) = (type, true);

@@ -21,6 +21,7 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
 
     private const string Meta = "io.k8s.apimachinery.pkg.apis.meta.v1.";
     private const string RawExtension = "io.k8s.apimachinery.pkg.runtime.RawExtension";
+    private const string FieldsV1 = Meta + "FieldsV1";
 
     private static readonly Dictionary<string, SchemaNode> Records = SchemaRegistry.NamedTypesOf(typeof(ApiTypeAttribute).Assembly)
         .Concat(SchemaRegistry.NamedTypesOf(typeof(ResourceTable).Assembly))
@@ -83,18 +84,46 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
 
     private JsonObject Definition(string name)
     {
-        if (name is UntypedValues.Json or UntypedValues.SchemaOrArray or UntypedValues.SchemaOrBool or UntypedValues.SchemaOrStringArray)
-            return new JsonObject { ["description"] = "A value that can have more than one type." };
-        if (Find(name) is not { } node) return new JsonObject { ["type"] = "object" };
-        if (v3 && node.Type == SchemaType.Quantity) return OneOf("string", "number");
-        if (v3 && node.Type == SchemaType.IntOrString) return OneOf("integer", "string", format: "int-or-string");
-        if (node.Type != SchemaType.Object) return Primitive(node);
+        if (Find(name) is not { } node) return WithoutRecord(name);
+        if (node.Type != SchemaType.Object) return Scalar(node);
         // Version 2 cannot allow unknown members beside known ones.
         var definition = node.PreservesUnknown && !v3 ? new JsonObject { ["type"] = "object" } : ObjectOf(node);
         if (Kinds(name, node) is { Count: > 0 } kinds) definition[KindsExtension] = kinds;
         if (_selectable.Contains(name))
             definition["x-kubernetes-selectable-fields"] =
                 new JsonArray([.. _selectable[name].Select(path => new JsonObject { ["fieldPath"] = path })]);
+        return definition;
+    }
+
+    /// <summary>The types whose values are JSON of any form, or objects with any members.</summary>
+    private static JsonObject WithoutRecord(string name)
+    {
+        var (isObject, description) = name switch
+        {
+            UntypedValues.Json => (false, "Any JSON value: an object, an array, a string, a number, a boolean or null."),
+            UntypedValues.SchemaOrArray => (false, "A schema, or an array of schemas, which a CustomResourceDefinition does not allow."),
+            UntypedValues.SchemaOrBool => (false, "A schema, or true to allow any value, or false to allow none."),
+            UntypedValues.SchemaOrStringArray => (false, "A schema, or an array of field names."),
+            UntypedValues.SubresourceStatus => (true, "An empty object, whose presence turns on the /status endpoint of a custom resource."),
+            FieldsV1 => (true, "A set of fields as a tree. Its keys are f:NAME for a field, k:KEYS, v:VALUE or i:INDEX for an item of a list, and a dot for the value itself."),
+            Patch => (true, "The body of a PATCH request. Its Content-Type says whether it is a JSON patch, a merge patch, a strategic merge patch or an apply."),
+            RawExtension => (true, "An embedded object whose fields this schema does not describe, and that is kept as it is."),
+            _ => (true, null),
+        };
+        var definition = isObject ? new JsonObject { ["type"] = "object" } : [];
+        if (description is not null) definition["description"] = description;
+        return definition;
+    }
+
+    private JsonObject Scalar(SchemaNode node)
+    {
+        var definition = node.Type switch
+        {
+            SchemaType.Quantity when v3 => OneOf("string", "number"),
+            SchemaType.IntOrString when v3 => OneOf("integer", "string", format: "int-or-string"),
+            _ => Primitive(node),
+        };
+        if (node.Doc is { } doc) definition["description"] = doc;
         return definition;
     }
 

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Meta;
 
 /// <summary>A port, count or percentage that is an integer or a string on the wire.</summary>
+[Doc("A value that is either an integer or a string, such as the port 80 or http, or the amount 2 or 25%.")]
 [ApiType("io.k8s.apimachinery.pkg.util.intstr.IntOrString")]
 [JsonConverter(typeof(IntOrStringJsonConverter))]
 public readonly record struct IntOrString

@@ -11,15 +11,16 @@ public sealed partial record LabelSelector : ApiRecord
     [JsonPropertyName("matchLabels"), Field(1)]
     public IReadOnlyDictionary<string, string>? MatchLabels { get; init; }
 
-    [Doc("Further terms.")]
+    [Doc("Tests of labels with an operator such as In or Exists; all of them must hold.")]
     [JsonPropertyName("matchExpressions"), Field(2, List = "atomic")]
     public IReadOnlyList<LabelSelectorRequirement>? MatchExpressions { get; init; }
 }
 
+[Doc("One term of a label selector, which compares a label with values.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement")]
 public sealed partial record LabelSelectorRequirement : ApiRecord
 {
-    [Doc("Key of the label.")]
+    [Doc("The label to test, such as app.")]
     [JsonPropertyName("key"), Field(1, Required = true)]
     public string Key { get => field ?? ""; init; }
 

@@ -31,7 +31,7 @@ public sealed partial record ObjectMeta : ApiRecord
     [JsonPropertyName("resourceVersion"), Field(6)]
     public string? ResourceVersion { get; init; }
 
-    [Doc("Rises with each change of what is wanted.")]
+    [Doc("Counts the changes of the desired state, usually of the spec. Controllers report the one they have seen as observedGeneration.")]
     [JsonPropertyName("generation"), Field(7, Zero = Zero.Omitted)]
     public long? Generation { get; init; }
 
@@ -43,7 +43,7 @@ public sealed partial record ObjectMeta : ApiRecord
     [JsonPropertyName("deletionTimestamp"), Field(9)]
     public Time? DeletionTimestamp { get; init; }
 
-    [Doc("Seconds given to end in an orderly way.")]
+    [Doc("Seconds that the object has to shut down before it is removed; set together with deletionTimestamp.")]
     [JsonPropertyName("deletionGracePeriodSeconds"), Field(10)]
     public long? DeletionGracePeriodSeconds { get; init; }
 
@@ -63,7 +63,7 @@ public sealed partial record ObjectMeta : ApiRecord
     [JsonPropertyName("finalizers"), Field(14, Strategy = "merge", List = "set")]
     public IReadOnlyList<string>? Finalizers { get; init; }
 
-    [Doc("Which fields were set by whom.")]
+    [Doc("Which client owns which fields, for server-side apply. kubectl hides it without --show-managed-fields.")]
     [JsonPropertyName("managedFields"), Field(17, List = "atomic")]
     public IReadOnlyList<ManagedFieldsEntry>? ManagedFields { get; init; }
 }

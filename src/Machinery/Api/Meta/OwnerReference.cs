@@ -7,19 +7,19 @@ namespace MiniKube.Machinery.Api.Meta;
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference", MapType = "atomic")]
 public sealed partial record OwnerReference : ApiRecord
 {
-    [Doc("API version of the owner.")]
+    [Doc("The group and version of the owner, such as apps/v1.")]
     [JsonPropertyName("apiVersion"), Field(5, Required = true)]
     public string ApiVersion { get => field ?? ""; init; }
 
-    [Doc("Kind of the owner.")]
+    [Doc("The kind of the owner, such as ReplicaSet.")]
     [JsonPropertyName("kind"), Field(1, Required = true)]
     public string Kind { get => field ?? ""; init; }
 
-    [Doc("Name of the owner.")]
+    [Doc("The owner's metadata.name. It must be in the same namespace, or belong to the whole cluster.")]
     [JsonPropertyName("name"), Field(3, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [Doc("Uid of the owner.")]
+    [Doc("The owner's metadata.uid; a new object with the same name is not the owner.")]
     [JsonPropertyName("uid"), Field(4, Required = true)]
     public string Uid { get => field ?? ""; init; }
 

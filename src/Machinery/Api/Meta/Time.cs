@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Meta;
 
 /// <summary>A point in time, written in RFC 3339 with whole seconds, in UTC.</summary>
+[Doc("A point in time with whole seconds, in RFC 3339 form, such as 2026-04-22T09:30:00Z.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.Time")]
 [JsonConverter(typeof(TimeJsonConverter))]
 public readonly record struct Time(DateTimeOffset Value) : IComparable<Time>
@@ -20,6 +21,7 @@ public readonly record struct Time(DateTimeOffset Value) : IComparable<Time>
 }
 
 /// <summary>A point in time, written in RFC 3339 with microseconds, in UTC. Lease timestamps use it.</summary>
+[Doc("A point in time with microseconds, in RFC 3339 form, such as 2026-04-22T09:30:00.123456Z.")]
 [ApiType("io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime")]
 [JsonConverter(typeof(MicroTimeJsonConverter))]
 public readonly record struct MicroTime(DateTimeOffset Value) : IComparable<MicroTime>

@@ -7,6 +7,7 @@ namespace MiniKube.Machinery.Api.Quantities;
 /// <c>==</c> compares the text; <see cref="CompareTo"/> compares amounts (<c>1000m</c> is <c>1</c>). Amounts are exact to
 /// 10⁻⁹ (finer ones are rounded up, away from zero) and capped at ±(2⁶³−1). Arithmetic and comparison throw
 /// <see cref="FormatException"/> when the text is not a quantity; <see cref="TryParse"/> first where it comes from outside.</summary>
+[Doc("An amount with an optional suffix: m for thousandths; k, M, G, T, P or E for powers of 1000; Ki, Mi, Gi, Ti, Pi or Ei for powers of 1024. For example, 250m is a quarter of a CPU, and 64Mi is 64 mebibytes.")]
 [ApiType("io.k8s.apimachinery.pkg.api.resource.Quantity")]
 [JsonConverter(typeof(QuantityJsonConverter))]
 public readonly record struct Quantity(string Text) : IComparable<Quantity>

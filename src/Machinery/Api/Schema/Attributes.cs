@@ -95,7 +95,8 @@ public sealed class EnumAttribute(params string[] values) : Attribute
     public string[] Values { get; } = values;
 }
 
-/// <summary>A sentence of documentation that OpenAPI and <c>kubectl explain</c> show.</summary>
+/// <summary>A sentence of documentation that OpenAPI and <c>kubectl explain</c> show. Every served type and field needs
+/// one, except those that <see cref="SharedDocs"/> describes.</summary>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Class | AttributeTargets.Struct)]
 public sealed class DocAttribute(string text) : Attribute
 {

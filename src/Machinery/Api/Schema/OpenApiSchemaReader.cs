@@ -13,7 +13,8 @@ public sealed class OpenApiSchemaReader
 {
     private static readonly SchemaField[] OfEveryObject = OfObject(isEmbedded: false);
     private static readonly SchemaField[] OfEveryEmbedded = OfObject(isEmbedded: true);
-    private static readonly SchemaField ListMetadata = new() { Name = "metadata", Node = SchemaRegistry.For<ListMeta>() };
+    private static readonly SchemaField ListMetadata =
+        new() { Name = "metadata", Node = SchemaRegistry.For<ListMeta>(), Doc = SharedDocs.ListMetadata };
 
     private readonly PatternSet _patterns;
 
@@ -39,32 +40,35 @@ public sealed class OpenApiSchemaReader
             Restrictions = RestrictionsOf(document, IsOfEveryObject),
         };
 
+    /// <summary>The schema of a kind whose record has no members for <c>apiVersion</c> and <c>kind</c>.</summary>
+    public static SchemaNode KindOf(SchemaNode record, ApiKindAttribute kind, string apiName) =>
+        new(SchemaType.Object, $"{kind.Version}.{kind.Kind}", () => [.. OfEveryObject[..2], .. record.Fields], null)
+        {
+            ApiName = apiName,
+            Kind = kind,
+            Doc = record.Doc,
+        };
+
     /// <summary>The schema of a list of such a kind.</summary>
     public static SchemaNode ListOf(SchemaNode item, string apiName, string listKind)
     {
         var items = new SchemaNode(SchemaType.List, $"[]{item.GoName}", null, () => item);
         var kind = new ApiKindAttribute(item.Kind!.Group, item.Kind.Version, listKind);
         return new SchemaNode(SchemaType.Object, $"{kind.Version}.{listKind}",
-            () => [.. OfEveryObject[..2], new() { Name = "items", Node = items, Required = true, Doc = "The objects." }, ListMetadata],
+            () => [.. OfEveryObject[..2], new() { Name = "items", Node = items, Required = true, Doc = SharedDocs.Items }, ListMetadata],
             null)
         {
             ApiName = apiName,
             Kind = kind,
-            Doc = $"{listKind} is a list of {item.Kind.Kind}.",
+            Doc = SharedDocs.ListOf(item.Kind.Kind),
         };
     }
 
     private static SchemaField[] OfObject(bool isEmbedded) =>
     [
-        new()
-        {
-            Name = "apiVersion",
-            Node = SchemaRegistry.For<string>(),
-            Required = isEmbedded,
-            Doc = "APIVersion defines the group and version of the kind, as group/version; the core group has none.",
-        },
-        new() { Name = "kind", Node = SchemaRegistry.For<string>(), Required = isEmbedded, Doc = "The kind, in CamelCase." },
-        new() { Name = "metadata", Node = SchemaRegistry.For<ObjectMeta>(), Doc = "Standard object's metadata." },
+        new() { Name = "apiVersion", Node = SchemaRegistry.For<string>(), Required = isEmbedded, Doc = SharedDocs.ApiVersion },
+        new() { Name = "kind", Node = SchemaRegistry.For<string>(), Required = isEmbedded, Doc = SharedDocs.Kind },
+        new() { Name = "metadata", Node = SchemaRegistry.For<ObjectMeta>(), Doc = SharedDocs.Metadata },
     ];
 
     /// <summary>The additional constraints that a schema puts on the keys of a map, or on apiVersion, kind and metadata.</summary>

@@ -33,7 +33,15 @@ internal static class SchemaReflection
     {
         var api = type.GetCustomAttribute<ApiTypeAttribute>();
         if (Scalars.TryGetValue(type, out var scalar))
-            return new SchemaNode(scalar.Type, scalar.GoName) { Format = scalar.Format, ApiName = api?.Name };
+        {
+            return new SchemaNode(scalar.Type, scalar.GoName)
+            {
+                Format = scalar.Format,
+                ApiName = api?.Name,
+                Doc = api is null ? null : type.GetCustomAttribute<DocAttribute>()?.Text,
+            };
+        }
+
         if (type == typeof(SchemaOrValue)) return SchemaRegistry.For<JSONSchemaProps>().With(n => n.AllowsOtherValues = true);
         if (MapValue(type) == typeof(Quantity))
             return new SchemaNode(SchemaType.Map, "v1.ResourceList", null, () => SchemaRegistry.For(typeof(Quantity)));
@@ -42,12 +50,13 @@ internal static class SchemaReflection
         if (ListElement(type) is { } element)
             return new SchemaNode(SchemaType.List, $"[]{SchemaRegistry.For(element).GoName}", null, () => SchemaRegistry.For(element));
         if (!typeof(ApiRecord).IsAssignableFrom(type)) throw new NotSupportedException($"{type} is not a type of the API");
+        var kind = type.GetCustomAttribute<ApiKindAttribute>();
         return new SchemaNode(SchemaType.Object, GoNameOf(api?.Name ?? type.Name), () => FieldsOf(type), null)
         {
             ApiName = api?.Name,
-            Kind = type.GetCustomAttribute<ApiKindAttribute>(),
+            Kind = kind,
             MapType = MapTypeOf(api?.MapType),
-            Doc = type.GetCustomAttribute<DocAttribute>()?.Text,
+            Doc = type.GetCustomAttribute<DocAttribute>()?.Text ?? SharedDocs.OfKind(kind),
         };
     }
 
@@ -72,7 +81,7 @@ internal static class SchemaReflection
             PatchReplaces = strategy.Contains("replace"),
             PatchRetainsKeys = strategy.Contains("retainKeys"),
             Default = property.Find<DefaultAttribute>() is { } value ? JsonNode.Parse(value.Json) : null,
-            Doc = property.Find<DocAttribute>()?.Text ?? DocOfEveryKind(property),
+            Doc = property.Find<DocAttribute>()?.Text ?? SharedDocs.OfField(property),
         };
     }
 
@@ -108,17 +117,6 @@ internal static class SchemaReflection
         : node.With(n => n.ApiName = name);
 
     private static MapType? MapTypeOf(string? name) => name switch { null => null, "atomic" => MapType.Atomic, _ => MapType.Granular };
-
-    /// <summary>What every object has is described once, here.</summary>
-    private static string? DocOfEveryKind(MemberShape property) =>
-        !property.DeclaringType.IsDefined(typeof(ApiKindAttribute)) ? null : property.PropertyName switch
-        {
-            "ApiVersion" => "APIVersion defines the group and version of the kind, as group/version; the core group has none.",
-            "Kind" => "The kind, in CamelCase.",
-            "Metadata" => "Standard object's metadata.",
-            "Items" => "The objects.",
-            _ => null,
-        };
 
     // io.k8s.api.core.v1.PodSpec is v1.PodSpec in messages.
     private static string GoNameOf(string apiName)

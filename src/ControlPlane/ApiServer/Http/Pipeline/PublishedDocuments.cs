@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Http.Discovery;
+using MiniKube.ControlPlane.ApiServer.OpenApi;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Catalogue;
@@ -37,9 +38,18 @@ public sealed class PublishedDocuments(ServedResources served, AggregatedApis ag
             if (last?.Describe(map, added, embedded) == true) return last;
             var unclaimed = embedded.Where(e => map.Types.All(type => type.ApiVersion != e.ApiVersion));
             var discovery = new DiscoveryDocuments([.. map.Types, .. unclaimed], added) { StorageVersionOf = map.StorageVersionOf };
-            var openApi = new OpenApiEndpoints(map.Types, version, last?.OpenApi, added);
+            var openApi = new OpenApiEndpoints([.. map.Types, .. UndocumentedMetrics(map, added, embedded)], version, last?.OpenApi, added);
             return _documents = new Documents(map, added, embedded, new DiscoveryEndpoints(discovery, serverAddress), openApi);
         }
+    }
+
+    /// <summary>The resources of the metrics API, if it is served by a server that publishes no OpenAPI documents.</summary>
+    private static IEnumerable<ResourceType> UndocumentedMetrics(ResourceMap map, IReadOnlyList<AggregatedApi> added,
+        IReadOnlyList<ResourceType> embedded)
+    {
+        var undocumented = embedded.Where(e => added.All(api => (api.Group, api.Version) != (e.Group, e.Version)))
+            .Concat(added.Where(api => api.OpenApi.IsEmpty).SelectMany(api => api.Resources));
+        return MetricsResources.Among(undocumented).Where(metrics => map.Types.All(type => type.ApiVersion != metrics.ApiVersion));
     }
 
     private sealed record Documents(ResourceMap Map, IReadOnlyList<AggregatedApi> Aggregated, IReadOnlyList<ResourceType> Embedded,

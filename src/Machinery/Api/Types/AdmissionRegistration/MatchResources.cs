@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 [ApiType("io.k8s.api.admissionregistration.v1.MatchResources", MapType = "atomic")]
 public sealed partial record MatchResources : ApiRecord
 {
-    [Doc("The labels of the namespace.")]
+    [Doc("Matches only objects in namespaces with these labels; empty for all.")]
     [Default("{}")]
     [JsonPropertyName("namespaceSelector"), Field(1)]
     public LabelSelector? NamespaceSelector { get; init; }
@@ -18,11 +18,11 @@ public sealed partial record MatchResources : ApiRecord
     [JsonPropertyName("objectSelector"), Field(2)]
     public LabelSelector? ObjectSelector { get; init; }
 
-    [Doc("One of these has to match.")]
+    [Doc("The operations and resources to match; one of the rules has to match.")]
     [JsonPropertyName("resourceRules"), Field(3, List = "atomic")]
     public IReadOnlyList<NamedRuleWithOperations>? ResourceRules { get; init; }
 
-    [Doc("None of these may match.")]
+    [Doc("Requests that match one of these rules are left out, even if resourceRules match them.")]
     [JsonPropertyName("excludeResourceRules"), Field(4, List = "atomic")]
     public IReadOnlyList<NamedRuleWithOperations>? ExcludeResourceRules { get; init; }
 
@@ -32,10 +32,11 @@ public sealed partial record MatchResources : ApiRecord
     public string? MatchPolicy { get; init; }
 }
 
+[Doc("Matches requests by operation and resource, and optionally by the name of the object.")]
 [ApiType("io.k8s.api.admissionregistration.v1.NamedRuleWithOperations", MapType = "atomic")]
 public sealed partial record NamedRuleWithOperations : ApiRecord, IRequestRule
 {
-    [Doc("Empty for all names.")]
+    [Doc("The names of the objects to match; empty for all names.")]
     [JsonPropertyName("resourceNames"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? ResourceNames { get; init; }
 
@@ -43,13 +44,15 @@ public sealed partial record NamedRuleWithOperations : ApiRecord, IRequestRule
     [JsonPropertyName("operations"), Field(1, Inside = 2, List = "atomic")]
     public IReadOnlyList<string>? Operations { get; init; }
 
+    [Doc("The API groups to match: an empty string for the core group, or * for all.")]
     [JsonPropertyName("apiGroups"), Field(1, Inside = 22, List = "atomic")]
     public IReadOnlyList<string>? ApiGroups { get; init; }
 
+    [Doc("The API versions to match, such as v1, or * for all.")]
     [JsonPropertyName("apiVersions"), Field(2, Inside = 22, List = "atomic")]
     public IReadOnlyList<string>? ApiVersions { get; init; }
 
-    [Doc("pods, pods/status, pods/*, */scale or */*.")]
+    [Doc("The resources to match, such as pods, pods/status, pods/* or */scale. * means all resources, and */* also their subresources.")]
     [JsonPropertyName("resources"), Field(3, Inside = 22, List = "atomic")]
     public IReadOnlyList<string>? Resources { get; init; }
 
@@ -59,12 +62,15 @@ public sealed partial record NamedRuleWithOperations : ApiRecord, IRequestRule
     public string? Scope { get; init; }
 }
 
+[Doc("A test in CEL that a request must pass before a webhook or policy applies to it.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MatchCondition")]
 public sealed partial record MatchCondition : ApiRecord
 {
+    [Doc("Identifies the condition in logs and errors; unique in its list.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("A CEL expression that is true for the requests to match. It can read object, oldObject, request and authorizer.")]
     [JsonPropertyName("expression"), Field(2, Required = true)]
     public string Expression { get => field ?? ""; init; }
 }

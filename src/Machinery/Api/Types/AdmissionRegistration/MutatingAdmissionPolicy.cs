@@ -18,10 +18,12 @@ public sealed partial record MutatingAdmissionPolicy : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("Which requests the policy matches, and how it changes their objects.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public MutatingAdmissionPolicySpec? Spec { get; init; }
 }
 
+[Doc("The requests that a mutating policy matches and the changes that it makes. It takes effect only through a binding.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec")]
 public sealed partial record MutatingAdmissionPolicySpec : ApiRecord, IPolicySpec
 {
@@ -41,7 +43,7 @@ public sealed partial record MutatingAdmissionPolicySpec : ApiRecord, IPolicySpe
     [JsonPropertyName("mutations"), Field(4, List = "atomic")]
     public IReadOnlyList<Mutation>? Mutations { get; init; }
 
-    [Doc("What happens to a request if an expression fails.")]
+    [Doc("What happens to a request if an expression cannot be evaluated: Fail (the default) treats it as refused, and Ignore skips the policy.")]
     [Default("\"Fail\""), Enum("Fail", "Ignore")]
     [JsonPropertyName("failurePolicy"), Field(5, Zero = Zero.Kept)]
     public string? FailurePolicy { get; init; }
@@ -56,6 +58,7 @@ public sealed partial record MutatingAdmissionPolicySpec : ApiRecord, IPolicySpe
     public string? ReinvocationPolicy { get; init; }
 }
 
+[Doc("One change that a policy makes to an object, as an apply configuration or a JSON patch.")]
 [ApiType("io.k8s.api.admissionregistration.v1.Mutation")]
 public sealed partial record Mutation : ApiRecord
 {
@@ -63,13 +66,16 @@ public sealed partial record Mutation : ApiRecord
     [JsonPropertyName("patchType"), Field(2, Required = true)]
     public string PatchType { get => field ?? ""; init; }
 
+    [Doc("The fields to merge into the object, if patchType is ApplyConfiguration.")]
     [JsonPropertyName("applyConfiguration"), Field(3)]
     public ApplyConfiguration? ApplyConfiguration { get; init; }
 
+    [Doc("The operations to run on the object, if patchType is JSONPatch.")]
     [JsonPropertyName("jsonPatch"), Field(4)]
     public JSONPatch? JsonPatch { get; init; }
 }
 
+[Doc("A partial object, built in CEL, that is merged into the request's object as in server-side apply.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ApplyConfiguration")]
 public sealed partial record ApplyConfiguration : ApiRecord
 {
@@ -78,6 +84,7 @@ public sealed partial record ApplyConfiguration : ApiRecord
     public string? Expression { get; init; }
 }
 
+[Doc("A JSON patch (RFC 6902), built in CEL, that is applied to the request's object.")]
 [ApiType("io.k8s.api.admissionregistration.v1.JSONPatch")]
 public sealed partial record JSONPatch : ApiRecord
 {
@@ -117,13 +124,16 @@ public sealed partial record MutatingAdmissionPolicyBinding : ApiRecord, IKubeOb
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("Which policy takes effect, for which requests, and with which parameters.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public MutatingAdmissionPolicyBindingSpec? Spec { get; init; }
 }
 
+[Doc("Connects a mutating policy with its parameters and the requests that it applies to.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec")]
 public sealed partial record MutatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBindingSpec
 {
+    [Doc("The MutatingAdmissionPolicy to put into effect. The binding does nothing while that policy does not exist.")]
     [JsonPropertyName("policyName"), Field(1)]
     public string? PolicyName { get; init; }
 

@@ -21,6 +21,7 @@ public interface IRequestRule
     IReadOnlyList<string>? ResourceNames => null;
 }
 
+[Doc("Matches the requests for a webhook by operation and resource.")]
 [ApiType("io.k8s.api.admissionregistration.v1.RuleWithOperations")]
 public sealed partial record RuleWithOperations : ApiRecord, IRequestRule
 {
@@ -28,13 +29,15 @@ public sealed partial record RuleWithOperations : ApiRecord, IRequestRule
     [JsonPropertyName("operations"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Operations { get; init; }
 
+    [Doc("The API groups to match: an empty string for the core group, or * for all.")]
     [JsonPropertyName("apiGroups"), Field(1, Inside = 2, List = "atomic")]
     public IReadOnlyList<string>? ApiGroups { get; init; }
 
+    [Doc("The API versions to match, such as v1, or * for all.")]
     [JsonPropertyName("apiVersions"), Field(2, Inside = 2, List = "atomic")]
     public IReadOnlyList<string>? ApiVersions { get; init; }
 
-    [Doc("pods, pods/status, pods/*, */scale or */*.")]
+    [Doc("The resources to match, such as pods, pods/status, pods/* or */scale. * means all resources, and */* also their subresources.")]
     [JsonPropertyName("resources"), Field(3, Inside = 2, List = "atomic")]
     public IReadOnlyList<string>? Resources { get; init; }
 

@@ -18,13 +18,16 @@ public sealed partial record ValidatingAdmissionPolicyBinding : ApiRecord, IKube
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("Which policy takes effect, for which requests, and with which parameters.")]
     [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ValidatingAdmissionPolicyBindingSpec? Spec { get; init; }
 }
 
+[Doc("Connects a validating policy with its parameters, the requests that it applies to, and the consequence of a violation.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec")]
 public sealed partial record ValidatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBindingSpec
 {
+    [Doc("The ValidatingAdmissionPolicy to put into effect. The binding does nothing while that policy does not exist.")]
     [JsonPropertyName("policyName"), Field(1, Required = true)]
     public string PolicyName { get => field ?? ""; init; }
 
@@ -41,15 +44,19 @@ public sealed partial record ValidatingAdmissionPolicyBindingSpec : ApiRecord, I
     public IReadOnlyList<string> ValidationActions { get => field ?? []; init; }
 }
 
+[Doc("Finds the parameter objects of a policy, by name or by labels.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ParamRef", MapType = "atomic")]
 public sealed partial record ParamRef : ApiRecord
 {
+    [Doc("The one object to use as parameters. Set either this or selector.")]
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
 
+    [Doc("Where to look for namespaced parameters; if empty, in the namespace of the request.")]
     [JsonPropertyName("namespace"), Field(2)]
     public string? Namespace { get; init; }
 
+    [Doc("Finds the parameter objects by their labels; the policy is evaluated once for each. Set either this or name.")]
     [JsonPropertyName("selector"), Field(3)]
     public LabelSelector? Selector { get; init; }
 

@@ -18,10 +18,12 @@ public sealed partial record ValidatingWebhookConfiguration : ApiRecord, IKubeOb
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The webhooks to call, in parallel; the request fails if any of them refuses it.")]
     [JsonPropertyName("webhooks"), Field(2, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
     public IReadOnlyList<ValidatingWebhook>? Webhooks { get; init; }
 }
 
+[Doc("An HTTPS endpoint that the API server calls after all mutations, and that can refuse the request but not change it.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingWebhook")]
 public sealed partial record ValidatingWebhook : ApiRecord, IAdmissionWebhook
 {
@@ -29,6 +31,7 @@ public sealed partial record ValidatingWebhook : ApiRecord, IAdmissionWebhook
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("Where the webhook is, and how its certificate is verified.")]
     [JsonPropertyName("clientConfig"), Field(2, Required = true, Zero = Zero.Implied)]
     public AdmissionClientConfig? ClientConfig { get; init; }
 
@@ -36,12 +39,12 @@ public sealed partial record ValidatingWebhook : ApiRecord, IAdmissionWebhook
     [JsonPropertyName("rules"), Field(3, List = "atomic")]
     public IReadOnlyList<RuleWithOperations>? Rules { get; init; }
 
-    [Doc("What happens to a request if the webhook cannot be called.")]
+    [Doc("What happens to a request if the webhook cannot be called: Fail (the default) refuses it, and Ignore lets it go on.")]
     [Default("\"Fail\""), Enum("Fail", "Ignore")]
     [JsonPropertyName("failurePolicy"), Field(4, Zero = Zero.Kept)]
     public string? FailurePolicy { get; init; }
 
-    [Doc("The labels of the namespace.")]
+    [Doc("Calls the webhook only for objects in namespaces with these labels; empty for all.")]
     [Default("{}")]
     [JsonPropertyName("namespaceSelector"), Field(5)]
     public LabelSelector? NamespaceSelector { get; init; }

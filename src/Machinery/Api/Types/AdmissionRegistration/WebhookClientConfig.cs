@@ -26,6 +26,7 @@ public interface IWebhookService
     int? Port { get; }
 }
 
+[Doc("How the API server reaches an admission webhook: through a Service or at a URL.")]
 [ApiType("io.k8s.api.admissionregistration.v1.WebhookClientConfig")]
 public sealed partial record AdmissionClientConfig : ApiRecord, IWebhookClientConfig
 {
@@ -44,18 +45,23 @@ public sealed partial record AdmissionClientConfig : ApiRecord, IWebhookClientCo
     IWebhookService? IWebhookClientConfig.Service => Service;
 }
 
+[Doc("The Service in front of an admission webhook.")]
 [ApiType("io.k8s.api.admissionregistration.v1.ServiceReference")]
 public sealed partial record AdmissionServiceReference : ApiRecord, IWebhookService
 {
+    [Doc("The namespace that the webhook's Service is in.")]
     [JsonPropertyName("namespace"), Field(1, Required = true)]
     public string Namespace { get => field ?? ""; init; }
 
+    [Doc("The Service that receives the calls.")]
     [JsonPropertyName("name"), Field(2, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("The URL path that the calls are sent to, such as /webhook.")]
     [JsonPropertyName("path"), Field(3, Zero = Zero.Kept)]
     public string? Path { get; init; }
 
+    [Doc("The port of the Service to call; 443 by default.")]
     [Default("443")]
     [JsonPropertyName("port"), Field(4)]
     public int? Port { get; init; }

@@ -18,9 +18,11 @@ public sealed partial record CustomResourceDefinition : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The names, scope, versions and schemas of the new kind.")]
     [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public CustomResourceDefinitionSpec? Spec { get; init; }
 
+    [Doc("Whether the kind is served yet, and under which names.")]
     [JsonPropertyName("status"), Field(3)]
     public CustomResourceDefinitionStatus? Status { get; init; }
 }
@@ -42,6 +44,7 @@ public sealed partial record CustomResourceDefinitionList : ApiRecord, IKubeList
     public IReadOnlyList<CustomResourceDefinition> Items { get => field ?? []; init; }
 }
 
+[Doc("Defines a custom resource: what it is called, whether it is namespaced, and the schema of each version.")]
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec")]
 public sealed partial record CustomResourceDefinitionSpec : ApiRecord
 {
@@ -70,6 +73,7 @@ public sealed partial record CustomResourceDefinitionSpec : ApiRecord
     public bool? PreserveUnknownFields { get; init; }
 }
 
+[Doc("The names by which a custom resource is known in URLs, manifests and kubectl.")]
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames")]
 public sealed partial record CustomResourceDefinitionNames : ApiRecord
 {
@@ -77,11 +81,11 @@ public sealed partial record CustomResourceDefinitionNames : ApiRecord
     [JsonPropertyName("kind"), Field(4, Required = true)]
     public string Kind { get => field ?? ""; init; }
 
-    [Doc("The name in paths.")]
+    [Doc("The lower-case plural that appears in URLs and RBAC rules, such as widgets.")]
     [JsonPropertyName("plural"), Field(1, Required = true)]
     public string Plural { get => field ?? ""; init; }
 
-    [Doc("Defaults to the kind in lower case.")]
+    [Doc("The singular that kubectl accepts; the kind in lower case by default.")]
     [JsonPropertyName("singular"), Field(2)]
     public string? Singular { get; init; }
 
@@ -98,6 +102,7 @@ public sealed partial record CustomResourceDefinitionNames : ApiRecord
     public IReadOnlyList<string>? Categories { get; init; }
 }
 
+[Doc("What the API server has made of a CustomResourceDefinition.")]
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus")]
 public sealed partial record CustomResourceDefinitionStatus : ApiRecord
 {
@@ -117,9 +122,11 @@ public sealed partial record CustomResourceDefinitionStatus : ApiRecord
     public long? ObservedGeneration { get; init; }
 }
 
+[Doc("One aspect of a CustomResourceDefinition's state, such as whether its kind is served.")]
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition")]
 public sealed partial record CustomResourceDefinitionCondition : ApiRecord
 {
+    [Doc("The aspect, such as NamesAccepted, Established or Terminating.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 

@@ -18,13 +18,16 @@ public sealed partial record APIService : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The group and version, and the server to which their requests are forwarded.")]
     [JsonPropertyName("spec"), Field(2)]
     public APIServiceSpec? Spec { get; init; }
 
+    [Doc("Whether the API server can reach that server.")]
     [JsonPropertyName("status"), Field(3)]
     public APIServiceStatus? Status { get; init; }
 }
 
+[Doc("Where the API server forwards the requests for one group and version, and how it verifies that server.")]
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec")]
 public sealed partial record APIServiceSpec : ApiRecord
 {
@@ -32,9 +35,11 @@ public sealed partial record APIServiceSpec : ApiRecord
     [JsonPropertyName("service"), Field(1)]
     public ApiServiceReference? Service { get; init; }
 
+    [Doc("The API group whose requests are forwarded, such as metrics.k8s.io.")]
     [JsonPropertyName("group"), Field(2)]
     public string? Group { get; init; }
 
+    [Doc("The version of the group whose requests are forwarded, such as v1beta1.")]
     [JsonPropertyName("version"), Field(3)]
     public string? Version { get; init; }
 
@@ -55,21 +60,25 @@ public sealed partial record APIServiceSpec : ApiRecord
     public int VersionPriority { get; init; }
 }
 
+[Doc("The Service in front of an aggregated API server.")]
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference")]
 public sealed partial record ApiServiceReference : ApiRecord
 {
+    [Doc("The namespace that the server's Service is in.")]
     [JsonPropertyName("namespace"), Field(1)]
     public string? Namespace { get; init; }
 
+    [Doc("The Service that receives the forwarded requests.")]
     [JsonPropertyName("name"), Field(2)]
     public string? Name { get; init; }
 
-    [Doc("The port of the Service.")]
+    [Doc("The port of the Service to connect to; 443 by default.")]
     [Default("443")]
     [JsonPropertyName("port"), Field(3)]
     public int? Port { get; init; }
 }
 
+[Doc("The result of the API server's checks of an aggregated API.")]
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus")]
 public sealed partial record APIServiceStatus : ApiRecord
 {
@@ -78,9 +87,11 @@ public sealed partial record APIServiceStatus : ApiRecord
     public IReadOnlyList<APIServiceCondition>? Conditions { get; init; }
 }
 
+[Doc("Says whether an aggregated API can be used, and if not, why.")]
 [ApiType("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition")]
 public sealed partial record APIServiceCondition : ApiRecord
 {
+    [Doc("The aspect that is reported: Available.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 

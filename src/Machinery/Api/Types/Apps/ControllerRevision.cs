@@ -19,11 +19,11 @@ public sealed partial record ControllerRevision : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The state.")]
+    [Doc("The saved state, such as the pod template of a StatefulSet or DaemonSet; cannot change.")]
     [JsonPropertyName("data"), Field(2)]
     public JsonElement? Data { get; init; }
 
-    [Doc("Number of the snapshot.")]
+    [Doc("The position of this snapshot in its owner's history, as kubectl rollout history shows it.")]
     [JsonPropertyName("revision"), Field(3, Required = true, Zero = Zero.Implied)]
     public long Revision { get; init; }
 }

@@ -19,19 +19,20 @@ public sealed partial record Deployment : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("What is wanted.")]
+    [Doc("The pod template, the number of replicas, and how changes are rolled out.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public DeploymentSpec? Spec { get; init; }
 
-    [Doc("How far it has come.")]
+    [Doc("The progress of the rollout, and how many pods are ready.")]
     [JsonPropertyName("status"), Field(3)]
     public DeploymentStatus? Status { get; init; }
 }
 
+[Doc("The pods that a Deployment should keep running, and how it moves them to a new template.")]
 [ApiType("io.k8s.api.apps.v1.DeploymentSpec")]
 public sealed partial record DeploymentSpec : ApiRecord
 {
-    [Doc("Number of pods.")]
+    [Doc("How many pods to keep running; 1 by default.")]
     [Default("1")]
     [JsonPropertyName("replicas"), Field(1)]
     public int? Replicas { get; init; }
@@ -40,7 +41,7 @@ public sealed partial record DeploymentSpec : ApiRecord
     [JsonPropertyName("selector"), Field(2, Required = true)]
     public LabelSelector? Selector { get; init; }
 
-    [Doc("Blueprint of the pods.")]
+    [Doc("The pod to create for each replica. Changing it starts a rollout.")]
     [JsonPropertyName("template"), Field(3, Required = true, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
@@ -57,7 +58,7 @@ public sealed partial record DeploymentSpec : ApiRecord
     [JsonPropertyName("revisionHistoryLimit"), Field(6)]
     public int? RevisionHistoryLimit { get; init; }
 
-    [Doc("Holds the rollout.")]
+    [Doc("If true, changes of the template are not rolled out until the Deployment is resumed.")]
     [JsonPropertyName("paused"), Field(7, Zero = Zero.Omitted)]
     public bool? Paused { get; init; }
 
@@ -67,14 +68,14 @@ public sealed partial record DeploymentSpec : ApiRecord
     public int? ProgressDeadlineSeconds { get; init; }
 }
 
+[Doc("The controller's counts of a Deployment's pods, and the state of its rollout.")]
 [ApiType("io.k8s.api.apps.v1.DeploymentStatus")]
 public sealed partial record DeploymentStatus : ApiRecord
 {
-    [Doc("The generation the controller has seen.")]
     [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
-    [Doc("Pods in all.")]
+    [Doc("How many pods the Deployment has, old and new, without those that are being deleted.")]
     [JsonPropertyName("replicas"), Field(2, Zero = Zero.Omitted)]
     public int? Replicas { get; init; }
 
@@ -94,20 +95,23 @@ public sealed partial record DeploymentStatus : ApiRecord
     [JsonPropertyName("conditions"), Field(6, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<DeploymentCondition>? Conditions { get; init; }
 
-    [Doc("Pods that are ready.")]
+    [Doc("How many of the pods are ready.")]
     [JsonPropertyName("readyReplicas"), Field(7, Zero = Zero.Omitted)]
     public int? ReadyReplicas { get; init; }
 
     [JsonPropertyName("collisionCount"), Field(8)]
     public int? CollisionCount { get; init; }
 
+    [Doc("How many pods are being deleted but have not stopped yet.")]
     [JsonPropertyName("terminatingReplicas"), Field(9)]
     public int? TerminatingReplicas { get; init; }
 }
 
+[Doc("One aspect of a Deployment's state, such as whether its rollout makes progress.")]
 [ApiType("io.k8s.api.apps.v1.DeploymentCondition")]
 public sealed partial record DeploymentCondition : ApiRecord
 {
+    [Doc("The aspect: Available, Progressing or ReplicaFailure.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 
@@ -144,19 +148,21 @@ public sealed partial record DeploymentList : ApiRecord, IKubeList<Deployment>
     public IReadOnlyList<Deployment> Items { get => field ?? []; init; }
 }
 
+[Doc("How a Deployment replaces its pods after a change of the template.")]
 [ApiType("io.k8s.api.apps.v1.DeploymentStrategy")]
 public sealed partial record DeploymentStrategy : ApiRecord
 {
-    [Doc("Replace all at once or step by step.")]
+    [Doc("RollingUpdate (the default) replaces a few pods at a time; Recreate stops all old pods before it starts new ones.")]
     [Enum("Recreate", "RollingUpdate")]
     [JsonPropertyName("type"), Field(1)]
     public string? Type { get; init; }
 
-    [Doc("Settings of RollingUpdate.")]
+    [Doc("How many pods are replaced at a time, if type is RollingUpdate.")]
     [JsonPropertyName("rollingUpdate"), Field(2)]
     public RollingUpdateDeployment? RollingUpdate { get; init; }
 }
 
+[Doc("The pace of a Deployment's rolling update. Both limits are 25% by default, and they cannot both be 0.")]
 [ApiType("io.k8s.api.apps.v1.RollingUpdateDeployment")]
 public sealed partial record RollingUpdateDeployment : ApiRecord
 {

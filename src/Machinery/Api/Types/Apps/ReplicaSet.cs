@@ -19,19 +19,20 @@ public sealed partial record ReplicaSet : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("What is wanted.")]
+    [Doc("The pod template, and how many pods to keep running.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ReplicaSetSpec? Spec { get; init; }
 
-    [Doc("What is there.")]
+    [Doc("How many pods exist, and how many of them are ready.")]
     [JsonPropertyName("status"), Field(3)]
     public ReplicaSetStatus? Status { get; init; }
 }
 
+[Doc("The pods that a ReplicaSet should keep running. A change of the template does not affect existing pods.")]
 [ApiType("io.k8s.api.apps.v1.ReplicaSetSpec")]
 public sealed partial record ReplicaSetSpec : ApiRecord
 {
-    [Doc("Number of pods.")]
+    [Doc("How many pods to keep running; 1 by default.")]
     [Default("1")]
     [JsonPropertyName("replicas"), Field(1)]
     public int? Replicas { get; init; }
@@ -40,7 +41,7 @@ public sealed partial record ReplicaSetSpec : ApiRecord
     [JsonPropertyName("selector"), Field(2, Required = true)]
     public LabelSelector? Selector { get; init; }
 
-    [Doc("Blueprint of new pods.")]
+    [Doc("The pod to create whenever there are fewer pods than replicas.")]
     [JsonPropertyName("template"), Field(3, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
@@ -49,20 +50,22 @@ public sealed partial record ReplicaSetSpec : ApiRecord
     public int? MinReadySeconds { get; init; }
 }
 
+[Doc("The controller's counts of a ReplicaSet's pods.")]
 [ApiType("io.k8s.api.apps.v1.ReplicaSetStatus")]
 public sealed partial record ReplicaSetStatus : ApiRecord
 {
-    [Doc("Pods in all.")]
+    [Doc("How many pods it has, without those that have ended or are being deleted.")]
     [JsonPropertyName("replicas"), Field(1, Required = true)]
     public int Replicas { get; init; }
 
+    [Doc("How many of the pods have all labels of the template, not only those of the selector.")]
     [JsonPropertyName("fullyLabeledReplicas"), Field(2, Zero = Zero.Omitted)]
     public int? FullyLabeledReplicas { get; init; }
 
     [JsonPropertyName("observedGeneration"), Field(3, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
-    [Doc("Pods that are ready.")]
+    [Doc("How many of the pods are ready.")]
     [JsonPropertyName("readyReplicas"), Field(4, Zero = Zero.Omitted)]
     public int? ReadyReplicas { get; init; }
 
@@ -70,16 +73,20 @@ public sealed partial record ReplicaSetStatus : ApiRecord
     [JsonPropertyName("availableReplicas"), Field(5, Zero = Zero.Omitted)]
     public int? AvailableReplicas { get; init; }
 
+    [Doc("Contains ReplicaFailure while pods cannot be created or deleted, for example because of a quota.")]
     [JsonPropertyName("conditions"), Field(6, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<ReplicaSetCondition>? Conditions { get; init; }
 
+    [Doc("How many pods are being deleted but have not stopped yet.")]
     [JsonPropertyName("terminatingReplicas"), Field(7)]
     public int? TerminatingReplicas { get; init; }
 }
 
+[Doc("One aspect of a ReplicaSet's state.")]
 [ApiType("io.k8s.api.apps.v1.ReplicaSetCondition")]
 public sealed partial record ReplicaSetCondition : ApiRecord
 {
+    [Doc("The aspect: ReplicaFailure means that pods cannot be created or deleted.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 

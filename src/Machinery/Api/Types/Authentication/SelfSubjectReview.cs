@@ -18,13 +18,16 @@ public sealed partial record SelfSubjectReview : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The server's answer: the identity of the caller.")]
     [JsonPropertyName("status"), Field(2)]
     public SelfSubjectReviewStatus? Status { get; init; }
 }
 
+[Doc("The identity of the caller, as kubectl auth whoami shows it.")]
 [ApiType("io.k8s.api.authentication.v1.SelfSubjectReviewStatus")]
 public sealed partial record SelfSubjectReviewStatus : ApiRecord
 {
+    [Doc("The user and groups that the request was authenticated as, after any impersonation.")]
     [JsonPropertyName("userInfo"), Field(1, Zero = Zero.Implied)]
     public UserInfo? UserInfo { get; init; }
 }

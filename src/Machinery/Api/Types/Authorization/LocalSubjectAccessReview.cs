@@ -18,9 +18,11 @@ public sealed partial record LocalSubjectAccessReview : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The user and the action to ask about. The action's namespace must be the review's own.")]
     [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public SubjectAccessReviewSpec? Spec { get; init; }
 
+    [Doc("The server's answer: whether the action is allowed, and why.")]
     [JsonPropertyName("status"), Field(3)]
     public SubjectAccessReviewStatus? Status { get; init; }
 }

@@ -19,15 +19,16 @@ public sealed partial record Job : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("What should run.")]
+    [Doc("The pod to run, how often it must succeed, and when to give up.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public JobSpec? Spec { get; init; }
 
-    [Doc("How far it has come.")]
+    [Doc("How many pods are running, have succeeded and have failed, and whether the Job has finished.")]
     [JsonPropertyName("status"), Field(3)]
     public JobStatus? Status { get; init; }
 }
 
+[Doc("The pods that a Job runs, and the rules by which it completes or fails.")]
 [ApiType("io.k8s.api.batch.v1.JobSpec")]
 public sealed partial record JobSpec : ApiRecord
 {
@@ -35,7 +36,7 @@ public sealed partial record JobSpec : ApiRecord
     [JsonPropertyName("parallelism"), Field(1)]
     public int? Parallelism { get; init; }
 
-    [Doc("Successes wanted.")]
+    [Doc("How many pods must succeed. If only parallelism is set, the Job completes once one pod has succeeded and all have ended.")]
     [JsonPropertyName("completions"), Field(2)]
     public int? Completions { get; init; }
 
@@ -47,15 +48,15 @@ public sealed partial record JobSpec : ApiRecord
     [JsonPropertyName("selector"), Field(4)]
     public LabelSelector? Selector { get; init; }
 
-    [Doc("The selector was given by the user.")]
+    [Doc("If true, you provide the selector and the pods' labels; otherwise the server generates unique ones.")]
     [JsonPropertyName("manualSelector"), Field(5)]
     public bool? ManualSelector { get; init; }
 
-    [Doc("Blueprint of the pods.")]
+    [Doc("The pod that the Job creates. Its restartPolicy must be Never or OnFailure.")]
     [JsonPropertyName("template"), Field(6, Required = true, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
-    [Doc("Failures after which the Job has failed.")]
+    [Doc("How often failed pods are retried before the Job fails; 6 by default, and unlimited with backoffLimitPerIndex.")]
     [JsonPropertyName("backoffLimit"), Field(7)]
     public int? BackoffLimit { get; init; }
 
@@ -63,12 +64,12 @@ public sealed partial record JobSpec : ApiRecord
     [JsonPropertyName("ttlSecondsAfterFinished"), Field(8)]
     public int? TtlSecondsAfterFinished { get; init; }
 
-    [Doc("Whether pods are numbered.")]
+    [Doc("NonIndexed (the default) counts any pod that succeeds. Indexed gives each pod a number below completions, and each number must succeed.")]
     [Enum("NonIndexed", "Indexed")]
     [JsonPropertyName("completionMode"), Field(9, Zero = Zero.Kept)]
     public string? CompletionMode { get; init; }
 
-    [Doc("Suspends the Job: no pod runs.")]
+    [Doc("If true, the Job creates no pods and deletes its running ones, until it is resumed.")]
     [JsonPropertyName("suspend"), Field(10)]
     public bool? Suspend { get; init; }
 
@@ -76,9 +77,11 @@ public sealed partial record JobSpec : ApiRecord
     [JsonPropertyName("podFailurePolicy"), Field(11)]
     public PodFailurePolicy? PodFailurePolicy { get; init; }
 
+    [Doc("How often each index of an Indexed Job is retried before that index has failed; the other indexes go on.")]
     [JsonPropertyName("backoffLimitPerIndex"), Field(12)]
     public int? BackoffLimitPerIndex { get; init; }
 
+    [Doc("The Job is stopped and fails when more indexes than this have failed. Needs backoffLimitPerIndex.")]
     [JsonPropertyName("maxFailedIndexes"), Field(13)]
     public int? MaxFailedIndexes { get; init; }
 
@@ -87,13 +90,16 @@ public sealed partial record JobSpec : ApiRecord
     [JsonPropertyName("podReplacementPolicy"), Field(14, Zero = Zero.Kept)]
     public string? PodReplacementPolicy { get; init; }
 
+    [Doc("Hands the Job to another controller, such as example.com/queue. The built-in controller runs it only if this is unset or kubernetes.io/job-controller.")]
     [JsonPropertyName("managedBy"), Field(15, Zero = Zero.Kept)]
     public string? ManagedBy { get; init; }
 
+    [Doc("Lets an Indexed Job succeed before all indexes have; its remaining pods are then stopped.")]
     [JsonPropertyName("successPolicy"), Field(16)]
     public SuccessPolicy? SuccessPolicy { get; init; }
 }
 
+[Doc("The controller's counts of a Job's pods, and the outcome of the Job.")]
 [ApiType("io.k8s.api.batch.v1.JobStatus")]
 public sealed partial record JobStatus : ApiRecord
 {
@@ -101,9 +107,11 @@ public sealed partial record JobStatus : ApiRecord
     [JsonPropertyName("conditions"), Field(1, MergeKey = "type", Strategy = "merge", List = "atomic")]
     public IReadOnlyList<JobCondition>? Conditions { get; init; }
 
+    [Doc("When the controller started the Job, or last resumed it.")]
     [JsonPropertyName("startTime"), Field(2)]
     public Time? StartTime { get; init; }
 
+    [Doc("When the Job succeeded; never set for a Job that failed.")]
     [JsonPropertyName("completionTime"), Field(3)]
     public Time? CompletionTime { get; init; }
 
@@ -111,33 +119,40 @@ public sealed partial record JobStatus : ApiRecord
     [JsonPropertyName("active"), Field(4, Zero = Zero.Omitted)]
     public int? Active { get; init; }
 
-    [Doc("Pods that have succeeded.")]
+    [Doc("How many pods have ended successfully.")]
     [JsonPropertyName("succeeded"), Field(5, Zero = Zero.Omitted)]
     public int? Succeeded { get; init; }
 
-    [Doc("Pods that have failed.")]
+    [Doc("How many pods have ended in failure.")]
     [JsonPropertyName("failed"), Field(6, Zero = Zero.Omitted)]
     public int? Failed { get; init; }
 
+    [Doc("The indexes of an Indexed Job that have succeeded, as numbers and ranges, such as 0,2-4.")]
     [JsonPropertyName("completedIndexes"), Field(7)]
     public string? CompletedIndexes { get; init; }
 
+    [Doc("Pods that have ended but are not yet included in succeeded or failed.")]
     [JsonPropertyName("uncountedTerminatedPods"), Field(8)]
     public UncountedTerminatedPods? UncountedTerminatedPods { get; init; }
 
+    [Doc("How many of the active pods are ready.")]
     [JsonPropertyName("ready"), Field(9)]
     public int? Ready { get; init; }
 
+    [Doc("The indexes that have failed for good under backoffLimitPerIndex, as numbers and ranges, such as 1,5-7.")]
     [JsonPropertyName("failedIndexes"), Field(10, Zero = Zero.Kept)]
     public string? FailedIndexes { get; init; }
 
+    [Doc("How many pods are being deleted but have not stopped yet.")]
     [JsonPropertyName("terminating"), Field(11)]
     public int? Terminating { get; init; }
 }
 
+[Doc("One aspect of a Job's state, such as whether it has completed or failed.")]
 [ApiType("io.k8s.api.batch.v1.JobCondition")]
 public sealed partial record JobCondition : ApiRecord
 {
+    [Doc("The aspect: Complete, Failed or Suspended. SuccessCriteriaMet and FailureTarget announce the outcome while pods are still stopping.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 
@@ -174,12 +189,15 @@ public sealed partial record JobList : ApiRecord, IKubeList<Job>
     public IReadOnlyList<Job> Items { get => field ?? []; init; }
 }
 
+[Doc("The Job controller's note of ended pods, which makes sure that each is counted exactly once.")]
 [ApiType("io.k8s.api.batch.v1.UncountedTerminatedPods")]
 public sealed partial record UncountedTerminatedPods : ApiRecord
 {
+    [Doc("The uids of pods that are about to be added to status.succeeded.")]
     [JsonPropertyName("succeeded"), Field(1, List = "set")]
     public IReadOnlyList<string>? Succeeded { get; init; }
 
+    [Doc("The uids of pods that are about to be added to status.failed.")]
     [JsonPropertyName("failed"), Field(2, List = "set")]
     public IReadOnlyList<string>? Failed { get; init; }
 }

@@ -27,6 +27,7 @@ public sealed partial record CertificateSigningRequest : ApiRecord, IKubeObject
     public CertificateSigningRequestStatus? Status { get; init; }
 }
 
+[Doc("The certificate that is requested, the signer that should issue it, and the user who asked.")]
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestSpec")]
 public sealed partial record CertificateSigningRequestSpec : ApiRecord
 {
@@ -63,6 +64,7 @@ public sealed partial record CertificateSigningRequestSpec : ApiRecord
     public int? ExpirationSeconds { get; init; }
 }
 
+[Doc("The approval or denial of a request, and the certificate once it is issued.")]
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestStatus")]
 public sealed partial record CertificateSigningRequestStatus : ApiRecord
 {
@@ -75,6 +77,7 @@ public sealed partial record CertificateSigningRequestStatus : ApiRecord
     public byte[]? Certificate { get; init; }
 }
 
+[Doc("A decision on a certificate signing request, or the signer's failure to issue it.")]
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestCondition")]
 public sealed partial record CertificateSigningRequestCondition : ApiRecord
 {
@@ -94,6 +97,7 @@ public sealed partial record CertificateSigningRequestCondition : ApiRecord
     [JsonPropertyName("lastTransitionTime"), Field(5, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
+    [Doc("Always True for Approved, Denied and Failed; other types can also be False or Unknown.")]
     [JsonPropertyName("status"), Field(6, Required = true)]
     public string Status { get => field ?? ""; init; }
 }

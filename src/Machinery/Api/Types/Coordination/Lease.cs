@@ -23,10 +23,11 @@ public sealed partial record Lease : ApiRecord, IKubeObject
     public LeaseSpec? Spec { get; init; }
 }
 
+[Doc("The holder of a Lease, and the times from which others can tell whether it has expired.")]
 [ApiType("io.k8s.api.coordination.v1.LeaseSpec")]
 public sealed partial record LeaseSpec : ApiRecord
 {
-    [Doc("The holder.")]
+    [Doc("Who holds the lease now, such as the name of a node or of the leading process.")]
     [JsonPropertyName("holderIdentity"), Field(1, Zero = Zero.Kept)]
     public string? HolderIdentity { get; init; }
 
@@ -46,9 +47,11 @@ public sealed partial record LeaseSpec : ApiRecord
     [JsonPropertyName("leaseTransitions"), Field(5)]
     public int? LeaseTransitions { get; init; }
 
+    [Doc("How coordinated leader election picks the holder, such as OldestEmulationVersion. If unset, candidates compete for the lease.")]
     [JsonPropertyName("strategy"), Field(6, Zero = Zero.Kept)]
     public string? Strategy { get; init; }
 
+    [Doc("Asks the holder to hand over to this better candidate. Needs strategy.")]
     [JsonPropertyName("preferredHolder"), Field(7, Zero = Zero.Kept)]
     public string? PreferredHolder { get; init; }
 }

@@ -15,10 +15,11 @@ public sealed partial record Binding : ApiRecord, IKubeObject
     [JsonPropertyName("kind")]
     public string? Kind { get; init; }
 
+    [Doc("The name and namespace of the pod to bind.")]
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The node.")]
+    [Doc("The node that the pod is assigned to; its name becomes the pod's spec.nodeName.")]
     [JsonPropertyName("target"), Field(2, Required = true, Zero = Zero.Implied)]
     public ObjectReference? Target { get; init; }
 }

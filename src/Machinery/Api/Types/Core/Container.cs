@@ -13,7 +13,7 @@ public sealed partial record Container : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [Doc("The image to run.")]
+    [Doc("The image to run, such as nginx:1.27 or registry.example.com/app@sha256:DIGEST.")]
     [JsonPropertyName("image"), Field(2)]
     public string? Image { get; init; }
 
@@ -34,7 +34,7 @@ public sealed partial record Container : ApiRecord
         Field(6, MergeKey = "containerPort", Strategy = "merge", List = "map", Keys = ["containerPort", "protocol"])]
     public IReadOnlyList<ContainerPort>? Ports { get; init; }
 
-    [Doc("Environment variables.")]
+    [Doc("Variables that the container's processes find in their environment. They override those from envFrom.")]
     [JsonPropertyName("env"), Field(7, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
     public IReadOnlyList<EnvVar>? Env { get; init; }
 
@@ -72,7 +72,7 @@ public sealed partial record Container : ApiRecord
     [JsonPropertyName("securityContext"), Field(15)]
     public SecurityContext? SecurityContext { get; init; }
 
-    [Doc("Keep standard input open.")]
+    [Doc("Keeps standard input open, so that you can attach to the container and type.")]
     [JsonPropertyName("stdin"), Field(16, Zero = Zero.Omitted)]
     public bool? Stdin { get; init; }
 
@@ -110,10 +110,12 @@ public sealed partial record Container : ApiRecord
     [JsonPropertyName("restartPolicy"), Field(24, Zero = Zero.Kept)]
     public string? RestartPolicy { get; init; }
 
+    [Doc("Exceptions to the container's restartPolicy, which must be set, by exit code. The first rule that matches decides.")]
     [JsonPropertyName("restartPolicyRules"), Field(25, List = "atomic")]
     public IReadOnlyList<ContainerRestartRule>? RestartPolicyRules { get; init; }
 }
 
+[Doc("A port on which a container listens. Ports that are not listed can be reached too.")]
 [ApiType("io.k8s.api.core.v1.ContainerPort")]
 public sealed partial record ContainerPort : ApiRecord
 {
@@ -121,7 +123,7 @@ public sealed partial record ContainerPort : ApiRecord
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
 
-    [Doc("Port number on the node.")]
+    [Doc("Also makes the port reachable under this number on the node, which then has room for only one such pod.")]
     [JsonPropertyName("hostPort"), Field(2, Zero = Zero.Omitted)]
     public int? HostPort { get; init; }
 
@@ -129,7 +131,7 @@ public sealed partial record ContainerPort : ApiRecord
     [JsonPropertyName("containerPort"), Field(3, Required = true)]
     public int ContainerPortValue { get; init; }
 
-    [Doc("Transport protocol.")]
+    [Doc("The transport protocol: TCP (the default), UDP or SCTP.")]
     [Default("\"TCP\""), Enum("SCTP", "TCP", "UDP")]
     [JsonPropertyName("protocol"), Field(4)]
     public string? Protocol { get; init; }
@@ -139,9 +141,11 @@ public sealed partial record ContainerPort : ApiRecord
     public string? HostIP { get; init; }
 }
 
+[Doc("Says whether a container is restarted when one of its resources is resized in place.")]
 [ApiType("io.k8s.api.core.v1.ContainerResizePolicy")]
 public sealed partial record ContainerResizePolicy : ApiRecord
 {
+    [Doc("The resource that the policy is for: cpu or memory.")]
     [JsonPropertyName("resourceName"), Field(1, Required = true)]
     public string ResourceName { get => field ?? ""; init; }
 
@@ -151,6 +155,7 @@ public sealed partial record ContainerResizePolicy : ApiRecord
     public string RestartPolicy { get => field ?? ""; init; }
 }
 
+[Doc("Restarts a container, or all containers of its pod, when it exits with certain codes.")]
 [ApiType("io.k8s.api.core.v1.ContainerRestartRule")]
 public sealed partial record ContainerRestartRule : ApiRecord
 {
@@ -159,10 +164,12 @@ public sealed partial record ContainerRestartRule : ApiRecord
     [JsonPropertyName("action"), Field(1, Required = true)]
     public string Action { get => field ?? ""; init; }
 
+    [Doc("The exit codes for which the action is taken.")]
     [JsonPropertyName("exitCodes"), Field(2)]
     public ContainerRestartRuleOnExitCodes? ExitCodes { get; init; }
 }
 
+[Doc("Matches a container's exit code against a list.")]
 [ApiType("io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes")]
 public sealed partial record ContainerRestartRuleOnExitCodes : ApiRecord
 {
@@ -171,18 +178,20 @@ public sealed partial record ContainerRestartRuleOnExitCodes : ApiRecord
     [JsonPropertyName("operator"), Field(1, Required = true)]
     public string Operator { get => field ?? ""; init; }
 
+    [Doc("The exit codes to compare with; at most 255.")]
     [JsonPropertyName("values"), Field(2, List = "set")]
     public IReadOnlyList<int>? Values { get; init; }
 }
 
+[Doc("How much CPU, memory and other resources are reserved, and how much may be used at most.")]
 [ApiType("io.k8s.api.core.v1.ResourceRequirements")]
 public sealed partial record ResourceRequirements : ApiRecord
 {
-    [Doc("The most that may be used.")]
+    [Doc("The most that may be used, such as memory: 256Mi. CPU beyond the limit is throttled; memory beyond it gets a process killed.")]
     [JsonPropertyName("limits"), Field(1)]
     public IReadOnlyDictionary<string, Quantity>? Limits { get; init; }
 
-    [Doc("What is set aside when the pod is placed.")]
+    [Doc("What the scheduler reserves on the node, such as cpu: 100m. A request that is left out defaults to its limit.")]
     [JsonPropertyName("requests"), Field(2)]
     public IReadOnlyDictionary<string, Quantity>? Requests { get; init; }
 
@@ -191,12 +200,15 @@ public sealed partial record ResourceRequirements : ApiRecord
     public IReadOnlyList<ContainerResourceClaim>? Claims { get; init; }
 }
 
+[Doc("Gives a container the devices of one of its pod's resource claims.")]
 [ApiType("io.k8s.api.core.v1.ResourceClaim")]
 public sealed partial record ContainerResourceClaim : ApiRecord
 {
+    [Doc("The entry of the pod's spec.resourceClaims to use.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("Uses only the devices of this request in the claim; all of its devices if empty.")]
     [JsonPropertyName("request"), Field(2)]
     public string? Request { get; init; }
 }

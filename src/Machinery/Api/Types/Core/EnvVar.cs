@@ -5,10 +5,11 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Core;
 
+[Doc("An environment variable of a container, with a fixed value or one that is looked up when the container starts.")]
 [ApiType("io.k8s.api.core.v1.EnvVar")]
 public sealed partial record EnvVar : ApiRecord
 {
-    [Doc("Name of the variable.")]
+    [Doc("What the process reads the variable as, such as LOG_LEVEL; any printable ASCII characters except =.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
@@ -21,14 +22,15 @@ public sealed partial record EnvVar : ApiRecord
     public EnvVarSource? ValueFrom { get; init; }
 }
 
+[Doc("Where the value of an environment variable is looked up. Set exactly one of the members.")]
 [ApiType("io.k8s.api.core.v1.EnvVarSource")]
 public sealed partial record EnvVarSource : ApiRecord
 {
-    [Doc("A field of the pod.")]
+    [Doc("A field of the pod, such as metadata.name, spec.nodeName or status.podIP.")]
     [JsonPropertyName("fieldRef"), Field(1)]
     public ObjectFieldSelector? FieldRef { get; init; }
 
-    [Doc("A resource of a container.")]
+    [Doc("A request or limit of a container, such as limits.memory.")]
     [JsonPropertyName("resourceFieldRef"), Field(2)]
     public ResourceFieldSelector? ResourceFieldRef { get; init; }
 
@@ -40,14 +42,16 @@ public sealed partial record EnvVarSource : ApiRecord
     [JsonPropertyName("secretKeyRef"), Field(4)]
     public SecretKeySelector? SecretKeyRef { get; init; }
 
+    [Doc("A variable from a file of KEY=VALUE lines in an emptyDir volume, which an init container can write.")]
     [JsonPropertyName("fileKeyRef"), Field(5)]
     public FileKeySelector? FileKeyRef { get; init; }
 }
 
+[Doc("Picks a field of the pod itself, such as its name or IP address.")]
 [ApiType("io.k8s.api.core.v1.ObjectFieldSelector", MapType = "atomic")]
 public sealed partial record ObjectFieldSelector : ApiRecord
 {
-    [Doc("Version of the path's schema.")]
+    [Doc("The API version whose field names the path uses; v1 by default.")]
     [Default("\"v1\"")]
     [JsonPropertyName("apiVersion"), Field(1)]
     public string? ApiVersion { get; init; }
@@ -57,6 +61,7 @@ public sealed partial record ObjectFieldSelector : ApiRecord
     public string FieldPath { get => field ?? ""; init; }
 }
 
+[Doc("Picks a request or limit of a container, such as its memory limit.")]
 [ApiType("io.k8s.api.core.v1.ResourceFieldSelector", MapType = "atomic")]
 public sealed partial record ResourceFieldSelector : ApiRecord
 {
@@ -74,14 +79,15 @@ public sealed partial record ResourceFieldSelector : ApiRecord
     public Quantity? Divisor { get; init; }
 }
 
+[Doc("Picks one value of a ConfigMap in the pod's namespace.")]
 [ApiType("io.k8s.api.core.v1.ConfigMapKeySelector", MapType = "atomic")]
 public sealed partial record ConfigMapKeySelector : ApiRecord
 {
-    [Doc("Name of the ConfigMap.")]
+    [Doc("The ConfigMap to read, which must be in the pod's namespace.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
     public string? Name { get; init; }
 
-    [Doc("The key to read.")]
+    [Doc("The entry whose value the variable gets.")]
     [JsonPropertyName("key"), Field(2, Required = true)]
     public string Key { get => field ?? ""; init; }
 
@@ -90,14 +96,15 @@ public sealed partial record ConfigMapKeySelector : ApiRecord
     public bool? Optional { get; init; }
 }
 
+[Doc("Picks one value of a Secret in the pod's namespace.")]
 [ApiType("io.k8s.api.core.v1.SecretKeySelector", MapType = "atomic")]
 public sealed partial record SecretKeySelector : ApiRecord
 {
-    [Doc("Name of the Secret.")]
+    [Doc("The Secret to read, which must be in the pod's namespace.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
     public string? Name { get; init; }
 
-    [Doc("The key to read.")]
+    [Doc("The entry whose value the variable gets.")]
     [JsonPropertyName("key"), Field(2, Required = true)]
     public string Key { get => field ?? ""; init; }
 
@@ -106,22 +113,28 @@ public sealed partial record SecretKeySelector : ApiRecord
     public bool? Optional { get; init; }
 }
 
+[Doc("Picks one variable from a file of KEY=VALUE lines in a volume.")]
 [ApiType("io.k8s.api.core.v1.FileKeySelector", MapType = "atomic")]
 public sealed partial record FileKeySelector : ApiRecord
 {
+    [Doc("The pod's emptyDir volume that contains the file. The container does not have to mount it.")]
     [JsonPropertyName("volumeName"), Field(1, Required = true)]
     public string VolumeName { get => field ?? ""; init; }
 
+    [Doc("The path of the file, relative to the root of the volume and without '..'.")]
     [JsonPropertyName("path"), Field(2, Required = true)]
     public string Path { get => field ?? ""; init; }
 
+    [Doc("The variable in the file whose value is used.")]
     [JsonPropertyName("key"), Field(3, Required = true)]
     public string Key { get => field ?? ""; init; }
 
+    [Doc("If true, a missing file or key leaves the variable unset; otherwise the container does not start.")]
     [JsonPropertyName("optional"), Field(4)]
     public bool? Optional { get; init; }
 }
 
+[Doc("Turns every key of a ConfigMap or Secret into an environment variable.")]
 [ApiType("io.k8s.api.core.v1.EnvFromSource")]
 public sealed partial record EnvFromSource : ApiRecord
 {
@@ -138,24 +151,28 @@ public sealed partial record EnvFromSource : ApiRecord
     public SecretEnvSource? SecretRef { get; init; }
 }
 
+[Doc("A ConfigMap whose keys all become environment variables.")]
 [ApiType("io.k8s.api.core.v1.ConfigMapEnvSource")]
 public sealed partial record ConfigMapEnvSource : ApiRecord
 {
-    [Doc("Name of the ConfigMap.")]
+    [Doc("The ConfigMap to read, which must be in the pod's namespace.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
     public string? Name { get; init; }
 
+    [Doc("If true, the container starts even if the ConfigMap does not exist.")]
     [JsonPropertyName("optional"), Field(2)]
     public bool? Optional { get; init; }
 }
 
+[Doc("A Secret whose keys all become environment variables.")]
 [ApiType("io.k8s.api.core.v1.SecretEnvSource")]
 public sealed partial record SecretEnvSource : ApiRecord
 {
-    [Doc("Name of the Secret.")]
+    [Doc("The Secret to read, which must be in the pod's namespace.")]
     [JsonPropertyName("name"), Field(1, Inside = 1)]
     public string? Name { get; init; }
 
+    [Doc("If true, the container starts even if the Secret does not exist.")]
     [JsonPropertyName("optional"), Field(2)]
     public bool? Optional { get; init; }
 }

@@ -50,21 +50,27 @@ public sealed partial record Event : ApiRecord, IKubeObject
     [JsonPropertyName("type"), Field(9)]
     public string? Type { get; init; }
 
+    [Doc("When it happened first, with microseconds.")]
     [JsonPropertyName("eventTime"), Field(10, Zero = Zero.Null)]
     public MicroTime? EventTime { get; init; }
 
+    [Doc("How often and until when it has repeated; unset if it happened once.")]
     [JsonPropertyName("series"), Field(11)]
     public EventSeries? Series { get; init; }
 
+    [Doc("What the reporter did or failed to do, such as Binding.")]
     [JsonPropertyName("action"), Field(12)]
     public string? Action { get; init; }
 
+    [Doc("A second object that is involved, such as the pod that preempted this one.")]
     [JsonPropertyName("related"), Field(13)]
     public ObjectReference? Related { get; init; }
 
+    [Doc("The controller that reports it, such as default-scheduler.")]
     [JsonPropertyName("reportingComponent"), Field(14, Zero = Zero.Implied)]
     public string? ReportingComponent { get; init; }
 
+    [Doc("Which instance of the controller reports it, such as the name of its node.")]
     [JsonPropertyName("reportingInstance"), Field(15, Zero = Zero.Implied)]
     public string? ReportingInstance { get; init; }
 }
@@ -86,22 +92,28 @@ public sealed partial record EventList : ApiRecord, IKubeList<Event>
     public IReadOnlyList<Event> Items { get => field ?? []; init; }
 }
 
+[Doc("Sums up the repetitions of an event, so that they need only one object.")]
 [ApiType("io.k8s.api.core.v1.EventSeries")]
 public sealed partial record EventSeries : ApiRecord
 {
+    [Doc("How often it had happened when the series was last written.")]
     [JsonPropertyName("count"), Field(1, Zero = Zero.Omitted)]
     public int? Count { get; init; }
 
+    [Doc("The latest repetition that is included in count.")]
     [JsonPropertyName("lastObservedTime"), Field(2, Zero = Zero.Null)]
     public MicroTime? LastObservedTime { get; init; }
 }
 
+[Doc("The reporter of an event.")]
 [ApiType("io.k8s.api.core.v1.EventSource")]
 public sealed partial record EventSource : ApiRecord
 {
+    [Doc("The program that reports the event, such as kubelet.")]
     [JsonPropertyName("component"), Field(1)]
     public string? Component { get; init; }
 
+    [Doc("The node on which that program runs.")]
     [JsonPropertyName("host"), Field(2)]
     public string? Host { get; init; }
 }

@@ -19,11 +19,12 @@ public sealed partial record LimitRange : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The bounds.")]
+    [Doc("The bounds and defaults that are applied when objects are created in the namespace.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public LimitRangeSpec? Spec { get; init; }
 }
 
+[Doc("The bounds and defaults of a LimitRange. Objects that already exist are not changed.")]
 [ApiType("io.k8s.api.core.v1.LimitRangeSpec")]
 public sealed partial record LimitRangeSpec : ApiRecord
 {
@@ -49,6 +50,7 @@ public sealed partial record LimitRangeList : ApiRecord, IKubeList<LimitRange>
     public IReadOnlyList<LimitRange> Items { get => field ?? []; init; }
 }
 
+[Doc("The bounds and defaults for each container, each pod or each claim.")]
 [ApiType("io.k8s.api.core.v1.LimitRangeItem")]
 public sealed partial record LimitRangeItem : ApiRecord
 {

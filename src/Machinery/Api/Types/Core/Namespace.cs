@@ -18,15 +18,16 @@ public sealed partial record Namespace : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("Behaviour of the namespace.")]
+    [Doc("What must be cleaned up before the namespace can disappear.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public NamespaceSpec? Spec { get; init; }
 
-    [Doc("State of the namespace.")]
+    [Doc("Whether the namespace is active or being deleted, and what delays its deletion.")]
     [JsonPropertyName("status"), Field(3)]
     public NamespaceStatus? Status { get; init; }
 }
 
+[Doc("Holds the finalizers that keep a deleted namespace until its contents are gone.")]
 [ApiType("io.k8s.api.core.v1.NamespaceSpec")]
 public sealed partial record NamespaceSpec : ApiRecord
 {
@@ -35,6 +36,7 @@ public sealed partial record NamespaceSpec : ApiRecord
     public IReadOnlyList<string>? Finalizers { get; init; }
 }
 
+[Doc("Whether a namespace is in use or being deleted.")]
 [ApiType("io.k8s.api.core.v1.NamespaceStatus")]
 public sealed partial record NamespaceStatus : ApiRecord
 {
@@ -43,13 +45,16 @@ public sealed partial record NamespaceStatus : ApiRecord
     [JsonPropertyName("phase"), Field(1)]
     public string? Phase { get; init; }
 
+    [Doc("Why a deletion has not finished, such as objects or finalizers that remain.")]
     [JsonPropertyName("conditions"), Field(2, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<NamespaceCondition>? Conditions { get; init; }
 }
 
+[Doc("One thing that can delay the deletion of a namespace.")]
 [ApiType("io.k8s.api.core.v1.NamespaceCondition")]
 public sealed partial record NamespaceCondition : ApiRecord
 {
+    [Doc("The obstacle, such as NamespaceContentRemaining or NamespaceFinalizersRemaining.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 

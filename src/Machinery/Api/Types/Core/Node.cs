@@ -19,7 +19,7 @@ public sealed partial record Node : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("What the cluster has decided about the node.")]
+    [Doc("The node's taints and address ranges, and whether it takes new pods.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public NodeSpec? Spec { get; init; }
 
@@ -28,6 +28,7 @@ public sealed partial record Node : ApiRecord, IKubeObject
     public NodeStatus? Status { get; init; }
 }
 
+[Doc("The settings of a node that administrators and controllers make, such as its taints and its address range for pods.")]
 [ApiType("io.k8s.api.core.v1.NodeSpec")]
 public sealed partial record NodeSpec : ApiRecord
 {
@@ -35,6 +36,7 @@ public sealed partial record NodeSpec : ApiRecord
     [JsonPropertyName("podCIDR"), Field(1)]
     public string? PodCIDR { get; init; }
 
+    [Doc("Once the machine's id at its provider; no longer used. See providerID.")]
     [JsonPropertyName("externalID"), Field(2)]
     public string? ExternalID { get; init; }
 
@@ -42,7 +44,7 @@ public sealed partial record NodeSpec : ApiRecord
     [JsonPropertyName("providerID"), Field(3)]
     public string? ProviderID { get; init; }
 
-    [Doc("Keeps new pods away.")]
+    [Doc("If true, no new pods are scheduled on the node, and running ones stay; kubectl cordon sets it.")]
     [JsonPropertyName("unschedulable"), Field(4, Zero = Zero.Omitted)]
     public bool? Unschedulable { get; init; }
 
@@ -50,6 +52,7 @@ public sealed partial record NodeSpec : ApiRecord
     [JsonPropertyName("taints"), Field(5, List = "atomic")]
     public IReadOnlyList<Taint>? Taints { get; init; }
 
+    [Doc("Once the ConfigMap from which the kubelet took its configuration; no longer used.")]
     [JsonPropertyName("configSource"), Field(6)]
     public NodeConfigSource? ConfigSource { get; init; }
 
@@ -75,18 +78,19 @@ public sealed partial record NodeList : ApiRecord, IKubeList<Node>
     public IReadOnlyList<Node> Items { get => field ?? []; init; }
 }
 
+[Doc("A mark on a node that repels the pods without a matching toleration.")]
 [ApiType("io.k8s.api.core.v1.Taint")]
 public sealed partial record Taint : ApiRecord
 {
-    [Doc("Key of the taint.")]
+    [Doc("What tolerations refer to the taint by, such as node.kubernetes.io/unreachable.")]
     [JsonPropertyName("key"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Key { get => field ?? ""; init; }
 
-    [Doc("Value of the taint.")]
+    [Doc("An optional text that a toleration with the operator Equal must match.")]
     [JsonPropertyName("value"), Field(2)]
     public string? Value { get; init; }
 
-    [Doc("What happens to pods that do not tolerate the taint.")]
+    [Doc("For pods that do not tolerate it: NoSchedule keeps new ones away, PreferNoSchedule tries to, and NoExecute also evicts running ones.")]
     [Enum("NoSchedule", "PreferNoSchedule", "NoExecute")]
     [JsonPropertyName("effect"), Field(3, Required = true)]
     public string Effect { get => field ?? ""; init; }
@@ -96,28 +100,36 @@ public sealed partial record Taint : ApiRecord
     public Time? TimeAdded { get; init; }
 }
 
+[Doc("Where a kubelet once took its configuration from. Kubernetes has removed this feature.")]
 [ApiType("io.k8s.api.core.v1.NodeConfigSource")]
 public sealed partial record NodeConfigSource : ApiRecord
 {
+    [Doc("The ConfigMap with the kubelet's configuration; no longer used.")]
     [JsonPropertyName("configMap"), Field(2)]
     public ConfigMapNodeConfigSource? ConfigMap { get; init; }
 }
 
+[Doc("A ConfigMap from which a kubelet once took its configuration. Kubernetes has removed this feature.")]
 [ApiType("io.k8s.api.core.v1.ConfigMapNodeConfigSource")]
 public sealed partial record ConfigMapNodeConfigSource : ApiRecord
 {
+    [Doc("The namespace that the ConfigMap is in.")]
     [JsonPropertyName("namespace"), Field(1, Required = true)]
     public string Namespace { get => field ?? ""; init; }
 
+    [Doc("The ConfigMap that held the configuration.")]
     [JsonPropertyName("name"), Field(2, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("The uid of the ConfigMap that the kubelet read; only in a node's status.")]
     [JsonPropertyName("uid"), Field(3)]
     public string? Uid { get; init; }
 
+    [Doc("The version of the ConfigMap that the kubelet read; only in a node's status.")]
     [JsonPropertyName("resourceVersion"), Field(4)]
     public string? ResourceVersion { get; init; }
 
+    [Doc("The key of the ConfigMap whose value is the KubeletConfiguration.")]
     [JsonPropertyName("kubeletConfigKey"), Field(5, Required = true)]
     public string KubeletConfigKey { get => field ?? ""; init; }
 }

@@ -23,19 +23,20 @@ public sealed partial record PersistentVolumeClaim : ApiRecord, IKubeObject
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PersistentVolumeClaimSpec? Spec { get; init; }
 
-    [Doc("What became of it.")]
+    [Doc("Whether the claim is bound, and the size and access modes that it got.")]
     [JsonPropertyName("status"), Field(3)]
     public PersistentVolumeClaimStatus? Status { get; init; }
 }
 
+[Doc("The size, class and access modes of the storage that a claim asks for.")]
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimSpec")]
 public sealed partial record PersistentVolumeClaimSpec : ApiRecord
 {
-    [Doc("Ways in which the volume must be mountable.")]
+    [Doc("How the volume must be mountable: ReadWriteOnce by one node, ReadOnlyMany or ReadWriteMany by many, or ReadWriteOncePod by one pod.")]
     [JsonPropertyName("accessModes"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? AccessModes { get; init; }
 
-    [Doc("The least size.")]
+    [Doc("How large the volume must be at least, as requests.storage.")]
     [JsonPropertyName("resources"), Field(2, Zero = Zero.Implied)]
     public VolumeResourceRequirements? Resources { get; init; }
 
@@ -47,25 +48,29 @@ public sealed partial record PersistentVolumeClaimSpec : ApiRecord
     [JsonPropertyName("selector"), Field(4)]
     public LabelSelector? Selector { get; init; }
 
-    [Doc("The class wanted.")]
+    [Doc("The StorageClass of the volume. If unset, the default class is used; an empty string asks for a volume without a class.")]
     [JsonPropertyName("storageClassName"), Field(5, Zero = Zero.Kept)]
     public string? StorageClassName { get; init; }
 
-    [Doc("Whether it is used with a file system.")]
+    [Doc("Filesystem (the default) mounts the volume as a directory; Block gives it to the container as a raw device.")]
     [Default("\"Filesystem\""), Enum("Block", "Filesystem")]
     [JsonPropertyName("volumeMode"), Field(6, Zero = Zero.Kept)]
     public string? VolumeMode { get; init; }
 
+    [Doc("A VolumeSnapshot or another claim in this namespace whose data the new volume starts with.")]
     [JsonPropertyName("dataSource"), Field(7)]
     public TypedLocalObjectReference? DataSource { get; init; }
 
+    [Doc("Like dataSource, but it can also name a custom resource from which a populator fills the volume.")]
     [JsonPropertyName("dataSourceRef"), Field(8)]
     public TypedObjectReference? DataSourceRef { get; init; }
 
+    [Doc("The VolumeAttributesClass with settings such as throughput. Changing it modifies the existing volume.")]
     [JsonPropertyName("volumeAttributesClassName"), Field(9, Zero = Zero.Kept)]
     public string? VolumeAttributesClassName { get; init; }
 }
 
+[Doc("The volume that a claim has got, and the progress of changes to it.")]
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimStatus")]
 public sealed partial record PersistentVolumeClaimStatus : ApiRecord
 {
@@ -73,31 +78,40 @@ public sealed partial record PersistentVolumeClaimStatus : ApiRecord
     [JsonPropertyName("phase"), Field(1)]
     public string? Phase { get; init; }
 
+    [Doc("The ways in which the bound volume can be mounted.")]
     [JsonPropertyName("accessModes"), Field(2, List = "atomic")]
     public IReadOnlyList<string>? AccessModes { get; init; }
 
+    [Doc("The real size of the bound volume, which can exceed the request.")]
     [JsonPropertyName("capacity"), Field(3)]
     public IReadOnlyDictionary<string, Quantity>? Capacity { get; init; }
 
+    [Doc("The progress of a resize or modification of the volume.")]
     [JsonPropertyName("conditions"), Field(4, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<PersistentVolumeClaimCondition>? Conditions { get; init; }
 
+    [Doc("The size that the volume has or is being expanded to. Quotas count the larger of this and the request.")]
     [JsonPropertyName("allocatedResources"), Field(5)]
     public IReadOnlyDictionary<string, Quantity>? AllocatedResources { get; init; }
 
+    [Doc("The step that an expansion has reached, such as storage: NodeResizePending; empty when none is under way.")]
     [JsonPropertyName("allocatedResourceStatuses"), Field(7, Map = "granular")]
     public IReadOnlyDictionary<string, string>? AllocatedResourceStatuses { get; init; }
 
+    [Doc("The VolumeAttributesClass whose settings are in effect now.")]
     [JsonPropertyName("currentVolumeAttributesClassName"), Field(8, Zero = Zero.Kept)]
     public string? CurrentVolumeAttributesClassName { get; init; }
 
+    [Doc("The progress of a change to another VolumeAttributesClass; unset when none is under way.")]
     [JsonPropertyName("modifyVolumeStatus"), Field(9)]
     public ModifyVolumeStatus? ModifyVolumeStatus { get; init; }
 }
 
+[Doc("One aspect of a claim's state, such as a resize in progress.")]
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimCondition")]
 public sealed partial record PersistentVolumeClaimCondition : ApiRecord
 {
+    [Doc("The aspect, such as Resizing, FileSystemResizePending or ModifyingVolume.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 
@@ -134,22 +148,28 @@ public sealed partial record PersistentVolumeClaimList : ApiRecord, IKubeList<Pe
     public IReadOnlyList<PersistentVolumeClaim> Items { get => field ?? []; init; }
 }
 
+[Doc("The size of the volume that a claim asks for.")]
 [ApiType("io.k8s.api.core.v1.VolumeResourceRequirements")]
 public sealed partial record VolumeResourceRequirements : ApiRecord
 {
+    [Doc("An upper bound for the size, under the key storage. Binding ignores it.")]
     [JsonPropertyName("limits"), Field(1)]
     public IReadOnlyDictionary<string, Quantity>? Limits { get; init; }
 
+    [Doc("The least size of the volume, such as storage: 10Gi. Raising it expands the volume, if its class allows that.")]
     [JsonPropertyName("requests"), Field(2)]
     public IReadOnlyDictionary<string, Quantity>? Requests { get; init; }
 }
 
+[Doc("The progress of moving a volume to another VolumeAttributesClass.")]
 [ApiType("io.k8s.api.core.v1.ModifyVolumeStatus")]
 public sealed partial record ModifyVolumeStatus : ApiRecord
 {
+    [Doc("The class whose settings are being applied.")]
     [JsonPropertyName("targetVolumeAttributesClassName"), Field(1)]
     public string? TargetVolumeAttributesClassName { get; init; }
 
+    [Doc("Pending while something is missing, such as the class; InProgress; or Infeasible if the driver has refused the settings.")]
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 }

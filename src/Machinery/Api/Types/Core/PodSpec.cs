@@ -17,12 +17,12 @@ public sealed partial record PodSpec : ApiRecord
     [JsonPropertyName("containers"), Field(2, Required = true, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
     public IReadOnlyList<Container> Containers { get => field ?? []; init; }
 
-    [Doc("Whether the kubelet restarts containers of the pod that end.")]
+    [Doc("When the kubelet restarts a container that has ended: Always (the default), OnFailure or Never.")]
     [Default("\"Always\""), Enum("Always", "OnFailure", "Never")]
     [JsonPropertyName("restartPolicy"), Field(3)]
     public string? RestartPolicy { get; init; }
 
-    [Doc("Seconds between the request to stop and the kill.")]
+    [Doc("Seconds that the containers have to stop after the pod is deleted, before they are killed; 30 by default.")]
     [Default("30")]
     [JsonPropertyName("terminationGracePeriodSeconds"), Field(4)]
     public long? TerminationGracePeriodSeconds { get; init; }
@@ -175,84 +175,107 @@ public sealed partial record PodSpec : ApiRecord
     [JsonPropertyName("resources"), Field(40)]
     public ResourceRequirements? Resources { get; init; }
 
+    [Doc("The host name that the pod sees, in place of hostname and subdomain; at most 64 characters. It creates no DNS record.")]
     [JsonPropertyName("hostnameOverride"), Field(41, Zero = Zero.Kept)]
     public string? HostnameOverride { get; init; }
 
+    [Doc("The group of pods that this pod is scheduled together with; cannot change. Alpha.")]
     [JsonPropertyName("schedulingGroup"), Field(43)]
     public PodSchedulingGroup? SchedulingGroup { get; init; }
 }
 
+[Doc("Additions to the /etc/resolv.conf of a pod's containers. With dnsPolicy None, they are its only content.")]
 [ApiType("io.k8s.api.core.v1.PodDNSConfig")]
 public sealed partial record PodDNSConfig : ApiRecord
 {
+    [Doc("The IP addresses of further DNS servers; at most 3.")]
     [JsonPropertyName("nameservers"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Nameservers { get; init; }
 
+    [Doc("Further domains that are appended to short names during a lookup.")]
     [JsonPropertyName("searches"), Field(2, List = "atomic")]
     public IReadOnlyList<string>? Searches { get; init; }
 
+    [Doc("Settings of the resolver, such as ndots. They replace the policy's settings of the same name.")]
     [JsonPropertyName("options"), Field(3, List = "atomic")]
     public IReadOnlyList<PodDNSConfigOption>? Options { get; init; }
 }
 
+[Doc("One setting in the options line of /etc/resolv.conf.")]
 [ApiType("io.k8s.api.core.v1.PodDNSConfigOption")]
 public sealed partial record PodDNSConfigOption : ApiRecord
 {
+    [Doc("The resolver's setting, such as ndots, timeout or edns0.")]
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
 
+    [Doc("The text after the colon, such as 2 for ndots:2; unset for a setting without a value.")]
     [JsonPropertyName("value"), Field(2, Zero = Zero.Kept)]
     public string? Value { get; init; }
 }
 
+[Doc("A line that is added to the /etc/hosts of a pod's containers.")]
 [ApiType("io.k8s.api.core.v1.HostAlias")]
 public sealed partial record HostAlias : ApiRecord
 {
+    [Doc("The address that the names resolve to.")]
     [JsonPropertyName("ip"), Field(1, Required = true)]
     public string Ip { get => field ?? ""; init; }
 
+    [Doc("The names that resolve to the address inside the pod.")]
     [JsonPropertyName("hostnames"), Field(2, List = "atomic")]
     public IReadOnlyList<string>? Hostnames { get; init; }
 }
 
+[Doc("The operating system that a pod is made for. A kubelet on another system refuses the pod.")]
 [ApiType("io.k8s.api.core.v1.PodOS")]
 public sealed partial record PodOS : ApiRecord
 {
-    [Doc("linux or windows.")]
+    [Doc("The system that the containers need: linux or windows.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 }
 
+[Doc("An extra condition that must be True before a pod is ready, and that another controller sets.")]
 [ApiType("io.k8s.api.core.v1.PodReadinessGate")]
 public sealed partial record PodReadinessGate : ApiRecord
 {
+    [Doc("The type of the entry in status.conditions to wait for. A missing entry counts as False.")]
     [JsonPropertyName("conditionType"), Field(1, Required = true)]
     public string ConditionType { get => field ?? ""; init; }
 }
 
+[Doc("A claim for devices that a pod needs: an existing one, or one that is made from a template.")]
 [ApiType("io.k8s.api.core.v1.PodResourceClaim")]
 public sealed partial record PodResourceClaim : ApiRecord
 {
+    [Doc("The name by which containers refer to the claim in resources.claims.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("An existing ResourceClaim in the pod's namespace. Set either this or resourceClaimTemplateName.")]
     [JsonPropertyName("resourceClaimName"), Field(3, Zero = Zero.Kept)]
     public string? ResourceClaimName { get; init; }
 
+    [Doc("A ResourceClaimTemplate from which a claim is made for this pod and deleted with it. Set either this or resourceClaimName.")]
     [JsonPropertyName("resourceClaimTemplateName"), Field(4, Zero = Zero.Kept)]
     public string? ResourceClaimTemplateName { get; init; }
 }
 
+[Doc("Keeps a pod from being scheduled until somebody removes the gate. Gates can be added only when the pod is created.")]
 [ApiType("io.k8s.api.core.v1.PodSchedulingGate")]
 public sealed partial record PodSchedulingGate : ApiRecord
 {
+    [Doc("Tells the pod's gates apart, so that each controller can remove its own; such as example.com/quota.")]
     [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 }
 
+[Doc("Makes a pod a member of a group that the scheduler treats as a unit.")]
 [ApiType("io.k8s.api.core.v1.PodSchedulingGroup")]
 public sealed partial record PodSchedulingGroup : ApiRecord
 {
+    [Doc("The PodGroup in the pod's namespace that the pod belongs to.")]
     [JsonPropertyName("podGroupName"), Field(1, Zero = Zero.Kept)]
     public string? PodGroupName { get; init; }
 }

@@ -9,7 +9,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 [ApiType("io.k8s.api.core.v1.PodStatus")]
 public sealed partial record PodStatus : ApiRecord
 {
-    [Doc("Where the pod is in its life, in one word.")]
+    [Doc("A one-word summary: Pending until the containers start, then Running, and finally Succeeded or Failed. It can also be Unknown.")]
     [Enum("Pending", "Running", "Succeeded", "Failed", "Unknown")]
     [JsonPropertyName("phase"), Field(1)]
     public string? Phase { get; init; }
@@ -63,9 +63,11 @@ public sealed partial record PodStatus : ApiRecord
     [JsonPropertyName("ephemeralContainerStatuses"), Field(13, List = "atomic")]
     public IReadOnlyList<ContainerStatus>? EphemeralContainerStatuses { get; init; }
 
+    [Doc("Deprecated: the conditions PodResizePending and PodResizeInProgress show the state of a resize.")]
     [JsonPropertyName("resize"), Field(14)]
     public string? Resize { get; init; }
 
+    [Doc("The ResourceClaims that were made for the pod from templates.")]
     [JsonPropertyName("resourceClaimStatuses"), Field(15, MergeKey = "name", Strategy = "merge,retainKeys", List = "map", Keys = ["name"])]
     public IReadOnlyList<PodResourceClaimStatus>? ResourceClaimStatuses { get; init; }
 
@@ -77,43 +79,43 @@ public sealed partial record PodStatus : ApiRecord
     [JsonPropertyName("observedGeneration"), Field(17, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
+    [Doc("The ResourceClaim that the scheduler made for extended resources, such as example.com/gpu, that devices provide.")]
     [JsonPropertyName("extendedResourceClaimStatus"), Field(18)]
     public PodExtendedResourceClaimStatus? ExtendedResourceClaimStatus { get; init; }
 
+    [Doc("The requests that the kubelet has reserved for the whole pod.")]
     [JsonPropertyName("allocatedResources"), Field(19)]
     public IReadOnlyDictionary<string, Quantity>? AllocatedResources { get; init; }
 
+    [Doc("The requests and limits that are in effect on the pod as a whole.")]
     [JsonPropertyName("resources"), Field(20)]
     public ResourceRequirements? Resources { get; init; }
 
+    [Doc("How much of the node's own resources, such as CPU and memory, the pod takes through resource claims. Alpha.")]
     [JsonPropertyName("nodeAllocatableResourceClaimStatuses"), Field(21, List = "atomic")]
     public IReadOnlyList<NodeAllocatableResourceClaimStatus>? NodeAllocatableResourceClaimStatuses { get; init; }
 }
 
+[Doc("One aspect of a pod's state, such as whether it is scheduled or ready.")]
 [ApiType("io.k8s.api.core.v1.PodCondition")]
 public sealed partial record PodCondition : ApiRecord
 {
-    [Doc("Name of the condition.")]
+    [Doc("The aspect, such as PodScheduled, Initialized, ContainersReady or Ready.")]
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 
-    [Doc("True, False or Unknown.")]
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [Doc("When the condition was last checked.")]
     [JsonPropertyName("lastProbeTime"), Field(3, Zero = Zero.Null)]
     public Time? LastProbeTime { get; init; }
 
-    [Doc("When the status last changed.")]
     [JsonPropertyName("lastTransitionTime"), Field(4, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
-    [Doc("One CamelCase word for the last change.")]
     [JsonPropertyName("reason"), Field(5)]
     public string? Reason { get; init; }
 
-    [Doc("Human-readable details of the last change.")]
     [JsonPropertyName("message"), Field(6)]
     public string? Message { get; init; }
 
@@ -121,62 +123,80 @@ public sealed partial record PodCondition : ApiRecord
     public long? ObservedGeneration { get; init; }
 }
 
+[Doc("One address of a pod, which has at most one for IPv4 and one for IPv6.")]
 [ApiType("io.k8s.api.core.v1.PodIP")]
 public sealed partial record PodIP : ApiRecord
 {
+    [Doc("The IPv4 or IPv6 address at which other pods reach this pod.")]
     [JsonPropertyName("ip"), Field(1, Required = true)]
     public string Ip { get => field ?? ""; init; }
 }
 
+[Doc("One address of the node that runs a pod.")]
 [ApiType("io.k8s.api.core.v1.HostIP")]
 public sealed partial record HostIP : ApiRecord
 {
+    [Doc("The IPv4 or IPv6 address of the node.")]
     [JsonPropertyName("ip"), Field(1, Required = true)]
     public string Ip { get => field ?? ""; init; }
 }
 
+[Doc("Says which ResourceClaim was made for one of a pod's claim templates.")]
 [ApiType("io.k8s.api.core.v1.PodResourceClaimStatus")]
 public sealed partial record PodResourceClaimStatus : ApiRecord
 {
+    [Doc("The entry of the pod's spec.resourceClaims that this is about.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("The ResourceClaim that was made; unset if none was needed.")]
     [JsonPropertyName("resourceClaimName"), Field(2, Zero = Zero.Kept)]
     public string? ResourceClaimName { get; init; }
 }
 
+[Doc("The ResourceClaim through which a pod gets extended resources, such as example.com/gpu.")]
 [ApiType("io.k8s.api.core.v1.PodExtendedResourceClaimStatus")]
 public sealed partial record PodExtendedResourceClaimStatus : ApiRecord
 {
+    [Doc("Which request of the claim stands for which resource of which container.")]
     [JsonPropertyName("requestMappings"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<ContainerExtendedResourceRequest> RequestMappings { get => field ?? []; init; }
 
+    [Doc("The ResourceClaim that the scheduler made, in the pod's namespace.")]
     [JsonPropertyName("resourceClaimName"), Field(2, Required = true)]
     public string ResourceClaimName { get => field ?? ""; init; }
 }
 
+[Doc("Connects an extended resource of a container with a request in a generated ResourceClaim.")]
 [ApiType("io.k8s.api.core.v1.ContainerExtendedResourceRequest")]
 public sealed partial record ContainerExtendedResourceRequest : ApiRecord
 {
+    [Doc("The container that asks for the resource.")]
     [JsonPropertyName("containerName"), Field(1, Required = true)]
     public string ContainerName { get => field ?? ""; init; }
 
+    [Doc("The extended resource that it asks for, such as example.com/gpu.")]
     [JsonPropertyName("resourceName"), Field(2, Required = true)]
     public string ResourceName { get => field ?? ""; init; }
 
+    [Doc("The request in the ResourceClaim that provides the resource.")]
     [JsonPropertyName("requestName"), Field(3, Required = true)]
     public string RequestName { get => field ?? ""; init; }
 }
 
+[Doc("What one resource claim of a pod takes from the node's own resources, such as CPU and memory.")]
 [ApiType("io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus")]
 public sealed partial record NodeAllocatableResourceClaimStatus : ApiRecord
 {
+    [Doc("The ResourceClaim whose devices take the resources.")]
     [JsonPropertyName("resourceClaimName"), Field(1, Required = true)]
     public string ResourceClaimName { get => field ?? ""; init; }
 
+    [Doc("The containers of the pod that use the claim.")]
     [JsonPropertyName("containers"), Field(2, List = "set")]
     public IReadOnlyList<string>? Containers { get; init; }
 
+    [Doc("How much of each resource the claim takes in all, such as cpu: 4.")]
     [JsonPropertyName("resources"), Field(3, Required = true)]
     public IReadOnlyDictionary<string, Quantity>? Resources { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed partial record PodTemplate : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The blueprint itself.")]
+    [Doc("The labels, annotations and spec for pods that are made from this object.")]
     [JsonPropertyName("template"), Field(2, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 }
@@ -27,6 +27,7 @@ public sealed partial record PodTemplate : ApiRecord, IKubeObject
 [ApiType("io.k8s.api.core.v1.PodTemplateSpec")]
 public sealed partial record PodTemplateSpec : ApiRecord
 {
+    [Doc("The labels and annotations that each pod gets. The labels must match the controller's selector.")]
     [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
 

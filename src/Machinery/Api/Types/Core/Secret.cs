@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Core;
 
-[Doc("Data that is kept from those without need of it.")]
+[Doc("Holds passwords, keys and tokens for pods, apart from other configuration so that access to them can be restricted.")]
 [ApiType("io.k8s.api.core.v1.Secret")]
 [ApiKind("", "v1", "Secret")]
 public sealed partial record Secret : ApiRecord, IKubeObject

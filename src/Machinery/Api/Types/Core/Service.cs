@@ -27,10 +27,11 @@ public sealed partial record Service : ApiRecord, IKubeObject
     public ServiceStatus? Status { get; init; }
 }
 
+[Doc("The pods that a Service leads to, its ports, and how it is reached from inside and outside the cluster.")]
 [ApiType("io.k8s.api.core.v1.ServiceSpec")]
 public sealed partial record ServiceSpec : ApiRecord
 {
-    [Doc("The ports of the Service.")]
+    [Doc("The ports that clients connect to, each with the port of the pods that it leads to.")]
     [JsonPropertyName("ports"), Field(1, MergeKey = "port", Strategy = "merge", List = "map", Keys = ["port", "protocol"])]
     public IReadOnlyList<ServicePort>? Ports { get; init; }
 
@@ -42,7 +43,7 @@ public sealed partial record ServiceSpec : ApiRecord
     [JsonPropertyName("clusterIP"), Field(3)]
     public string? ClusterIP { get; init; }
 
-    [Doc("How the Service is reached.")]
+    [Doc("ClusterIP (the default) is reached inside the cluster, NodePort also on every node, and LoadBalancer also through a load balancer. ExternalName is only a DNS alias.")]
     [Default("\"ClusterIP\""), Enum("ClusterIP", "ExternalName", "LoadBalancer", "NodePort")]
     [JsonPropertyName("type"), Field(4)]
     public string? Type { get; init; }
@@ -116,6 +117,7 @@ public sealed partial record ServiceSpec : ApiRecord
     public string? TrafficDistribution { get; init; }
 }
 
+[Doc("What controllers report about a Service, above all the address of its load balancer.")]
 [ApiType("io.k8s.api.core.v1.ServiceStatus")]
 public sealed partial record ServiceStatus : ApiRecord
 {
@@ -123,6 +125,7 @@ public sealed partial record ServiceStatus : ApiRecord
     [JsonPropertyName("loadBalancer"), Field(1, Zero = Zero.Implied)]
     public LoadBalancerStatus? LoadBalancer { get; init; }
 
+    [Doc("Observations about the Service, such as errors of its load balancer.")]
     [JsonPropertyName("conditions"), Field(2, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<Condition>? Conditions { get; init; }
 }
@@ -144,6 +147,7 @@ public sealed partial record ServiceList : ApiRecord, IKubeList<Service>
     public IReadOnlyList<Service> Items { get => field ?? []; init; }
 }
 
+[Doc("A port of a Service, and the port of the pods that it leads to.")]
 [ApiType("io.k8s.api.core.v1.ServicePort")]
 public sealed partial record ServicePort : ApiRecord
 {
@@ -151,12 +155,12 @@ public sealed partial record ServicePort : ApiRecord
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
 
-    [Doc("Transport protocol.")]
+    [Doc("The transport protocol: TCP (the default), UDP or SCTP.")]
     [Default("\"TCP\""), Enum("SCTP", "TCP", "UDP")]
     [JsonPropertyName("protocol"), Field(2)]
     public string? Protocol { get; init; }
 
-    [Doc("Port of the Service.")]
+    [Doc("The port that clients connect to at the Service's address.")]
     [JsonPropertyName("port"), Field(3, Required = true)]
     public int Port { get; init; }
 
@@ -173,54 +177,68 @@ public sealed partial record ServicePort : ApiRecord
     public string? AppProtocol { get; init; }
 }
 
+[Doc("The settings for keeping a client with the same pod.")]
 [ApiType("io.k8s.api.core.v1.SessionAffinityConfig")]
 public sealed partial record SessionAffinityConfig : ApiRecord
 {
+    [Doc("How long a client stays with its pod, if sessionAffinity is ClientIP.")]
     [JsonPropertyName("clientIP"), Field(1)]
     public ClientIPConfig? ClientIP { get; init; }
 }
 
+[Doc("The settings for keeping each client address with the same pod.")]
 [ApiType("io.k8s.api.core.v1.ClientIPConfig")]
 public sealed partial record ClientIPConfig : ApiRecord
 {
+    [Doc("Seconds without a new connection after which a client may get another pod: from 1 to 86400, and 10800 by default.")]
     [JsonPropertyName("timeoutSeconds"), Field(1)]
     public int? TimeoutSeconds { get; init; }
 }
 
+[Doc("The addresses of the load balancer in front of a Service.")]
 [ApiType("io.k8s.api.core.v1.LoadBalancerStatus")]
 public sealed partial record LoadBalancerStatus : ApiRecord
 {
+    [Doc("The addresses that clients outside the cluster connect to; empty until a controller has provided one.")]
     [JsonPropertyName("ingress"), Field(1, List = "atomic")]
     public IReadOnlyList<LoadBalancerIngress>? Ingress { get; init; }
 }
 
+[Doc("One address of a Service's load balancer.")]
 [ApiType("io.k8s.api.core.v1.LoadBalancerIngress")]
 public sealed partial record LoadBalancerIngress : ApiRecord
 {
+    [Doc("The address to connect to, if the load balancer has a fixed one.")]
     [JsonPropertyName("ip"), Field(1)]
     public string? Ip { get; init; }
 
+    [Doc("The DNS name to connect to, if the load balancer is known by a name.")]
     [JsonPropertyName("hostname"), Field(2)]
     public string? Hostname { get; init; }
 
-    [Doc("How the address behaves.")]
+    [Doc("VIP if traffic arrives at the nodes with this address as its destination; Proxy if the load balancer rewrites the destination.")]
     [Enum("Proxy", "VIP")]
     [JsonPropertyName("ipMode"), Field(3, Zero = Zero.Kept)]
     public string? IpMode { get; init; }
 
+    [Doc("The state of each port at this address, if the controller reports it.")]
     [JsonPropertyName("ports"), Field(4, List = "atomic")]
     public IReadOnlyList<PortStatus>? Ports { get; init; }
 }
 
+[Doc("The state of one port of a load balancer.")]
 [ApiType("io.k8s.api.core.v1.PortStatus")]
 public sealed partial record PortStatus : ApiRecord
 {
+    [Doc("The number of the port that this entry reports on.")]
     [JsonPropertyName("port"), Field(1, Required = true)]
     public int Port { get; init; }
 
+    [Doc("The transport protocol of that port: TCP, UDP or SCTP.")]
     [JsonPropertyName("protocol"), Field(2, Required = true)]
     public string Protocol { get => field ?? ""; init; }
 
+    [Doc("Why the port does not work, as a CamelCase word that may have a domain prefix; unset if it works.")]
     [JsonPropertyName("error"), Field(3, Zero = Zero.Kept)]
     public string? Error { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed partial record ServiceAccount : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("Secrets that pods of this account may use.")]
+    [Doc("Secrets that belong to the account. Pods are limited to them only under the deprecated annotation kubernetes.io/enforce-mountable-secrets.")]
     [JsonPropertyName("secrets"), Field(2, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
     public IReadOnlyList<ObjectReference>? Secrets { get; init; }
 

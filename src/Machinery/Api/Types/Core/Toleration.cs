@@ -17,16 +17,16 @@ public sealed partial record Toleration : ApiRecord
     [JsonPropertyName("operator"), Field(2)]
     public string? Operator { get; init; }
 
-    [Doc("Value of the taint.")]
+    [Doc("The value that the taint must have, if operator is Equal; empty for Exists.")]
     [JsonPropertyName("value"), Field(3)]
     public string? Value { get; init; }
 
-    [Doc("Effect of the taint; empty matches all.")]
+    [Doc("The effect of the taints to tolerate: NoSchedule, PreferNoSchedule or NoExecute; empty for all.")]
     [Enum("NoSchedule", "PreferNoSchedule", "NoExecute")]
     [JsonPropertyName("effect"), Field(4)]
     public string? Effect { get; init; }
 
-    [Doc("How long a NoExecute taint is put up with.")]
+    [Doc("Seconds for which the pod may stay after a matching NoExecute taint is added; forever if unset.")]
     [JsonPropertyName("tolerationSeconds"), Field(5)]
     public long? TolerationSeconds { get; init; }
 }

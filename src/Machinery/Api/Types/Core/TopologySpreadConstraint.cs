@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Core;
 
+[Doc("Spreads a group of pods evenly over nodes, zones or other domains.")]
 [ApiType("io.k8s.api.core.v1.TopologySpreadConstraint")]
 public sealed partial record TopologySpreadConstraint : ApiRecord
 {
@@ -24,6 +25,7 @@ public sealed partial record TopologySpreadConstraint : ApiRecord
     [JsonPropertyName("labelSelector"), Field(4)]
     public LabelSelector? LabelSelector { get; init; }
 
+    [Doc("While there are fewer eligible domains than this, each may have at most maxSkew pods. Only with DoNotSchedule.")]
     [JsonPropertyName("minDomains"), Field(5)]
     public int? MinDomains { get; init; }
 
@@ -37,6 +39,7 @@ public sealed partial record TopologySpreadConstraint : ApiRecord
     [JsonPropertyName("nodeTaintsPolicy"), Field(7, Zero = Zero.Kept)]
     public string? NodeTaintsPolicy { get; init; }
 
+    [Doc("Counts only pods that share this pod's values of these labels, such as pod-template-hash for one revision.")]
     [JsonPropertyName("matchLabelKeys"), Field(8, List = "atomic")]
     public IReadOnlyList<string>? MatchLabelKeys { get; init; }
 }

@@ -4,10 +4,11 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Core;
 
+[Doc("Makes one of the pod's volumes appear at a path in a container.")]
 [ApiType("io.k8s.api.core.v1.VolumeMount")]
 public sealed partial record VolumeMount : ApiRecord
 {
-    [Doc("Name of the volume.")]
+    [Doc("The entry of the pod's spec.volumes to mount.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
@@ -38,6 +39,7 @@ public sealed partial record VolumeMount : ApiRecord
     public string? RecursiveReadOnly { get; init; }
 }
 
+[Doc("Gives a container a volume as a raw block device, without a file system.")]
 [ApiType("io.k8s.api.core.v1.VolumeDevice")]
 public sealed partial record VolumeDevice : ApiRecord
 {

@@ -24,6 +24,7 @@ public sealed partial record DeviceClass : ApiRecord, IKubeObject
     public DeviceClassSpec? Spec { get; init; }
 }
 
+[Doc("The criteria and settings that apply to every request for a DeviceClass.")]
 [ApiType("io.k8s.api.resource.v1.DeviceClassSpec")]
 public sealed partial record DeviceClassSpec : ApiRecord
 {
@@ -40,6 +41,7 @@ public sealed partial record DeviceClassSpec : ApiRecord
     public string? ExtendedResourceName { get; init; }
 }
 
+[Doc("A criterion that a device must meet to be allocated.")]
 [ApiType("io.k8s.api.resource.v1.DeviceSelector")]
 public sealed partial record DeviceSelector : ApiRecord
 {
@@ -48,6 +50,7 @@ public sealed partial record DeviceSelector : ApiRecord
     public CELDeviceSelector? Cel { get; init; }
 }
 
+[Doc("A test of a device's driver, attributes and capacity, written in CEL.")]
 [ApiType("io.k8s.api.resource.v1.CELDeviceSelector")]
 public sealed partial record CELDeviceSelector : ApiRecord
 {
@@ -56,6 +59,7 @@ public sealed partial record CELDeviceSelector : ApiRecord
     public string Expression { get => field ?? ""; init; }
 }
 
+[Doc("Settings that a driver gets for every device that is allocated through a class.")]
 [ApiType("io.k8s.api.resource.v1.DeviceClassConfiguration")]
 public sealed partial record DeviceClassConfiguration : ApiRecord
 {
@@ -64,6 +68,7 @@ public sealed partial record DeviceClassConfiguration : ApiRecord
     public OpaqueDeviceConfiguration? Opaque { get; init; }
 }
 
+[Doc("Settings for one driver, which Kubernetes passes on without interpreting them.")]
 [ApiType("io.k8s.api.resource.v1.OpaqueDeviceConfiguration")]
 public sealed partial record OpaqueDeviceConfiguration : ApiRecord
 {

@@ -28,6 +28,7 @@ public sealed partial record ResourceClaim : ApiRecord, IKubeObject
     public ResourceClaimStatus? Status { get; init; }
 }
 
+[Doc("The devices that a ResourceClaim asks for, and how they are to be set up.")]
 [ApiType("io.k8s.api.resource.v1.ResourceClaimSpec")]
 public sealed partial record ResourceClaimSpec : ApiRecord
 {
@@ -36,6 +37,7 @@ public sealed partial record ResourceClaimSpec : ApiRecord
     public DeviceClaim? Devices { get; init; }
 }
 
+[Doc("The requests of a claim, with the constraints between them and the settings for their drivers.")]
 [ApiType("io.k8s.api.resource.v1.DeviceClaim")]
 public sealed partial record DeviceClaim : ApiRecord
 {
@@ -52,6 +54,7 @@ public sealed partial record DeviceClaim : ApiRecord
     public IReadOnlyList<DeviceClaimConfiguration>? Config { get; init; }
 }
 
+[Doc("One named need of a claim. Set either exactly or firstAvailable.")]
 [ApiType("io.k8s.api.resource.v1.DeviceRequest")]
 public sealed partial record DeviceRequest : ApiRecord
 {
@@ -82,6 +85,7 @@ public interface IDeviceDemand
     IReadOnlyList<DeviceToleration>? Tolerations { get; }
 }
 
+[Doc("Asks for one or more devices of a class.")]
 [ApiType("io.k8s.api.resource.v1.ExactDeviceRequest")]
 public sealed partial record ExactDeviceRequest : ApiRecord, IDeviceDemand
 {
@@ -114,6 +118,7 @@ public sealed partial record ExactDeviceRequest : ApiRecord, IDeviceDemand
     public CapacityRequirements? Capacity { get; init; }
 }
 
+[Doc("One alternative of a request. The scheduler uses the first alternative that it can satisfy.")]
 [ApiType("io.k8s.api.resource.v1.DeviceSubRequest")]
 public sealed partial record DeviceSubRequest : ApiRecord, IDeviceDemand
 {
@@ -146,6 +151,7 @@ public sealed partial record DeviceSubRequest : ApiRecord, IDeviceDemand
     public CapacityRequirements? Capacity { get; init; }
 }
 
+[Doc("How much of a device's capacities a request needs, such as its memory.")]
 [ApiType("io.k8s.api.resource.v1.CapacityRequirements")]
 public sealed partial record CapacityRequirements : ApiRecord
 {
@@ -154,6 +160,7 @@ public sealed partial record CapacityRequirements : ApiRecord
     public IReadOnlyDictionary<string, Quantity>? Requests { get; init; }
 }
 
+[Doc("Lets a request use devices with a matching taint.")]
 [ApiType("io.k8s.api.resource.v1.DeviceToleration")]
 public sealed partial record DeviceToleration : ApiRecord
 {
@@ -165,6 +172,7 @@ public sealed partial record DeviceToleration : ApiRecord
     [JsonPropertyName("operator"), Field(2), Default("\"Equal\""), Enum("Equal", "Exists")]
     public string? Operator { get; init; }
 
+    [Doc("The value that the taint must have, if operator is Equal; empty for Exists.")]
     [JsonPropertyName("value"), Field(3)]
     public string? Value { get; init; }
 
@@ -177,6 +185,7 @@ public sealed partial record DeviceToleration : ApiRecord
     public long? TolerationSeconds { get; init; }
 }
 
+[Doc("Requires that the devices of a claim agree, or differ, in an attribute.")]
 [ApiType("io.k8s.api.resource.v1.DeviceConstraint")]
 public sealed partial record DeviceConstraint : ApiRecord
 {
@@ -193,6 +202,7 @@ public sealed partial record DeviceConstraint : ApiRecord
     public string? DistinctAttribute { get; init; }
 }
 
+[Doc("Settings that a driver gets for the devices of some or all requests of a claim.")]
 [ApiType("io.k8s.api.resource.v1.DeviceClaimConfiguration")]
 public sealed partial record DeviceClaimConfiguration : ApiRecord
 {

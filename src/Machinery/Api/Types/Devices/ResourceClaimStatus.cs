@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Types.Devices;
 
+[Doc("The devices that a ResourceClaim has been given, and the pods that use them.")]
 [ApiType("io.k8s.api.resource.v1.ResourceClaimStatus")]
 public sealed partial record ResourceClaimStatus : ApiRecord
 {
@@ -23,9 +24,11 @@ public sealed partial record ResourceClaimStatus : ApiRecord
     public IReadOnlyList<AllocatedDeviceStatus>? Devices { get; init; }
 }
 
+[Doc("The devices that were chosen for a claim, and the nodes from which they can be used.")]
 [ApiType("io.k8s.api.resource.v1.AllocationResult")]
 public sealed partial record AllocationResult : ApiRecord
 {
+    [Doc("The chosen devices, and the settings for their drivers.")]
     [JsonPropertyName("devices"), Field(1, Zero = Zero.Implied)]
     public DeviceAllocationResult? Devices { get; init; }
 
@@ -33,10 +36,12 @@ public sealed partial record AllocationResult : ApiRecord
     [JsonPropertyName("nodeSelector"), Field(3)]
     public NodeSelector? NodeSelector { get; init; }
 
+    [Doc("When the devices were allocated; the wait for their binding conditions is measured from then.")]
     [JsonPropertyName("allocationTimestamp"), Field(5)]
     public Time? AllocationTimestamp { get; init; }
 }
 
+[Doc("The devices that were chosen for the requests of a claim.")]
 [ApiType("io.k8s.api.resource.v1.DeviceAllocationResult")]
 public sealed partial record DeviceAllocationResult : ApiRecord
 {
@@ -49,6 +54,7 @@ public sealed partial record DeviceAllocationResult : ApiRecord
     public IReadOnlyList<DeviceAllocationConfiguration>? Config { get; init; }
 }
 
+[Doc("One device that was chosen for a request. Its driver, pool and name identify it.")]
 [ApiType("io.k8s.api.resource.v1.DeviceRequestAllocationResult")]
 public sealed partial record DeviceRequestAllocationResult : ApiRecord
 {
@@ -56,12 +62,15 @@ public sealed partial record DeviceRequestAllocationResult : ApiRecord
     [JsonPropertyName("request"), Field(1, Required = true)]
     public string Request { get => field ?? ""; init; }
 
+    [Doc("The driver that publishes the device and prepares it on the node, such as gpu.example.com.")]
     [JsonPropertyName("driver"), Field(2, Required = true)]
     public string Driver { get => field ?? ""; init; }
 
+    [Doc("The pool of that driver which contains the device.")]
     [JsonPropertyName("pool"), Field(3, Required = true)]
     public string Pool { get => field ?? ""; init; }
 
+    [Doc("The name of the device within its pool.")]
     [JsonPropertyName("device"), Field(4, Required = true)]
     public string Device { get => field ?? ""; init; }
 
@@ -90,6 +99,7 @@ public sealed partial record DeviceRequestAllocationResult : ApiRecord
     public IReadOnlyDictionary<string, Quantity>? ConsumedCapacity { get; init; }
 }
 
+[Doc("Settings for a driver, copied from the claim or its class when the devices were allocated.")]
 [ApiType("io.k8s.api.resource.v1.DeviceAllocationConfiguration")]
 public sealed partial record DeviceAllocationConfiguration : ApiRecord
 {
@@ -106,34 +116,44 @@ public sealed partial record DeviceAllocationConfiguration : ApiRecord
     public OpaqueDeviceConfiguration? Opaque { get; init; }
 }
 
+[Doc("An object that may use a claim, usually a pod, in the claim's namespace.")]
 [ApiType("io.k8s.api.resource.v1.ResourceClaimConsumerReference")]
 public sealed partial record ResourceClaimConsumerReference : ApiRecord
 {
+    [Doc("The API group of the consumer; empty for a pod.")]
     [JsonPropertyName("apiGroup"), Field(1)]
     public string? ApiGroup { get; init; }
 
+    [Doc("The plural name of the consumer's resource, such as pods.")]
     [JsonPropertyName("resource"), Field(3, Required = true)]
     public string Resource { get => field ?? ""; init; }
 
+    [Doc("The consumer's metadata.name.")]
     [JsonPropertyName("name"), Field(4, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("Tells the consumer apart from an earlier or later one with the same name.")]
     [JsonPropertyName("uid"), Field(5, Required = true)]
     public string Uid { get => field ?? ""; init; }
 }
 
+[Doc("What a driver reports about one allocated device.")]
 [ApiType("io.k8s.api.resource.v1.AllocatedDeviceStatus")]
 public sealed partial record AllocatedDeviceStatus : ApiRecord
 {
+    [Doc("The driver that publishes the device and prepares it on the node, such as gpu.example.com.")]
     [JsonPropertyName("driver"), Field(1, Required = true)]
     public string Driver { get => field ?? ""; init; }
 
+    [Doc("The pool of that driver which contains the device.")]
     [JsonPropertyName("pool"), Field(2, Required = true)]
     public string Pool { get => field ?? ""; init; }
 
+    [Doc("The name of the device within its pool.")]
     [JsonPropertyName("device"), Field(3, Required = true)]
     public string Device { get => field ?? ""; init; }
 
+    [Doc("The state of the device, such as Ready once it is set up; at most 8 entries.")]
     [JsonPropertyName("conditions"), Field(4, List = "map", Keys = ["type"])]
     public IReadOnlyList<Condition>? Conditions { get; init; }
 
@@ -141,6 +161,7 @@ public sealed partial record AllocatedDeviceStatus : ApiRecord
     [JsonPropertyName("data"), Field(5)]
     public JsonElement? Data { get; init; }
 
+    [Doc("The interface and addresses of the device, if it is a network device.")]
     [JsonPropertyName("networkData"), Field(6)]
     public NetworkDeviceData? NetworkData { get; init; }
 
@@ -149,15 +170,19 @@ public sealed partial record AllocatedDeviceStatus : ApiRecord
     public string? ShareID { get; init; }
 }
 
+[Doc("How an allocated network device appears in the pod.")]
 [ApiType("io.k8s.api.resource.v1.NetworkDeviceData")]
 public sealed partial record NetworkDeviceData : ApiRecord
 {
+    [Doc("The network interface that the device has become, such as net1.")]
     [JsonPropertyName("interfaceName"), Field(1)]
     public string? InterfaceName { get; init; }
 
+    [Doc("The addresses of the interface with their prefix lengths, such as 10.1.0.5/24.")]
     [JsonPropertyName("ips"), Field(2, List = "atomic")]
     public IReadOnlyList<string>? Ips { get; init; }
 
+    [Doc("The link-layer address of the interface, such as its MAC address.")]
     [JsonPropertyName("hardwareAddress"), Field(3)]
     public string? HardwareAddress { get; init; }
 }

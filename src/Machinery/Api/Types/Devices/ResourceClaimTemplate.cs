@@ -23,6 +23,7 @@ public sealed partial record ResourceClaimTemplate : ApiRecord, IKubeObject
     public ResourceClaimTemplateSpec? Spec { get; init; }
 }
 
+[Doc("The ResourceClaim that is created for each pod that refers to the template.")]
 [ApiType("io.k8s.api.resource.v1.ResourceClaimTemplateSpec")]
 public sealed partial record ResourceClaimTemplateSpec : ApiRecord
 {
@@ -30,6 +31,7 @@ public sealed partial record ResourceClaimTemplateSpec : ApiRecord
     [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The devices that each claim asks for.")]
     [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ResourceClaimSpec? Spec { get; init; }
 }

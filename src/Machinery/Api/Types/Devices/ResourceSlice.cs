@@ -25,6 +25,7 @@ public sealed partial record ResourceSlice : ApiRecord, IKubeObject
     public ResourceSliceSpec? Spec { get; init; }
 }
 
+[Doc("A part of a driver's pool of devices, and the nodes from which they can be used.")]
 [ApiType("io.k8s.api.resource.v1.ResourceSliceSpec")]
 public sealed partial record ResourceSliceSpec : ApiRecord
 {
@@ -48,6 +49,7 @@ public sealed partial record ResourceSliceSpec : ApiRecord
     [JsonPropertyName("allNodes"), Field(5)]
     public bool? AllNodes { get; init; }
 
+    [Doc("The devices that this slice offers: at most 128, or 64 if any has taints or consumes counters.")]
     [JsonPropertyName("devices"), Field(6, List = "atomic")]
     public IReadOnlyList<Device>? Devices { get; init; }
 
@@ -60,9 +62,11 @@ public sealed partial record ResourceSliceSpec : ApiRecord
     public IReadOnlyList<CounterSet>? SharedCounters { get; init; }
 }
 
+[Doc("The pool that a slice belongs to, and what the scheduler needs to tell whether it has seen all of the pool.")]
 [ApiType("io.k8s.api.resource.v1.ResourcePool")]
 public sealed partial record ResourcePool : ApiRecord
 {
+    [Doc("Identifies the pool among those of its driver; often the name of the node. It cannot change.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
@@ -75,19 +79,24 @@ public sealed partial record ResourcePool : ApiRecord
     public long ResourceSliceCount { get; init; }
 }
 
+[Doc("Amounts that several devices share, such as the memory of a GPU that can be partitioned in different ways.")]
 [ApiType("io.k8s.api.resource.v1.CounterSet")]
 public sealed partial record CounterSet : ApiRecord
 {
+    [Doc("What devices refer to the set by in consumesCounters; unique in the pool.")]
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
+    [Doc("The available amounts, by name. A device can be allocated only while enough of each is left.")]
     [JsonPropertyName("counters"), Field(2, Required = true)]
     public IReadOnlyDictionary<string, Counter>? Counters { get; init; }
 }
 
+[Doc("An amount that a counter set has, or that a device takes from it.")]
 [ApiType("io.k8s.api.resource.v1.Counter")]
 public sealed partial record Counter : ApiRecord
 {
+    [Doc("How much there is or is taken, such as 40Gi.")]
     [JsonPropertyName("value"), Field(1, Required = true)]
     public Quantity? Value { get; init; }
 }

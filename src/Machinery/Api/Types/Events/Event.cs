@@ -19,9 +19,11 @@ public sealed partial record Event : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("When it happened first, with microseconds.")]
     [JsonPropertyName("eventTime"), Field(2, Required = true)]
     public MicroTime EventTime { get; init; }
 
+    [Doc("How often and until when it has repeated; unset if it happened once.")]
     [JsonPropertyName("series"), Field(3)]
     public EventSeries? Series { get; init; }
 
@@ -45,6 +47,7 @@ public sealed partial record Event : ApiRecord, IKubeObject
     [JsonPropertyName("regarding"), Field(8, Zero = Zero.Implied)]
     public ObjectReference? Regarding { get; init; }
 
+    [Doc("A second object that is involved, such as the pod that preempted this one.")]
     [JsonPropertyName("related"), Field(9)]
     public ObjectReference? Related { get; init; }
 
@@ -56,15 +59,19 @@ public sealed partial record Event : ApiRecord, IKubeObject
     [JsonPropertyName("type"), Field(11)]
     public string? Type { get; init; }
 
+    [Doc("The field source of a core v1 Event; use reportingController instead.")]
     [JsonPropertyName("deprecatedSource"), Field(12, Zero = Zero.Implied)]
     public EventSource? DeprecatedSource { get; init; }
 
+    [Doc("The field firstTimestamp of a core v1 Event; use eventTime instead.")]
     [JsonPropertyName("deprecatedFirstTimestamp"), Field(13, Zero = Zero.Null)]
     public Time? DeprecatedFirstTimestamp { get; init; }
 
+    [Doc("The field lastTimestamp of a core v1 Event; use series.lastObservedTime instead.")]
     [JsonPropertyName("deprecatedLastTimestamp"), Field(14, Zero = Zero.Null)]
     public Time? DeprecatedLastTimestamp { get; init; }
 
+    [Doc("The field count of a core v1 Event; use series.count instead.")]
     [JsonPropertyName("deprecatedCount"), Field(15, Zero = Zero.Omitted)]
     public int? DeprecatedCount { get; init; }
 }
@@ -86,12 +93,15 @@ public sealed partial record EventList : ApiRecord, IKubeList<Event>
     public IReadOnlyList<Event> Items { get => field ?? []; init; }
 }
 
+[Doc("Sums up the repetitions of an event, so that they need only one object.")]
 [ApiType("io.k8s.api.events.v1.EventSeries")]
 public sealed partial record EventSeries : ApiRecord
 {
+    [Doc("How often it had happened when the series was last written.")]
     [JsonPropertyName("count"), Field(1, Required = true)]
     public int Count { get; init; }
 
+    [Doc("The latest repetition that is included in count.")]
     [JsonPropertyName("lastObservedTime"), Field(2, Required = true)]
     public MicroTime LastObservedTime { get; init; }
 }

@@ -15,9 +15,11 @@ public sealed partial record Eviction : ApiRecord, IKubeObject
     [JsonPropertyName("kind")]
     public string? Kind { get; init; }
 
+    [Doc("The name and namespace of the pod to evict.")]
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("How the pod is deleted if the eviction is allowed, such as its grace period.")]
     [JsonPropertyName("deleteOptions"), Field(2)]
     public DeleteOptions? DeleteOptions { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed partial record ClusterRole : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The permissions.")]
+    [Doc("What the role allows. Rules only add permissions; none can deny anything.")]
     [JsonPropertyName("rules"), Field(2, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<PolicyRule>? Rules { get; init; }
 
@@ -44,9 +44,11 @@ public sealed partial record ClusterRoleList : ApiRecord, IKubeList<ClusterRole>
     public IReadOnlyList<ClusterRole> Items { get => field ?? []; init; }
 }
 
+[Doc("Makes a ClusterRole the sum of other ClusterRoles. A controller then overwrites its rules.")]
 [ApiType("io.k8s.api.rbac.v1.AggregationRule")]
 public sealed partial record AggregationRule : ApiRecord
 {
+    [Doc("The rules of every ClusterRole that matches one of these selectors are included.")]
     [JsonPropertyName("clusterRoleSelectors"), Field(1, List = "atomic")]
     public IReadOnlyList<LabelSelector>? ClusterRoleSelectors { get; init; }
 }

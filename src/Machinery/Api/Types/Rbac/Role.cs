@@ -18,7 +18,7 @@ public sealed partial record Role : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The permissions.")]
+    [Doc("What the role allows. Rules only add permissions; none can deny anything.")]
     [JsonPropertyName("rules"), Field(2, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<PolicyRule>? Rules { get; init; }
 }
@@ -40,18 +40,19 @@ public sealed partial record RoleList : ApiRecord, IKubeList<Role>
     public IReadOnlyList<Role> Items { get => field ?? []; init; }
 }
 
+[Doc("Allows some verbs on some resources, or on paths that are not resources.")]
 [ApiType("io.k8s.api.rbac.v1.PolicyRule")]
 public sealed partial record PolicyRule : ApiRecord
 {
-    [Doc("Verbs that are allowed; * for all.")]
+    [Doc("What may be done, such as get, list, watch, create, update, patch or delete, or * for all.")]
     [JsonPropertyName("verbs"), Field(1, Required = true, List = "atomic")]
     public IReadOnlyList<string> Verbs { get => field ?? []; init; }
 
-    [Doc("API groups of the resources; * for all.")]
+    [Doc("The API groups of the resources, such as apps: an empty string for the core group, or * for all.")]
     [JsonPropertyName("apiGroups"), Field(2, List = "atomic")]
     public IReadOnlyList<string>? ApiGroups { get; init; }
 
-    [Doc("Resources; * for all.")]
+    [Doc("The resources by their plural names, such as pods or pods/log, or * for all.")]
     [JsonPropertyName("resources"), Field(3, List = "atomic")]
     public IReadOnlyList<string>? Resources { get; init; }
 

@@ -44,28 +44,33 @@ public sealed partial record RoleBindingList : ApiRecord, IKubeList<RoleBinding>
     public IReadOnlyList<RoleBinding> Items { get => field ?? []; init; }
 }
 
+[Doc("Points to the role whose permissions a binding grants.")]
 [ApiType("io.k8s.api.rbac.v1.RoleRef", MapType = "atomic")]
 public sealed partial record RoleRef : ApiRecord
 {
+    [Doc("ClusterRole, or Role for a role in the namespace of a RoleBinding.")]
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }
 
-    [Doc("API group of the role.")]
+    [Doc("Always rbac.authorization.k8s.io.")]
     [Default("\"rbac.authorization.k8s.io\"")]
     [JsonPropertyName("apiGroup"), Field(1)]
     public string? ApiGroup { get; init; }
 
-    [Doc("Name of the role.")]
+    [Doc("The Role or ClusterRole to grant. The binding grants nothing while it does not exist.")]
     [JsonPropertyName("name"), Field(3, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 }
 
+[Doc("A user, group or service account that a binding gives a role to.")]
 [ApiType("io.k8s.api.rbac.v1.Subject", MapType = "atomic")]
 public sealed partial record Subject : ApiRecord
 {
+    [Doc("What sort of identity the name stands for: User, Group or ServiceAccount.")]
     [JsonPropertyName("kind"), Field(1, Required = true)]
     public string Kind { get => field ?? ""; init; }
 
+    [Doc("Empty for a ServiceAccount, and rbac.authorization.k8s.io for a User or Group; filled in by default.")]
     [JsonPropertyName("apiGroup"), Field(2)]
     public string? ApiGroup { get; init; }
 

@@ -18,7 +18,7 @@ public sealed partial record PriorityClass : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The priority; larger wins.")]
+    [Doc("The priority of the class's pods. Pods with a higher one are scheduled first, and can preempt those with a lower one.")]
     [JsonPropertyName("value"), Field(2, Zero = Zero.Implied)]
     public int? Value { get; init; }
 
@@ -26,7 +26,7 @@ public sealed partial record PriorityClass : ApiRecord, IKubeObject
     [JsonPropertyName("globalDefault"), Field(3, Zero = Zero.Omitted)]
     public bool? GlobalDefault { get; init; }
 
-    [Doc("When to use it.")]
+    [Doc("Tells people when to use this class; Kubernetes does not interpret it.")]
     [JsonPropertyName("description"), Field(4)]
     public string? Description { get; init; }
 

@@ -19,15 +19,19 @@ public sealed partial record CSIStorageCapacity : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The labels of the nodes that can reach this storage; {} for all nodes, and none if unset.")]
     [JsonPropertyName("nodeTopology"), Field(2)]
     public LabelSelector? NodeTopology { get; init; }
 
+    [Doc("The StorageClass whose volumes this room is for; cannot change.")]
     [JsonPropertyName("storageClassName"), Field(3, Required = true)]
     public string StorageClassName { get => field ?? ""; init; }
 
+    [Doc("How much room is left in all, in bytes, such as 500Gi.")]
     [JsonPropertyName("capacity"), Field(4)]
     public Quantity? Capacity { get; init; }
 
+    [Doc("The largest single volume that can still be created. If set, the scheduler uses it instead of capacity.")]
     [JsonPropertyName("maximumVolumeSize"), Field(5)]
     public Quantity? MaximumVolumeSize { get; init; }
 }

@@ -19,7 +19,7 @@ public sealed partial record StorageClass : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The driver.")]
+    [Doc("The driver that creates the volumes of this class, such as ebs.csi.aws.com.")]
     [JsonPropertyName("provisioner"), Field(2, Required = true)]
     public string Provisioner { get => field ?? ""; init; }
 
@@ -27,12 +27,12 @@ public sealed partial record StorageClass : ApiRecord, IKubeObject
     [JsonPropertyName("parameters"), Field(3)]
     public IReadOnlyDictionary<string, string>? Parameters { get; init; }
 
-    [Doc("Given to the volumes made.")]
+    [Doc("What happens to a volume of this class when its claim is deleted: Delete (the default) or Retain.")]
     [Default("\"Delete\""), Enum("Delete", "Retain")]
     [JsonPropertyName("reclaimPolicy"), Field(4, Zero = Zero.Kept)]
     public string? ReclaimPolicy { get; init; }
 
-    [Doc("Given to the volumes made.")]
+    [Doc("The options with which volumes of this class are mounted, such as noatime.")]
     [JsonPropertyName("mountOptions"), Field(5, List = "atomic")]
     public IReadOnlyList<string>? MountOptions { get; init; }
 
@@ -40,11 +40,12 @@ public sealed partial record StorageClass : ApiRecord, IKubeObject
     [JsonPropertyName("allowVolumeExpansion"), Field(6)]
     public bool? AllowVolumeExpansion { get; init; }
 
-    [Doc("When volumes are made and bound.")]
+    [Doc("Immediate (the default) provides a volume as soon as the claim exists; WaitForFirstConsumer waits until a pod uses it and a node is chosen.")]
     [Default("\"Immediate\""), Enum("Immediate", "WaitForFirstConsumer")]
     [JsonPropertyName("volumeBindingMode"), Field(7, Zero = Zero.Kept)]
     public string? VolumeBindingMode { get; init; }
 
+    [Doc("The parts of the cluster, such as zones, in which volumes may be created; anywhere if empty.")]
     [JsonPropertyName("allowedTopologies"), Field(8, List = "atomic")]
     public IReadOnlyList<TopologySelectorTerm>? AllowedTopologies { get; init; }
 }

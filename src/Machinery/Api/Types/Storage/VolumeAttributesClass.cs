@@ -18,9 +18,11 @@ public sealed partial record VolumeAttributesClass : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
+    [Doc("The CSI driver that understands these settings; cannot change.")]
     [JsonPropertyName("driverName"), Field(2, Required = true)]
     public string DriverName { get => field ?? ""; init; }
 
+    [Doc("Settings that the driver defines, such as IOPS or throughput. They cannot change, so move a claim to another class instead.")]
     [JsonPropertyName("parameters"), Field(3)]
     public IReadOnlyDictionary<string, string>? Parameters { get; init; }
 }
