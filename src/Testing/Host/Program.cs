@@ -13,6 +13,7 @@ public static class Program
     {
         if (args is ["sandbox", var folder]) return Task.FromResult(SandboxCommand.Run(folder));
         if (args is ["sandbox", "--try", var scratch]) return Task.FromResult(SandboxCommand.Try(scratch));
+        if (args is ["sandbox", "--guard", var own, .. var words]) return Task.FromResult(GuardCommand.Run(own, words));
         SystemAuthorities.Defer();
         return RunAsync(args);
     }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Testing.Host.Sandbox;
 
@@ -11,6 +12,12 @@ internal static partial class SandboxCalls
 
     private const int InterruptSignal = 2, TerminateSignal = 15, NewNetwork = 0x40000000, AmbientCapabilities = 47, ClearAll = 4;
     private const nuint RecursiveBind = 0x5000, Unbindable = 0x20000, SetInterfaceFlags = 0x8914;
+    private const nuint SingleBind = 0x1000, RemountReadOnly = 0x1021, NoSetUidOrDevices = 0x6, NoExecution = 0x8;
+    private const int Lazily = 2, NoNewPrivileges = 38, PathOnly = 0x200000, CloseOnExecute = 0x80000;
+
+    // Landlock: its system calls, the rights to delete files and folders, and the right to move them to another folder.
+    private const nint CreateRuleset = 444, AddRule = 445, RestrictSelf = 446;
+    private const ulong Removal = 0x30, Refer = 0x2000;
 
     /// <summary>Whether this is the first process of its namespace. Otherwise, <see cref="SignalAll"/> would reach all of a user's.
     /// </summary>
@@ -29,16 +36,60 @@ internal static partial class SandboxCalls
 
     public static void WriteOutput(ReadOnlySpan<byte> data) => Check((int)Write(1, data, (nuint)data.Length), "write");
 
-    /// <summary>Mounts an empty file system, which binds of its parents leave out.</summary>
-    public static void MountEmpty(string path)
-    {
-        Check(Mount("tmpfs", path, "tmpfs", 0, 0), $"mount tmpfs on {path}");
-        Check(Mount(null, path, null, Unbindable, 0), $"make {path} unbindable");
-    }
+    public static List<string> MountPoints() => [.. MountTable.Read().Select(mount => mount.Point)];
+
+    public static void MountEmpty(string path) => Check(Mount("tmpfs", path, "tmpfs", 0, 0), $"mount tmpfs on {path}");
+
+    /// <summary>Binds of its parents leave the mount out.</summary>
+    public static void MakeUnbindable(string path) => Check(Mount(null, path, null, Unbindable, 0), $"make {path} unbindable");
+
+    public static void TryDetach(string path) => _ = Unmount(path, Lazily);
 
     public static void Bind(string source, string target) => Check(Mount(source, target, null, RecursiveBind, 0), $"mount {target}");
 
     public static bool TryBind(string source, string target) => Mount(source, target, null, RecursiveBind, 0) == 0;
+
+    /// <summary>Leaves out the mounts below the source.</summary>
+    public static void BindReadOnly(string source, string target)
+    {
+        Check(Mount(source, target, null, SingleBind, 0), $"mount {target}");
+        // A user namespace must repeat the restrictions that the source has.
+        nuint[] restrictions = [0, NoSetUidOrDevices, NoSetUidOrDevices | NoExecution];
+        Check(restrictions.Any(flags => Mount(null, target, null, RemountReadOnly | flags, 0) == 0) ? 0 : -1, $"make {target} read-only");
+    }
+
+    /// <summary>A user namespace needs Linux 5.11, which also introduced <c>userxattr</c>.</summary>
+    public static bool TryOverlay(string lower, string upper, string work, string target)
+    {
+        var escaped = string.Concat(lower.Select(c => c is '\\' or ',' or ':' ? $"\\{c}" : $"{c}"));
+        var options = $"lowerdir={escaped},upperdir={upper},workdir={work}";
+        return Mount("overlay", target, "overlay", 0, $"{options},userxattr") == 0 || Mount("overlay", target, "overlay", 0, options) == 0;
+    }
+
+    /// <summary>From now on, the calling thread and its programs can delete and rename only in these folders. Needs Linux 5.19.</summary>
+    public static void DeleteOnlyBelow(IEnumerable<string> folders)
+    {
+        var rules = (int)Call(CreateRuleset, [Removal | Refer], sizeof(ulong), 0);
+        Check(rules, "create a Landlock ruleset");
+        Allow("/", Refer);
+        foreach (var folder in folders) Allow(folder, Removal);
+        if (Call(RestrictSelf, rules, 0, null, 0) == 0) return;
+        Check(ProcessControl(NoNewPrivileges, 1, 0, 0, 0), "give up new privileges");
+        Check((int)Call(RestrictSelf, rules, 0, null, 0), "apply a Landlock ruleset");
+
+        void Allow(string folder, ulong rights)
+        {
+            var file = Open(folder, PathOnly | CloseOnExecute);
+            if (file < 0) return; // it is gone, or out of reach for the program too
+            // struct landlock_path_beneath_attr: 8 bytes of rights, then 4 of the descriptor
+            Check((int)Call(AddRule, rules, 1, [rights, (uint)file], 0), $"allow {folder}");
+            _ = Close(file);
+        }
+    }
+
+    /// <summary>Replaces this process by a program.</summary>
+    public static void Become(string[] command, string[] variables) =>
+        Check(Execute(command[0], [.. command, null], [.. variables, null]), command[0]);
 
     public static void ChangeRoot(string root, string oldRoot) => Check(PivotRoot(root, oldRoot), "pivot_root");
 
@@ -77,6 +128,27 @@ internal static partial class SandboxCalls
 
     [LibraryImport("libc", EntryPoint = "mount", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Mount(string? source, string target, string? type, nuint flags, nint data);
+
+    [LibraryImport("libc", EntryPoint = "mount", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Mount(string source, string target, string type, nuint flags, string options);
+
+    [LibraryImport("libc", EntryPoint = "umount2", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Unmount(string target, int flags);
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
+    private static partial nint Call(nint number, [In] ulong[] attributes, nint size, nint flags);
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
+    private static partial nint Call(nint number, nint rules, nint type, [In] ulong[]? attributes, nint flags);
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    private static partial int Close(int file);
+
+    [LibraryImport("libc", EntryPoint = "execvpe", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Execute(string program, [In] string?[] arguments, [In] string?[] variables);
 
     [LibraryImport("libc", EntryPoint = "pivot_root", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int PivotRoot(string root, string oldRoot);

@@ -13,6 +13,7 @@ namespace MiniKube.Testing.Host.Sandbox;
 internal sealed class SandboxCommand(string folder, TextWriter replies)
 {
     private readonly SandboxRoot _root = new(Path.Join(folder, "root"));
+    private readonly string _folderInside = SandboxPaths.Machine + SandboxCalls.Resolve(folder);
     private readonly Lock _gate = new();
     private ProcessStartInfo _next = WithoutVariables();
     private bool _isCaptured, _hasEnded;
@@ -86,13 +87,20 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
     {
         switch (request)
         {
-            case ["keep" or "require", var path]: _root.Keep(path, isRequired: request[0] == "require"); break;
-            case ["mount" or "scratch", var source, var path]: _root.Add(source, path, isScratch: request[0] == "scratch"); break;
+            case ["program", var path]: _root.Paths.AddProgram(path); break;
+            case ["folder", var path]: _root.Paths.AddWorkingFolder(path); break;
+            case ["home", var path]: _root.Paths.AddHome(path); break;
+            case ["need", var path]: _root.Paths.Need(path); break;
+            case ["name", var path]: _root.Paths.Name(path); break;
+            case ["mount", var source, var path]: _root.Add(source, path, MountKind.Files); break;
+            case ["scratch", var source, var path]: _root.Add(source, path, MountKind.Scratch); break;
+            case ["account", var source, var path]: _root.Add(source, path, MountKind.Account); break;
+            case ["replace", var source, var path]: _root.Add(source, path, MountKind.Replacement); break;
             case ["isolate", var port]: SandboxNetwork.Isolate(int.Parse(port, CultureInfo.InvariantCulture)); break;
             case ["capture"]: _isCaptured = true; break;
             case ["enter", var hostName, var socket]: Enter(hostName, socket); break;
             case ["set", var name, var value]: _next.Environment[name] = value; break;
-            case ["start", var directory, var program, .. var arguments]: Start(directory, program, arguments); break;
+            case ["start", var program, .. var arguments]: Start(program, arguments); break;
             case ["signal", var number]: SandboxCalls.SignalAll(int.Parse(number, CultureInfo.InvariantCulture)); break;
             default: throw new IOException($"unknown request \"{request[0]}\"");
         }
@@ -108,11 +116,15 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
         replies.WriteLine();
     }
 
-    private void Start(string directory, string program, string[] arguments)
+    private void Start(string program, string[] arguments)
     {
         var start = _next;
         _next = WithoutVariables();
-        (start.WorkingDirectory, start.FileName) = (directory, program);
+        var covered = _root.Covered ?? throw new IOException("the sandbox has not been entered");
+        _root.Restore();
+        File.CreateSymbolicLink($"{SandboxPaths.Pod}/home", $"{_folderInside}/home");
+        (start.WorkingDirectory, start.FileName) = (covered.WorkingFolder, covered.Program(program));
+        if (covered.CopiesWorkingFolder) start.Environment["PWD"] = covered.WorkingFolder;
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         var process = Programs.Start(start);
         replies.WriteLine();
@@ -140,6 +152,8 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
     {
         lock (_gate) _hasEnded = true;
         KillAll();
-        if (_root.IsEntered) _ = ErrorOf(() => Directory.Delete(SandboxRoot.Machine + SandboxCalls.Resolve(folder), recursive: true));
+        if (_root.Covered is null) return;
+        _root.DetachMounts();
+        _ = ErrorOf(() => Directory.Delete(_folderInside, recursive: true));
     }
 }

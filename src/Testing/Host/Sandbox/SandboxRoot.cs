@@ -1,100 +1,129 @@
+using static MiniKube.Testing.Host.Sandbox.SandboxPaths;
+
 namespace MiniKube.Testing.Host.Sandbox;
 
 /// <summary>Builds a root that has the machine's files, with the pod's mounts on top. A mount point cannot be created in a folder of the
-/// machine, so such a folder and its parents are mirrored: replaced by a folder in memory that leads to each of their entries.</summary>
+/// machine, so such a folder and its parents are mirrored: replaced by a folder in memory that leads to each of their entries.
+/// <c>/tmp</c> is always a folder of the pod.</summary>
 /// <param name="root">A path that does not exist yet.</param>
 internal sealed class SandboxRoot(string root)
 {
-    /// <summary>Where the unchanged root of the machine is afterwards.</summary>
-    public const string Machine = "/.machine";
-
     private readonly string _temporary = SandboxCalls.Resolve("/tmp");
-    private readonly List<string> _needed = [], _required = [], _private = [];
-    private readonly List<Mount> _mounts = [];
+    private readonly List<string> _private = [];
+    private readonly HashSet<SandboxMount> _contained = [];
+    private List<SandboxMount> _mounts = [];
 
-    public bool IsEntered { get; private set; }
+    public ProgramPaths Paths { get; } = new();
 
-    /// <summary>Names a path that stays as it is on the machine, unless a mount hides it.</summary>
-    /// <param name="isRequired">A mount that hides it is an error.</param>
-    public void Keep(string path, bool isRequired)
-    {
-        string[] names = [path, SandboxCalls.Resolve(path)];
-        _needed.AddRange(names);
-        if (isRequired) _required.AddRange(names);
-    }
+    /// <summary>Null until the root is entered.</summary>
+    public CoveredFiles? Covered { get; private set; }
 
     /// <summary>A mount must be added before those inside it.</summary>
-    /// <param name="isScratch">The program only needs to write there, so the machine's entries can stay if it is <c>/tmp</c>.
-    /// No other volume shows them, because a program may clear its volume.</param>
-    public void Add(string source, string path, bool isScratch)
+    public void Add(string source, string path, MountKind kind)
     {
-        var outer = _mounts.Find(mount => IsInside(source, mount.Source));
-        if (outer is not null) return; // the sources are nested as the mounts are
-        var target = SandboxCalls.Resolve(path);
-        if (isScratch && target == _temporary) return;
-        _mounts.Add(new Mount(source, target, Directory.Exists(source)));
+        source = SandboxCalls.Resolve(source);
+        var outer = _mounts.FindLast(mount => IsInside(source, mount.Source));
+        var target = outer is null ? SandboxCalls.Resolve(path) : outer.Target + source[outer.Source.Length..];
+        _mounts.Add(new SandboxMount(source, target, kind, Directory.Exists(source)));
+        // The sources are nested as the mounts are.
+        if (outer is not null && !IsInMemory(outer)) _contained.Add(_mounts[^1]);
     }
 
     /// <summary>Makes it the root of this process.</summary>
     public void Enter()
     {
-        foreach (var mount in _mounts)
-        {
-            if (_required.Find(path => IsInside(path, mount.Target)) is { } hidden)
-                throw new IOException($"the volume at {mount.Target} would hide {hidden}. Move that, or change the volume's mountPath.");
-        }
+        RefuseHiddenProgram();
+        if (!_mounts.Exists(mount => mount.Target == _temporary)) _mounts.Add(new("", _temporary, MountKind.Temporary, IsFolder: true));
+        _mounts = [.. _mounts.OrderBy(mount => mount.Target, StringComparer.Ordinal)];
+        var covered = new CoveredFiles(_mounts, Paths, _temporary);
+        if (covered.Covers(AppContext.BaseDirectory) || covered.Covers(OwnAssemblies.Runtime)) OwnAssemblies.Load();
 
-        _private.Add(_temporary);
-        foreach (var mount in _mounts.FindAll(mount => !mount.HasPointIn(""))) _private.Add(Path.GetDirectoryName(mount.Target)!);
+        _private.Add(Path.GetDirectoryName(_temporary)!);
+        _private.AddRange(_mounts.Where(mount => !mount.HasPointIn("") && !Around(mount).Any())
+            .Select(mount => Path.GetDirectoryName(mount.Target)!));
         Directory.CreateDirectory(root);
         SandboxCalls.MountEmpty(root);
+        SandboxCalls.MakeUnbindable(root);
         Mirror("/");
         foreach (var mount in _mounts)
         {
-            if (!mount.HasPointIn(root))
-            {
-                Directory.CreateDirectory(root + (mount.IsFolder ? mount.Target : Path.GetDirectoryName(mount.Target)));
-                if (!mount.IsFolder) File.WriteAllBytes(root + mount.Target, []);
-            }
-
-            SandboxCalls.Bind(mount.Source, root + mount.Target);
+            if (IsInMemory(mount)) Directory.CreateDirectory(root + mount.Target);
+            else if (IsBound(mount)) Mount(mount, root, machine: "");
         }
 
+        Directory.CreateDirectory(root + Pod);
         Directory.CreateDirectory(root + Machine);
         SandboxCalls.ChangeRoot(root, root + Machine);
-        IsEntered = true;
+        Covered = covered;
     }
 
-    private static bool IsInside(string path, string folder) =>
-        path.StartsWith(folder, StringComparison.Ordinal) && (path.Length == folder.Length || path[folder.Length] == '/' || folder == "/");
+    /// <summary>Undoes what an earlier instance of the program has done to the mounts, and to the paths of its project.</summary>
+    public void Restore()
+    {
+        SandboxCalls.TryDetach(Pod);
+        SandboxCalls.MountEmpty(Pod);
+        // A mount moves with a parent that is renamed.
+        var points = SandboxCalls.MountPoints();
+        foreach (var mount in _mounts.Where(mount => IsBound(mount) && !points.Contains(mount.Target)))
+        {
+            if (MakeFolder(Path.GetDirectoryName(mount.Target)!) && new FileInfo(mount.Target).LinkTarget is null)
+                Mount(mount, "", Machine);
+        }
+
+        Covered!.Restore();
+    }
+
+    /// <summary>A folder cannot be deleted while something is mounted on it.</summary>
+    public void DetachMounts()
+    {
+        SandboxCalls.TryDetach(Pod);
+        foreach (var mount in Enumerable.Reverse(_mounts)) SandboxCalls.TryDetach(mount.Target);
+    }
+
+    private bool IsInMemory(SandboxMount mount) => mount.Target == _temporary && mount.Kind is MountKind.Scratch or MountKind.Temporary;
+
+    /// <summary>As in Kubernetes, a program that clears the volume around its token keeps the token.</summary>
+    private bool IsReadOnly(SandboxMount mount) =>
+        mount.Kind == MountKind.Account && Around(mount).Any(outer => outer.Kind == MountKind.Scratch);
+
+    /// <summary>A replacement inside another mount gets a link from <see cref="CoveredFiles"/> instead.</summary>
+    private bool IsBound(SandboxMount mount) => mount.Kind == MountKind.Replacement
+        ? !Around(mount).Any()
+        : IsReadOnly(mount) || !(IsInMemory(mount) || _contained.Contains(mount));
+
+    private IEnumerable<SandboxMount> Around(SandboxMount mount) => _mounts.Where(outer => IsBelow(mount.Target, outer.Target));
+
+    private void RefuseHiddenProgram()
+    {
+        if (_mounts.Find(mount => mount.Target == "/" || mount.Target == Paths.Program?.Resolved) is { } hiding)
+            throw new IOException($"the volume at {hiding.Target} would hide the program. Change the volume's mountPath.");
+    }
+
+    /// <param name="top">Where the new root is.</param>
+    /// <param name="machine">Where the machine's root is.</param>
+    private void Mount(SandboxMount mount, string top, string machine)
+    {
+        var (source, place) = (machine + mount.Source, top + mount.Target);
+        if (!mount.HasPointIn(top))
+        {
+            Directory.CreateDirectory(mount.IsFolder ? place : Path.GetDirectoryName(place)!);
+            if (!mount.IsFolder) File.WriteAllBytes(place, []);
+        }
+
+        if (IsReadOnly(mount)) SandboxCalls.BindReadOnly(source, place);
+        else SandboxCalls.Bind(source, place);
+    }
 
     private void Mirror(string folder)
     {
         Directory.CreateDirectory(root + folder);
-        foreach (var path in Entries(folder))
+        // The folder may be missing or unreadable, but known paths must be there.
+        foreach (var path in Entries(folder).Union(EntriesToward(folder, _private.Concat(Paths.Named)), StringComparer.Ordinal))
         {
-            if (path == Machine || _mounts.Exists(mount => mount.Target == path)) continue;
+            if (path is Machine or Pod || _mounts.Exists(mount => mount.Target == path)) continue;
             if (_private.Exists(other => IsInside(other, path))) Mirror(path);
-            else if (_needed.Exists(needed => IsInside(needed, path))) Bind(path);
-            else if (IsLeftover(path)) continue;
-            // A link costs less than a mount, and /tmp can have thousands of entries.
-            else if (folder == _temporary && !_mounts.Exists(mount => IsInside(mount.Target, path))) Link(path);
             else Bind(path);
         }
-    }
-
-    /// <summary>An operator that once ran on the machine may have left a folder of certificates, which all sandboxes would share.</summary>
-    private bool IsLeftover(string path) => IsInside(path, _temporary)
-        && (path.StartsWith($"{_temporary}/k8s-", StringComparison.Ordinal) || path.Contains("cert", StringComparison.Ordinal));
-
-    /// <summary>Includes the entries that lead to known paths, because the folder may be missing or unreadable.</summary>
-    private HashSet<string> Entries(string folder)
-    {
-        var all = new EnumerationOptions { AttributesToSkip = FileAttributes.None, IgnoreInaccessible = true };
-        HashSet<string> entries = Directory.Exists(folder) ? [.. Directory.EnumerateFileSystemEntries(folder, "*", all)] : [];
-        foreach (var known in _private.Concat(_needed.FindAll(Path.Exists)).Where(path => path != folder && IsInside(path, folder)))
-            entries.Add(known.IndexOf('/', folder.Length + 1) is > 0 and var end ? known[..end] : known);
-        return entries;
     }
 
     /// <summary>A file gets a link, because a mount would not follow it when it is replaced.</summary>
@@ -114,15 +143,6 @@ internal sealed class SandboxRoot(string root)
             Directory.Delete(root + path);
         }
 
-        Link(path);
-    }
-
-    private void Link(string path) => File.CreateSymbolicLink(root + path, Machine + path);
-
-    private sealed record Mount(string Source, string Target, bool IsFolder)
-    {
-        /// <summary>The target has been resolved, so a link there is a broken one.</summary>
-        public bool HasPointIn(string top) =>
-            IsFolder ? Directory.Exists(top + Target) : new FileInfo(top + Target) is { Exists: true, LinkTarget: null };
+        File.CreateSymbolicLink(root + path, Machine + path);
     }
 }

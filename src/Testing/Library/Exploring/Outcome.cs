@@ -26,6 +26,9 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
 
     public string? RecoveredPanic { get; init; }
 
+    /// <summary>What the operator can do to files of the machine that its volumes should hide.</summary>
+    public string? VolumeWarning { get; init; }
+
     /// <summary>Empty for a run with a fault in which all went well.</summary>
     public RunRecord Record { get; init; } = RunRecord.Empty;
 

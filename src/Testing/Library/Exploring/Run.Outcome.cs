@@ -16,6 +16,7 @@ internal sealed partial class Run
             Pauses = [.. _pauses],
             WatchedAtStart = _watchedAtStart,
             Keys = _keys,
+            VolumeWarning = _supervisor.VolumeWarning,
             DeadWebhooks = _trial is null ? await _supervisor.ReportAsync() : [],
             Duration = DateTimeOffset.UtcNow - _begun,
         };

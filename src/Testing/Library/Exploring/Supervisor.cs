@@ -34,6 +34,8 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     /// <summary>Null unless it is the pod that is not ready.</summary>
     public string? WhyNotReady { get => field is null ? null : launcher.Pod?.WhyNotReady ?? field; private set; }
 
+    public string? VolumeWarning => launcher.Pod?.Warning;
+
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
     {

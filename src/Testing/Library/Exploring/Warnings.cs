@@ -7,6 +7,7 @@ internal static class Warnings
     public static IEnumerable<string> Of(List<(string Name, Outcome Outcome)> runs)
     {
         var reference = runs[0].Outcome;
+        if (reference.VolumeWarning is { } volumes) yield return volumes;
         if (!reference.Writes.Any(write => write.User == reference.User && write.Changed && write.Sequence > reference.ScenarioStart))
             yield return "The operator writes only at its start, and does not react to the scenario.";
         foreach (var url in reference.DeadWebhooks) yield return $"The webhook {url} was called, and never answered.";

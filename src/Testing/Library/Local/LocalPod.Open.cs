@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Waiting;
 
@@ -25,7 +24,7 @@ internal sealed record PodSettings
 internal sealed partial class LocalPod
 {
     private const int MaxHostName = 63;
-    private const string CertificateFolder = "/tmp/k8s-webhook-server";
+    private const string CertificateFolder = DeletionGuard.CertificateFolder;
 
     /// <exception cref="TestClusterException">The program or the container is not found, or what it needs does not appear.</exception>
     public static Task<LocalPod> OpenAsync(TestCluster cluster, LocalProgram program, CancellationToken cancellationToken) =>
@@ -77,6 +76,7 @@ internal sealed partial class LocalPod
     {
         if (!HasOwnPaths)
         {
+            _guard = new DeletionGuard(_folder, Container);
             SayWhatToSet();
             _sandbox = new PlainSandbox(_folder.Root);
             return;
@@ -92,6 +92,7 @@ internal sealed partial class LocalPod
     private void SayWhatToSet()
     {
         Notice(_namespaces.WhyNot!);
+        if (Warning is { } warning) Notice(warning);
         Notice($"The pod's files are below {_folder.PathOf("/")}. TMPDIR, and the paths in the pod's arguments and variables, lead "
             + "there, but paths in code or in files do not. The program must use KUBECONFIG. If it cannot find its namespace, "
             + $"set that to {Container.Namespace} with its own flag or variable, or pass --leader-elect=false.");
@@ -102,36 +103,24 @@ internal sealed partial class LocalPod
 
     private IEnumerable<string[]> Setup(string program)
     {
-        string[] required =
-            [program, ProgramFile.WorkingFolder(_program), _folder.Root, _namespaces.Host, RuntimeEnvironment.GetRuntimeDirectory()];
-        foreach (var path in Normalized(required)) yield return ["require", path];
-        foreach (var path in Normalized(MentionedPaths())) yield return ["keep", path];
+        foreach (var request in NamedPaths.Of(_program, program)) yield return request;
         var hostName = string.Concat(Container.Environment["HOSTNAME"].Take(MaxHostName));
         if (File.Exists("/etc/hosts"))
         {
             var hosts = Path.Combine(_folder.Root, "hosts");
             File.WriteAllText(hosts, $"{File.ReadAllText("/etc/hosts")}\n127.0.0.1 {hostName}\n");
-            yield return ["mount", hosts, "/etc/hosts"];
+            yield return ["replace", hosts, "/etc/hosts"];
         }
 
-        if (_command.HomeWithKubeconfig is { } home) yield return ["mount", Path.GetDirectoryName(_folder.Kubeconfig)!, $"{home}/.kube"];
+        if (_command.HomeWithKubeconfig is { } home)
+            yield return ["replace", Path.GetDirectoryName(_folder.Kubeconfig)!, $"{home}/.kube"];
         foreach (var mount in Container.Mounts)
-            yield return [mount.IsScratch ? "scratch" : "mount", _folder.PathOf(mount.Path), Path.GetFullPath(mount.Path, "/")];
+        {
+            var kind = mount.IsScratch ? "scratch" : mount.Path == AccountFolder ? "account" : "mount";
+            yield return [kind, _folder.PathOf(mount.Path), Path.GetFullPath(mount.Path, "/")];
+        }
+
         if (HasOwnNetwork) yield return ["isolate", Container.Environment["KUBERNETES_SERVICE_PORT"]];
         yield return ["enter", hostName, _folder.Socket];
-    }
-
-    private static IEnumerable<string> Normalized(IEnumerable<string> paths) =>
-        paths.Where(Path.Exists).Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))).Distinct();
-
-    /// <summary>The paths of the machine that the program is likely to use.</summary>
-    private IEnumerable<string> MentionedPaths()
-    {
-        string?[] texts =
-        [
-            .. _program.Arguments, .. _program.Environment.Values,
-            Environment.GetEnvironmentVariable("HOME"), Environment.GetEnvironmentVariable("PATH"),
-        ];
-        return texts.SelectMany(PodCommand.PathsIn);
     }
 }

@@ -16,6 +16,7 @@ internal sealed partial class LocalPod : IAsyncDisposable
     private readonly CancellationTokenSource _end = new();
     private PodSession? _session;
     private ISandbox? _sandbox;
+    private DeletionGuard? _guard;
     private Task _following = Task.CompletedTask, _instance = Task.CompletedTask;
     private volatile Exception? _failure;
     private volatile bool _isRunning;
@@ -38,6 +39,9 @@ internal sealed partial class LocalPod : IAsyncDisposable
     public bool HasOwnPaths => _namespaces.WhyNot is null;
 
     public bool HasOwnNetwork { get; private set; }
+
+    /// <summary>Which files of the machine the program can change at its mount paths; null if there are none.</summary>
+    public string? Warning => _guard?.Warning;
 
     /// <summary>What <see cref="WaitUntilReadyAsync"/> last waited for, as a clause about the program.</summary>
     public string WhyNotReady { get; private set; } = "it has not started";
@@ -114,7 +118,8 @@ internal sealed partial class LocalPod : IAsyncDisposable
         if (!HasOwnNetwork && Ports.WhyNotFree(Ports.Called(Container)) is { } conflict)
             throw new TestClusterException($"The program cannot start, because {conflict}. Free the port, or change it in the manifest.");
         _folder.Write(Container, isStart: true);
-        var running = _sandbox!.RunAsync(_command.For(Container), _settings.UsesTerminal ? null : output, cancellationToken);
+        var command = _command.For(Container);
+        var running = _sandbox!.RunAsync(_guard?.Around(command) ?? command, _settings.UsesTerminal ? null : output, cancellationToken);
         _isRunning = true;
         if (_lastSignal != default) _sandbox.Send(_lastSignal); // it came between two instances
         return running;

@@ -8,6 +8,9 @@ namespace MiniKube.Testing.Local;
 /// <summary>Runs a program in namespaces, through the host's <c>SandboxCommand</c>, which describes the protocol.</summary>
 internal sealed class NamespaceSandbox : ISandbox
 {
+    /// <summary>Where a program finds <see cref="PodFolder.Kubeconfig"/>, whatever its volumes hide.</summary>
+    public const string Kubeconfig = "/.pod/home/.kube/config";
+
     private const string EndOfOutput = "\0end";
 
     private static readonly TimeSpan MaxExitWait = TimeSpan.FromSeconds(30);
@@ -48,7 +51,7 @@ internal sealed class NamespaceSandbox : ISandbox
     public async Task<int> RunAsync(ProcessStartInfo command, Action<string>? output, CancellationToken cancellationToken)
     {
         Request(command.Environment.Select(variable => new[] { "set", variable.Key, variable.Value ?? "" })
-            .Append(["start", command.WorkingDirectory, command.FileName, .. command.ArgumentList]));
+            .Append(["start", command.FileName, .. command.ArgumentList]));
         using var kill = cancellationToken.Register(() => Send(StopSignal.Kill));
         if (await ReplyAsync(CancellationToken.None).ConfigureAwait(false) is { Length: > 0 } error) throw new TestClusterException(error);
         if (output is not null) await ReadOutputAsync(output).ConfigureAwait(false);

@@ -47,7 +47,7 @@ internal sealed record Namespaces(string[] Launcher, string Host, string? WhyNot
 
     /// <summary>The same alternatives as those of <see cref="HostProcess"/>.</summary>
     [SupportedOSPlatform("linux")]
-    private static IEnumerable<string> Hosts()
+    public static IEnumerable<string> Hosts()
     {
         var host = HostProgram.Find();
         if (host.EndsWith(".dll", StringComparison.Ordinal) || File.GetUnixFileMode(host).HasFlag(UnixFileMode.UserExecute))

@@ -33,7 +33,7 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
             variables.Remove("KUBERNETES_SERVICE_PORT");
         }
 
-        variables["KUBECONFIG"] = folder.Kubeconfig;
+        variables["KUBECONFIG"] = hasOwnPaths ? NamespaceSandbox.Kubeconfig : folder.Kubeconfig;
         foreach (var (name, value) in program.Environment) variables[name] = value;
         if (!hasOwnPaths) ReplaceHome(variables);
         var exempt = variables.Where(variable => variable.Key is "NO_PROXY" or "no_proxy").Select(variable => variable.Value);
@@ -44,6 +44,10 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
         string Locate(string text) => hasOwnPaths ? text : AbsolutePath().Replace(text, path =>
             container.Mounts.Any(mount => IsInside(path.Value, mount.Path)) ? folder.PathOf(path.Value) : path.Value);
     }
+
+    /// <summary>The variables of this process that a program gets.</summary>
+    public static Dictionary<string, string?> InheritedVariables() =>
+        new ProcessStartInfo().Environment.Where(variable => !NotInherited().IsMatch(variable.Key)).ToDictionary(StringComparer.Ordinal);
 
     /// <summary>Python holds back what it prints to a pipe, and loses it when it is killed.</summary>
     public static void Unbuffer(ProcessStartInfo command) => command.Environment.TryAdd("PYTHONUNBUFFERED", "1");

@@ -20,6 +20,11 @@ internal static class ProgramFile
             : $"The script {path} needs {interpreter}, which does not exist. Correct its first line.");
     }
 
+    /// <summary>The interpreter of a script, and the program that it looks for if it is <c>env</c>.</summary>
+    /// <param name="folders">The value of <c>PATH</c>.</param>
+    public static IEnumerable<string> Interpreters(string path, string? folders) => InterpreterLine(path).Split(' ', '\t')
+        .Where(word => word is [not '-', ..]).Take(2).Select(word => InPath(word, folders)).OfType<string>();
+
     /// <summary>What follows <c>#!</c>, or empty.</summary>
     private static string InterpreterLine(string path)
     {

@@ -124,18 +124,14 @@ public sealed class LocalProgramTests(BareCluster shared) : IClassFixture<BareCl
         Assert.Equal("mine", await File.ReadAllTextAsync($"{home}/notes"));
     }
 
-    [Theory]
-    [InlineData("data")]
-    [InlineData("link")]
-    public async Task A_volume_that_would_hide_the_working_folder_is_refused(string volume)
+    [Fact]
+    public async Task A_volume_that_would_hide_all_files_is_refused()
     {
-        var checkout = Directory.CreateDirectory($"{_folder}/data/checkout").FullName;
-        File.CreateSymbolicLink($"{_folder}/link", "data");
-        var program = await InstallAsync("true", scratch: $"{_folder}/{volume}") with { WorkingDirectory = checkout };
+        var program = await InstallAsync("true", scratch: "/");
 
         var error = await Assert.ThrowsAsync<TestClusterException>(() => OpenAsync(program, hasNamespaces: true));
 
-        Assert.Contains($"would hide {checkout}", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the volume at / would hide the program", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,0 +1,79 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using MiniKube.Testing.Connecting;
+
+namespace MiniKube.Testing.Local;
+
+/// <summary>Without namespaces, a mount path in a program's code leads to the machine's files. This keeps the program from deleting them
+/// where the kernel has Landlock, through the host's <c>GuardCommand</c>, and words the warning about the rest.</summary>
+/// <remarks>Writing stays allowed, because Landlock cannot tell a program's own temporary files from those that were there before.
+/// </remarks>
+internal sealed class DeletionGuard(PodFolder folder, PodContainer container)
+{
+    public const string CertificateFolder = "/tmp/k8s-webhook-server";
+
+    private const string VariablePrefix = "MK_PROGRAM_";
+
+    private static readonly Lazy<string?> Host = new(() => OperatingSystem.IsLinux() ? Namespaces.Hosts().FirstOrDefault(CanGuard) : null);
+
+    /// <summary>The mount paths that the machine has too. What it has in the certificate folder is left over from other operators.
+    /// </summary>
+    private readonly string[] _paths =
+        [.. container.Mounts.Select(mount => mount.Path).Where(path => Path.Exists(path) && !PodCommand.IsInside(path, CertificateFolder))];
+
+    /// <summary>Null if no file of the machine is at risk.</summary>
+    public string? Warning => _paths.Length == 0 ? null
+        : $"The pod's volumes cannot hide the machine's {string.Join(", ", _paths)}, because there are no namespaces. "
+        + "If the program's code names such a path, it " + (Host.Value is null
+            ? "can overwrite and delete your files there."
+            : "can overwrite your files there. It is not allowed to delete or rename them.");
+
+    public ProcessStartInfo Around(ProcessStartInfo program)
+    {
+        if (_paths.Length == 0 || Host.Value is not { } host) return program;
+        RemoveCertificateLink();
+        var command = Command(host, [folder.Root, .. _paths, "--", program.FileName, .. program.ArgumentList]);
+        command.WorkingDirectory = program.WorkingDirectory;
+        foreach (var (name, value) in program.Environment) command.Environment[VariablePrefix + name] = value;
+        return command;
+    }
+
+    private static ProcessStartInfo Command(string host, string[] arguments)
+    {
+        var command = HostProgram.Command(host);
+        command.ArgumentList[^1] = "sandbox";
+        foreach (var word in arguments.Prepend("--guard")) command.ArgumentList.Add(word);
+        return command;
+    }
+
+    private static bool CanGuard(string host)
+    {
+        try
+        {
+            using var process = Process.Start(Command(host, ["/", "--", "/bin/sh", "-c", ":"]))!;
+            process.StandardError.ReadToEnd();
+            process.WaitForExit();
+            return process.ExitCode == 0;
+        }
+        catch (Win32Exception)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A program may link the certificate folder to its pod's with <c>ln -sf</c>, and cannot replace an earlier pod's link.
+    /// </summary>
+    private void RemoveCertificateLink()
+    {
+        var link = new FileInfo(CertificateFolder);
+        if (!container.Mounts.Any(mount => PodCommand.IsInside(mount.Path, CertificateFolder))) return;
+        try
+        {
+            if (link.LinkTarget?.Contains($"/{PodFolder.Prefix}", StringComparison.Ordinal) == true) link.Delete();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // It belongs to another user.
+        }
+    }
+}
