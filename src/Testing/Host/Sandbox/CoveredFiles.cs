@@ -91,13 +91,21 @@ internal sealed class CoveredFiles
                 if (inner.Kind == MountKind.Replacement) _links.Add((entry, Machine + inner.Source));
             }
             else if (_mounts.Exists(inner => IsBelow(inner.Target, entry))) PlanLinks(mount, entry, isWhole: true);
-            else if (mount.Kind == MountKind.Temporary) _links.Add((entry, Work + entry));
+            else if (mount.Kind == MountKind.Temporary) PlanSharedLink(mount, entry);
             else if (SandboxCalls.Resolve(entry) is var real && new FileInfo(real).LinkTarget is null)
             {
                 _copied.Add(real);
                 _links.Add((entry, Copy + real));
             }
         }
+    }
+
+    /// <summary>A symbolic link of the machine must be followed in the sandbox, because it may lead to a volume.</summary>
+    private void PlanSharedLink(SandboxMount temporary, string entry)
+    {
+        if (new FileInfo(entry).LinkTarget is { } target) _links.Add((entry, target));
+        else if (_mounts.Exists(mount => IsBelow(mount.Path, entry))) PlanLinks(temporary, entry, isWhole: true);
+        else _links.Add((entry, Work + entry));
     }
 
     /// <summary>An operator that once ran on the machine may have left a folder of certificates, which all sandboxes would share.</summary>

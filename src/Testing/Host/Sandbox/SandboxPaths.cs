@@ -22,6 +22,9 @@ internal enum MountKind
 /// <param name="Target">In the sandbox, without symbolic links.</param>
 internal sealed record SandboxMount(string Source, string Target, MountKind Kind, bool IsFolder)
 {
+    /// <summary>As the pod names it.</summary>
+    public string Path { get; init; } = Target;
+
     /// <summary>The target has been resolved, so a link there is a broken one.</summary>
     public bool HasPointIn(string top) =>
         IsFolder ? Directory.Exists(top + Target) : new FileInfo(top + Target) is { Exists: true, LinkTarget: null };

@@ -24,7 +24,7 @@ internal sealed class SandboxRoot(string root)
         source = SandboxCalls.Resolve(source);
         var outer = _mounts.FindLast(mount => IsInside(source, mount.Source));
         var target = outer is null ? SandboxCalls.Resolve(path) : outer.Target + source[outer.Source.Length..];
-        _mounts.Add(new SandboxMount(source, target, kind, Directory.Exists(source)));
+        _mounts.Add(new SandboxMount(source, target, kind, Directory.Exists(source)) { Path = path });
         // The sources are nested as the mounts are.
         if (outer is not null && !IsInMemory(outer)) _contained.Add(_mounts[^1]);
     }

@@ -141,6 +141,19 @@ public sealed class LocalVolumeTests : IClassFixture<BareCluster>, IDisposable
         Assert.Equal(before, Files());
     }
 
+    [Theory]
+    [InlineData("TOP/link/absent")]
+    [InlineData("/tmp TOP/link/absent")]
+    public async Task A_mount_path_can_lead_through_a_link_to_a_folder_that_does_not_exist(string volumes)
+    {
+        var program = await InstallAsync(volumes, "./op", """mkdir -p "$TOP/link/absent" && touch "$TOP/link/absent/file" """);
+        var before = Files();
+        await using var pod = await OpenAsync(program);
+
+        Assert.Equal(["(exit code 0)"], await OutputAsync(pod));
+        Assert.Equal(before, Files());
+    }
+
     [Fact]
     public async Task A_volume_whose_parent_was_renamed_is_back_after_a_restart()
     {
