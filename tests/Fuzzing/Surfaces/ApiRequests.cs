@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,6 +13,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Fuzzing.Tests.Engine;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Store.Tests;
@@ -19,7 +22,8 @@ namespace MiniKube.Fuzzing.Tests.Surfaces;
 
 /// <summary>
 /// Whole requests to the API server, by an administrator: the real pipeline in this process, over a store in memory, without TLS and
-/// network. An input is a request as HTTP/1.1 writes it. Any status of 500 or more is a finding.
+/// network. An input is a request as HTTP/1.1 writes it. An exception that the server does not expect is a finding, and so is a
+/// status of 500 or more.
 /// </summary>
 internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
 {
@@ -28,6 +32,21 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
 
     /// <summary>These need a node, and their answer is the node's.</summary>
     private static readonly string[] OfNodes = ["/proxy", "/exec", "/attach", "/portforward", "/log"];
+
+    /// <summary>Keeps the exception that ends a request. The response can hide it: by its format, or because it has already begun.
+    /// </summary>
+    private static readonly Stage Witness = new("witness", async (exchange, next) =>
+    {
+        try
+        {
+            await next(exchange);
+        }
+        catch (Exception e)
+        {
+            exchange.Http.Features.Set(e);
+            throw;
+        }
+    });
 
     private int _count;
 
@@ -72,7 +91,10 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         "impersonate-user: ann\n", "impersonate-extra-a%2fb: c\n", "%2f", "%00", "%e2%82",
     ];
 
-    public static async Task<ISurface> StartAsync()
+    public static Task<ISurface> StartAsync() => StartAsync([]);
+
+    /// <param name="planted">Run before the server's own stages.</param>
+    public static async Task<ISurface> StartAsync(params Stage[] planted)
     {
         var store = await LocalStore.StartAsync();
         var users = Path.GetTempFileName();
@@ -97,7 +119,7 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         var surface =
             new ApiRequests(
                 RequestParts.Pipeline(options, storage, services, new HealthChecks(), new MetricRegistry(), new(TimeProvider.System),
-                    NullLoggerFactory.Instance));
+                    NullLoggerFactory.Instance, new Embedding { Stages = (stages, _) => [Witness, .. planted, .. stages] }));
         await surface.PrepareAsync();
         File.Delete(users);
         File.Delete(key);
@@ -107,10 +129,8 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
     public async ValueTask<string> TakeAsync(byte[] input)
     {
         if (++_count % BetweenCleaning == 0) await PrepareAsync();
-        var (code, message) = await SendAsync(input);
-        // As in Kubernetes, some mistakes of the client get a 500 without a reason.
-        if (code >= 500 && (code > 500 || message.Contains("\"reason\":", StringComparison.Ordinal)))
-            throw new InvalidOperationException($"{code} {Refusal.Of(message)}");
+        var (code, message, fault) = await SendAsync(input);
+        if (fault is not null) ExceptionDispatchInfo.Throw(fault);
         return Refusal.Of(code, message);
     }
 
@@ -132,13 +152,13 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
             Request($"POST {Objects}configmaps", "{\"metadata\":{\"name\":\"kept\",\"finalizers\":[\"x/y\"]},\"data\":{\"k\":\"v\"}}"));
     }
 
-    private async ValueTask<(int Code, string Message)> SendAsync(byte[] input)
+    private async ValueTask<(int Code, string Message, Exception? Fault)> SendAsync(byte[] input)
     {
         using var answer = new MemoryStream();
         var http = new DefaultHttpContext();
         http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(answer));
         if (!TryRead(input, http.Request) || OfNodes.Any(p => http.Request.Path.Value!.Contains(p, StringComparison.Ordinal)))
-            return (0, "not sent");
+            return (0, "not sent", null);
         // A watch goes on until its client has gone.
         using var gone =
             new CancellationTokenSource(http.Request.QueryString.Value!.Contains("atch", StringComparison.Ordinal)
@@ -147,8 +167,19 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         http.RequestAborted = gone.Token;
         await pipeline.InvokeAsync(http);
         return (http.Response.StatusCode,
-            http.Response.StatusCode >= 400 ? Message(Encoding.UTF8.GetString(answer.GetBuffer(), 0, (int)answer.Length)) : "");
+            http.Response.StatusCode >= 400 ? Message(Encoding.UTF8.GetString(answer.GetBuffer(), 0, (int)answer.Length)) : "",
+            FaultOf(http));
     }
+
+    private static Exception? FaultOf(HttpContext http) => http.Features.Get<Exception>() switch
+    {
+        // As in Kubernetes, some mistakes of the client get a 500 without a reason.
+        StatusException e => e.Code < 500 || e.IsUnclassified ? null : e,
+        OperationCanceledException when http.RequestAborted.IsCancellationRequested => null,
+        var e when e is null or RpcException or BadHttpRequestException =>
+            http.Response.StatusCode < 500 ? null : e ?? new InvalidOperationException($"status {http.Response.StatusCode}"),
+        var e => e,
+    };
 
     private static string Message(string status)
     {

@@ -38,7 +38,7 @@ internal sealed class Queries : ISurface
         var query = new QueryCollection(QueryHelpers.ParseQuery(Encoding.UTF8.GetString(input)));
         var answers = new[]
         {
-            () => Read(query), () => Write(query), () => LogOptions.Parse(query, Now),
+            () => Read(query), () => Write(query), () => Parsed(() => LogOptions.Parse(query, Now)),
             () => (object)SessionRequest.Parse(query, SessionKind.Exec),
         };
         return new(string.Join(" | ", answers.Select(Answer)));
@@ -55,7 +55,7 @@ internal sealed class Queries : ISurface
         {
             return Refusal.Of(e.Message);
         }
-        catch (Exception e) when (e is FormatException or RequestException)
+        catch (RequestException e)
         {
             return Refusal.Of(e.Message);
         }
@@ -67,7 +67,20 @@ internal sealed class Queries : ISurface
         Selection.Check(list);
         _ = list.Revision;
         if (list.Continue.Length > 0) ContinueToken.Decode(list.Continue);
-        return (Selector.Parse(list.LabelSelector), FieldSelector.Parse(list.FieldSelector));
+        return Parsed(() => (Selector.Parse(list.LabelSelector), FieldSelector.Parse(list.FieldSelector)));
+    }
+
+    /// <summary>For the parsers whose callers turn this exception into a refusal. From any other reader, it is a crash.</summary>
+    private static object Parsed(Func<object> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (FormatException e)
+        {
+            throw ApiErrors.BadRequest(e.Message, e);
+        }
     }
 
     private static object Write(QueryCollection query) => WriteQuery.Read(query, "PatchOptions", isApply: query.ContainsKey("force"));
