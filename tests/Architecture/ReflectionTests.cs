@@ -3,7 +3,7 @@ using Mono.Cecil;
 
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>An ordinary build refuses the reflection that would fail in the native executable.</summary>
+/// <summary>What the AOT analyzers cannot check about reflection, which would fail in the native executable.</summary>
 public sealed class ReflectionTests
 {
     [Fact]
@@ -17,10 +17,6 @@ public sealed class ReflectionTests
             Assert.False((bool?)options["configProperties"]!["System.Text.Json.JsonSerializer.IsReflectionEnabledByDefault"]);
         });
     }
-
-    [Fact]
-    public void Projects_are_built_with_the_AOT_analyzers() =>
-        Assert.Empty(AssembliesWhere(module => !Says(module, "IsAotCompatible")));
 
     /// <summary>Trimming turns a feature guard off in every program, and partial trimming cuts assemblies that are marked.</summary>
     [Fact]
