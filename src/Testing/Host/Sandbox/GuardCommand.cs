@@ -3,8 +3,8 @@ using static MiniKube.Testing.Host.Sandbox.SandboxPaths;
 
 namespace MiniKube.Testing.Host.Sandbox;
 
-/// <summary>For a system without namespaces: becomes a program that cannot delete or rename anything below some paths of the machine.
-/// <c>DeletionGuard</c> of the library starts it.</summary>
+/// <summary>For a system without namespaces: becomes a program that cannot delete, rename or overwrite anything below some paths of the
+/// machine. <c>DeletionGuard</c> of the library starts it.</summary>
 internal static class GuardCommand
 {
     /// <summary>Marks the variables of the program, which must not affect the runtime of this process.</summary>
@@ -20,7 +20,9 @@ internal static class GuardCommand
             .Where(variable => variable.StartsWith(Prefix, StringComparison.Ordinal)).Select(variable => variable[Prefix.Length..]);
         try
         {
-            SandboxCalls.DeleteOnlyBelow(Beside("/", Array.ConvertAll(words[..end], SandboxCalls.Resolve)).Append(own));
+            // As with namespaces, the program can change the files of its working folder, unless that is the volume itself.
+            var (guarded, working) = (Array.ConvertAll(words[..end], SandboxCalls.Resolve), Environment.CurrentDirectory);
+            SandboxCalls.DeleteOnlyBelow(Beside("/", guarded).Append(own), guarded.Any(path => IsInside(path, working)) ? null : working);
             SandboxCalls.Become(words[(end + 1)..], [.. variables]);
         }
         catch (IOException e)

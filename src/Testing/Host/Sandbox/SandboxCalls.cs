@@ -15,9 +15,9 @@ internal static partial class SandboxCalls
     private const nuint SingleBind = 0x1000, RemountReadOnly = 0x1021, NoSetUidOrDevices = 0x6, NoExecution = 0x8;
     private const int Lazily = 2, NoNewPrivileges = 38, PathOnly = 0x200000, CloseOnExecute = 0x80000;
 
-    // Landlock: its system calls, the rights to delete files and folders, and the right to move them to another folder.
+    // Landlock: its system calls, and the rights to delete files and folders, to move them to another folder, and to truncate a file.
     private const nint CreateRuleset = 444, AddRule = 445, RestrictSelf = 446;
-    private const ulong Removal = 0x30, Refer = 0x2000;
+    private const ulong Removal = 0x30, Refer = 0x2000, Truncation = 0x4000;
 
     /// <summary>Whether this is the first process of its namespace. Otherwise, <see cref="SignalAll"/> would reach all of a user's.
     /// </summary>
@@ -66,23 +66,28 @@ internal static partial class SandboxCalls
         return Mount("overlay", target, "overlay", 0, $"{options},userxattr") == 0 || Mount("overlay", target, "overlay", 0, options) == 0;
     }
 
-    /// <summary>From now on, the calling thread and its programs can delete and rename only in these folders. Needs Linux 5.19.</summary>
-    public static void DeleteOnlyBelow(IEnumerable<string> folders)
+    /// <summary>From now on, the calling thread and its programs can delete and rename only in these folders, which needs Linux 5.19.
+    /// With Linux 6.2, the same holds for replacing the content of a file that exists.</summary>
+    /// <param name="overwritable">One more folder in which that content can be replaced.</param>
+    public static void DeleteOnlyBelow(IEnumerable<string> folders, string? overwritable)
     {
-        var rules = (int)Call(CreateRuleset, [Removal | Refer], sizeof(ulong), 0);
+        var rights = Removal | Truncation;
+        var rules = (int)Call(CreateRuleset, [rights | Refer], sizeof(ulong), 0);
+        if (rules < 0) rules = (int)Call(CreateRuleset, [(rights = Removal) | Refer], sizeof(ulong), 0);
         Check(rules, "create a Landlock ruleset");
         Allow("/", Refer);
-        foreach (var folder in folders) Allow(folder, Removal);
+        foreach (var folder in folders) Allow(folder, rights);
+        if (overwritable is not null && rights != Removal) Allow(overwritable, Truncation);
         if (Call(RestrictSelf, rules, 0, null, 0) == 0) return;
         Check(ProcessControl(NoNewPrivileges, 1, 0, 0, 0), "give up new privileges");
         Check((int)Call(RestrictSelf, rules, 0, null, 0), "apply a Landlock ruleset");
 
-        void Allow(string folder, ulong rights)
+        void Allow(string folder, ulong allowed)
         {
             var file = Open(folder, PathOnly | CloseOnExecute);
             if (file < 0) return; // it is gone, or out of reach for the program too
             // struct landlock_path_beneath_attr: 8 bytes of rights, then 4 of the descriptor
-            Check((int)Call(AddRule, rules, 1, [rights, (uint)file], 0), $"allow {folder}");
+            Check((int)Call(AddRule, rules, 1, [allowed, (uint)file], 0), $"allow {folder}");
             _ = Close(file);
         }
     }

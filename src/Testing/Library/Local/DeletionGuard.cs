@@ -4,9 +4,10 @@ using MiniKube.Testing.Connecting;
 
 namespace MiniKube.Testing.Local;
 
-/// <summary>Without namespaces, a mount path in a program's code leads to the machine's files. This keeps the program from deleting them
-/// where the kernel has Landlock, through the host's <c>GuardCommand</c>, and words the warning about the rest.</summary>
-/// <remarks>Writing stays allowed, because Landlock cannot tell a program's own temporary files from those that were there before.
+/// <summary>Without namespaces, a mount path in a program's code leads to the machine's files. This keeps the program from deleting and
+/// overwriting them where the kernel has Landlock, through the host's <c>GuardCommand</c>. Elsewhere, it refuses a project below one.
+/// </summary>
+/// <remarks>Other writes stay allowed, because Landlock cannot tell a program's own temporary files from those that were there before.
 /// </remarks>
 internal sealed class DeletionGuard(PodFolder folder, PodContainer container)
 {
@@ -26,7 +27,26 @@ internal sealed class DeletionGuard(PodFolder folder, PodContainer container)
         : $"The pod's volumes cannot hide the machine's {string.Join(", ", _paths)}, because there are no namespaces. "
         + "If the program's code names such a path, it " + (Host.Value is null
             ? "can overwrite and delete your files there."
-            : "can overwrite your files there. It is not allowed to delete or rename them.");
+            : "writes to the machine. It is not allowed to delete or rename files there, nor with Linux 6.2 to replace their content.");
+
+    /// <exception cref="TestClusterException">Nothing would keep the program from deleting the user's project.</exception>
+    public void RequireSafe(string workingFolder)
+    {
+        if (_paths.Length > 0 && Host.Value is null) RequireOutside(_paths, workingFolder);
+    }
+
+    /// <inheritdoc cref="RequireSafe"/>
+    internal static void RequireOutside(IEnumerable<string> mountPaths, string workingFolder)
+    {
+        // On macOS, /tmp is a link.
+        bool Holds(string path) => PodCommand.IsInside(workingFolder, path)
+            || (Directory.ResolveLinkTarget(path, returnFinalTarget: true) is { } real && PodCommand.IsInside(workingFolder, real.FullName));
+        if (mountPaths.FirstOrDefault(Holds) is { } around)
+        {
+            throw new TestClusterException($"The working folder {workingFolder} is below the pod's volume at {around}, which this system "
+                + "cannot hide. If the program cleared that volume, it would delete your project. Move the project, or change the mountPath.");
+        }
+    }
 
     public ProcessStartInfo Around(ProcessStartInfo program)
     {

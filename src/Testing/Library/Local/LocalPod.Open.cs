@@ -77,6 +77,7 @@ internal sealed partial class LocalPod
         if (!HasOwnPaths)
         {
             _guard = new DeletionGuard(_folder, Container);
+            _guard.RequireSafe(ProgramFile.WorkingFolder(_program));
             SayWhatToSet();
             _sandbox = new PlainSandbox(_folder.Root);
             return;

@@ -165,10 +165,10 @@ public sealed class LocalVolumeTests : IClassFixture<BareCluster>, IDisposable
     }
 
     [Fact]
-    public async Task Without_namespaces_the_program_cannot_delete_below_a_mount_path_and_the_user_is_told()
+    public async Task Without_namespaces_the_program_cannot_delete_or_overwrite_below_a_mount_path_and_the_user_is_told()
     {
         var program = await InstallAsync("TOP/ci TOP/absent", "./op", """
-            rm -rf "$TOP"/ci/* 2>&-; mv "$TOP/ci/neighbour" "$TOP/moved" 2>&-
+            rm -rf "$TOP"/ci/* 2>&-; mv "$TOP/ci/neighbour" "$TOP/moved" 2>&-; (echo lost >"$TOP/ci/neighbour/notes") 2>&-
             cat work; cd "$TMPDIR" && mkdir own && touch file && mv file own && rm -r own
             """);
         var before = Files();
@@ -180,6 +180,14 @@ public sealed class LocalVolumeTests : IClassFixture<BareCluster>, IDisposable
             StringComparison.Ordinal);
         Assert.Equal(before, Files());
         Assert.Equal(["work", "(exit code 0)"], output);
+    }
+
+    [Fact]
+    public void Without_any_protection_a_project_below_a_mount_path_is_refused()
+    {
+        DeletionGuard.RequireOutside([$"{_top}/ci/neighbour"], Project);
+        Assert.All((string[])[$"{_top}/ci", $"{_top}/link"], path => Assert.Contains($"volume at {path},",
+            Assert.Throws<TestClusterException>(() => DeletionGuard.RequireOutside([path], Project)).Message, StringComparison.Ordinal));
     }
 
     private string[] Files() =>
