@@ -1,4 +1,3 @@
-using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -12,26 +11,28 @@ internal static class ClaimDescription
     /// <param name="pods">All pods of the claim's namespace.</param>
     public static TabbedText Of(PersistentVolumeClaim claim, IReadOnlyList<Pod> pods, DateTimeOffset now)
     {
-        var (spec, status) = (claim.Spec ?? new(), claim.Status ?? new());
-        var phase = claim.Metadata?.DeletionTimestamp is { } end ? $"Terminating (lasts {Age.Short(now - end.Value)})" : status.Phase;
-        var users = string.Join("\n\t", pods.Where(p => Uses(p, claim)).Select(p => p.Name).Order(StringComparer.Ordinal));
-        var text = new TabbedText()
-            .Fields(0, ("Name", claim.Name), ("Namespace", claim.Namespace), ("StorageClass", claim.StorageClass), ("Status", phase),
-                ("Volume", spec.VolumeName ?? ""))
-            .Labels(claim.Labels)
-            .Annotations(claim.Annotations)
-            .Fields(0, ("Finalizers", List(claim.Metadata?.Finalizers)), ("Capacity", Storage(status.Capacity) ?? ""),
-                ("Access Modes", VolumeAccess.Abbreviate(status.AccessModes)), ("VolumeMode", spec.VolumeMode))
-            .Section("DataSource", ("APIGroup", spec.DataSource?.ApiGroup),
-                ("Kind", spec.DataSource?.Kind), ("Name", spec.DataSource?.Name))
-            .Fields(0, ("Used By", users.Length > 0 ? users : "<none>"));
-        if (status.Conditions is not { Count: > 0 } conditions) return text;
+        var text = Pieces.Head(claim)
+            .Fields(0, ("StorageClass", claim.StorageClass), ("Status", Phase(claim, claim.Status?.Phase, now)))
+            .Claim(0, claim, Pieces.Bracketed(claim.Metadata?.Finalizers))
+            .Column(0, "Used By", pods.Where(p => Uses(p, claim)).Select(p => p.Name).Order(StringComparer.Ordinal));
+        if (claim.Status?.Conditions is not { Count: > 0 } conditions) return text;
         text.Add(0, "Conditions:").Add(1, "Type\tStatus\tLastProbeTime\tLastTransitionTime\tReason\tMessage")
             .Add(1, "----\t------\t-----------------\t------------------\t------\t-------");
         foreach (var c in conditions)
-            text.Add(1, $"{c.Type} \t{c.Status} \t{Pieces.Moment(c.LastProbeTime?.Value ?? default)} "
-                + $"\t{Pieces.Moment(c.LastTransitionTime?.Value ?? default)} \t{c.Reason} \t{c.Message}");
+            text.Add(1, $"{c.Type} \t{c.Status} \t{Pieces.Moment(c.LastProbeTime)} "
+                + $"\t{Pieces.Moment(c.LastTransitionTime)} \t{c.Reason} \t{c.Message}");
         return text;
+    }
+
+    /// <summary>The status of a claim or of a PersistentVolume.</summary>
+    public static string Phase(IKubeObject item, string? phase, DateTimeOffset now) =>
+        item.Metadata?.DeletionTimestamp is { } end ? $"Terminating (lasts {Pieces.Since(end, now)})" : phase ?? "";
+
+    /// <summary>The template of an ephemeral volume.</summary>
+    public static void ClaimTemplate(this TabbedText text, PersistentVolumeClaimTemplate template)
+    {
+        var claim = new PersistentVolumeClaim { Metadata = template.Metadata, Spec = template.Spec };
+        text.Fields(2, ("StorageClass", claim.StorageClass)).Claim(2, claim, finalizers: null);
     }
 
     public static TabbedText ClaimTemplates(this TabbedText text, IReadOnlyList<PersistentVolumeClaim> claims)
@@ -42,8 +43,21 @@ internal static class ClaimDescription
                 .Labels(claim.Labels, level: 1)
                 .Labels(claim.Annotations, "Annotations", level: 1)
                 .Fields(1, ("Capacity", Storage(claim.Spec?.Resources?.Requests) ?? "<default>"),
-                    ("Access Modes", List(claim.Spec?.AccessModes)));
+                    ("Access Modes", Pieces.Bracketed(claim.Spec?.AccessModes)));
         return text;
+    }
+
+    private static TabbedText Claim(this TabbedText text, int level, PersistentVolumeClaim claim, string? finalizers)
+    {
+        var (spec, isBound) = (claim.Spec ?? new(), claim.Spec?.VolumeName is { Length: > 0 });
+        var inset = new string(' ', level * 2); // kubectl indents these values as well as their titles
+        text.Fields(level, ("Volume", spec.VolumeName ?? ""))
+            .Labels(claim.Labels, level: level, inset: inset).Annotations(claim.Annotations, level, inset)
+            .Fields(level, ("Finalizers", finalizers), ("Capacity", isBound ? Storage(claim.Status?.Capacity) ?? "0" : ""),
+                ("Access Modes", isBound ? VolumeAccess.Abbreviate(claim.Status?.AccessModes) : ""), ("VolumeMode", spec.VolumeMode));
+        return spec.DataSource is { } source
+            ? text.Add(level, "DataSource:").Fields(level + 1, ("APIGroup", source.ApiGroup), ("Kind", source.Kind), ("Name", source.Name))
+            : text;
     }
 
     /// <summary>The claim of an ephemeral volume is not named in its pod, but is owned by it.</summary>
@@ -53,6 +67,4 @@ internal static class ClaimDescription
 
     private static string? Storage(IReadOnlyDictionary<string, Quantity>? amounts) =>
         amounts?.TryGetValue("storage", out var size) == true ? size.ToString() : null;
-
-    private static string List(IReadOnlyList<string>? words) => $"[{string.Join(' ', words ?? [])}]";
 }

@@ -1,15 +1,19 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Describing;
 
 /// <summary>The containers of a pod or of a pod template.</summary>
-internal static class ContainerText
+internal static partial class ContainerText
 {
-    /// <param name="statuses">Null for a template, which has none.</param>
+    /// <param name="pod">Null for a template.</param>
     public static void Containers(
-        this TabbedText text, string title, IReadOnlyList<Container>? containers, IReadOnlyList<ContainerStatus>? statuses, bool template)
+        this TabbedText text, string title, IReadOnlyList<Container>? containers, IReadOnlyList<ContainerStatus>? statuses, Pod? pod)
     {
+        var template = pod is null;
         if (containers is not { Count: > 0 }) return;
         text.Add(template ? 1 : 0, title + ":");
         foreach (var container in containers)
@@ -19,16 +23,25 @@ internal static class ContainerText
             Identity(text, container, status);
             Words(text, "Command", container.Command);
             Words(text, "Args", container.Args);
-            if (!template) Progress(text, status);
-            Amounts(text, "Limits", container.Resources?.Limits);
-            Amounts(text, "Requests", container.Resources?.Requests);
+            if (status is not null) Progress(text, status);
+            text.Resources(2, container.Resources);
             Probe(text, "Liveness", container.LivenessProbe);
             Probe(text, "Readiness", container.ReadinessProbe);
             Probe(text, "Startup", container.StartupProbe);
-            Environment(text, container);
+            Environment(text, container, pod);
             Mounts(text, container.VolumeMounts);
+            Devices(text, container);
         }
     }
+
+    public static void Resources(this TabbedText text, int level, ResourceRequirements? resources) =>
+        text.Amounts(level, "Limits", resources?.Limits).Amounts(level, "Requests", resources?.Requests);
+
+    /// <summary>A titled list of resources. It is omitted if it is empty.</summary>
+    public static TabbedText Amounts(this TabbedText text, int level, string title, IReadOnlyDictionary<string, Quantity>? amounts) =>
+        amounts is { Count: > 0 }
+            ? text.Add(level, title + ":").Lines(level + 1, amounts.Sorted().Select(a => $"{a.Key}:\t{a.Value}"))
+            : text;
 
     private static void Identity(TabbedText text, Container container, ContainerStatus? status)
     {
@@ -39,6 +52,8 @@ internal static class ContainerText
         var plural = ports.Count > 1 ? "s" : "";
         text.Add(2, $"Port{plural}:\t{Ports(ports, p => p.ContainerPortValue)}").Add(2,
             $"Host Port{plural}:\t{Ports(ports, p => p.HostPort ?? 0)}");
+        var seccomp = container.SecurityContext?.SeccompProfile;
+        text.Fields(2, ("SeccompProfile", seccomp?.Type)).Fields(3, ("LocalhostProfile", seccomp?.LocalhostProfile));
     }
 
     private static string Ports(IReadOnlyList<ContainerPort> ports, Func<ContainerPort, int> number) =>
@@ -52,11 +67,11 @@ internal static class ContainerText
         foreach (var line in words.SelectMany(w => w.Split('\n'))) text.Add(3, line);
     }
 
-    private static void Progress(TabbedText text, ContainerStatus? status)
+    private static void Progress(TabbedText text, ContainerStatus status)
     {
-        State(text, "State", status?.State);
-        if (status?.LastState is { } last and not { Running: null, Terminated: null, Waiting: null }) State(text, "Last State", last);
-        text.Add(2, $"Ready:\t{(status?.Ready == true ? "True" : "False")}").Add(2, $"Restart Count:\t{status?.RestartCount ?? 0}");
+        State(text, "State", status.State);
+        if (status.LastState is { Terminated: not null } last) State(text, "Last State", last);
+        text.Fields(2, ("Ready", status.Ready), ("Restart Count", status.RestartCount));
     }
 
     private static void State(TabbedText text, string title, ContainerState? state)
@@ -69,12 +84,10 @@ internal static class ContainerText
         {
             text.Add(2, $"{title}:\tTerminated");
             if (ended.Reason is { Length: > 0 } reason) text.Add(3, $"Reason:\t{reason}");
-            if (ended.Message is { Length: > 0 } message) text.Add(3, $"Message:\t{message.TrimEnd('\n')}");
+            if (ended.Message is { Length: > 0 } message) text.Add(3, $"Message:\t{message}");
             text.Add(3, $"Exit Code:\t{ended.ExitCode}");
             if (ended.Signal is > 0 and var signal) text.Add(3, $"Signal:\t{signal}");
-            // Like kubectl, this shows the year 1 for a container that was lost.
-            text.Add(3, $"Started:\t{Pieces.Moment(ended.StartedAt?.Value ?? default)}");
-            text.Add(3, $"Finished:\t{Pieces.Moment(ended.FinishedAt?.Value ?? default)}");
+            text.Fields(3, ("Started", Pieces.Moment(ended.StartedAt)), ("Finished", Pieces.Moment(ended.FinishedAt)));
         }
         else
         {
@@ -83,20 +96,13 @@ internal static class ContainerText
         }
     }
 
-    private static void Amounts(TabbedText text, string title, IReadOnlyDictionary<string, Quantity>? amounts)
-    {
-        if (amounts is not { Count: > 0 }) return;
-        text.Add(2, title + ":");
-        foreach (var (name, amount) in amounts.Sorted()) text.Add(3, $"{name}:\t{amount}");
-    }
-
     private static void Probe(TabbedText text, string title, Probe? probe)
     {
         if (probe is null) return;
         var action = probe switch
         {
             { Exec: { } exec } => $"exec [{string.Join(' ', exec.Command ?? [])}]",
-            { HttpGet: { } http } => $"http-get {(http.Scheme ?? "HTTP").ToLowerInvariant()}://{http.Host}:{http.Port}{http.Path}",
+            { HttpGet: { } http } => $"http-get {Url(http)}",
             { TcpSocket: { } tcp } => $"tcp-socket {tcp.Host}:{tcp.Port}",
             { Grpc: { } grpc } => $"grpc <pod>:{grpc.Port} {grpc.Service}",
             _ => "unknown",
@@ -105,7 +111,17 @@ internal static class ContainerText
         text.Add(2, $"{title}:\t{action} {times} #success={probe.SuccessThreshold ?? 1} #failure={probe.FailureThreshold ?? 3}");
     }
 
-    private static void Environment(TabbedText text, Container container)
+    private static string Url(HTTPGetAction http)
+    {
+        var path = NotInPath().Replace(http.Path ?? "", found => Uri.EscapeDataString(found.Value));
+        var slash = path is [not '/', ..] ? "/" : "";
+        return $"{(http.Scheme ?? "HTTP").ToLowerInvariant()}://{Pieces.HostPort(http.Host, http.Port)}{slash}{path}";
+    }
+
+    [GeneratedRegex("[^A-Za-z0-9$&+,/:;=@]+")]
+    private static partial Regex NotInPath();
+
+    private static void Environment(TabbedText text, Container container, Pod? pod)
     {
         if (container.EnvFrom is { Count: > 0 } sources)
         {
@@ -127,18 +143,44 @@ internal static class ContainerText
         }
 
         text.Add(2, "Environment:");
-        foreach (var variable in variables) text.Add(3, $"{variable.Name}:\t{Value(variable)}");
+        foreach (var variable in variables) text.Fields(3, (variable.Name, Value(variable, container, pod)));
     }
 
-    private static string Value(EnvVar variable) => variable.ValueFrom switch
+    private static string? Value(EnvVar variable, Container container, Pod? pod) => variable.ValueFrom switch
     {
         null => (variable.Value ?? "").Replace("\n", "\n\t", StringComparison.Ordinal),
-        { FieldRef: { } field } => $" ({field.ApiVersion ?? "v1"}:{field.FieldPath})",
-        { ResourceFieldRef: { } resource } => $"{resource.Divisor} ({resource.Resource})",
+        { FieldRef: { } field } => $"{FieldValue(field, pod)} ({field.ApiVersion ?? "v1"}:{field.FieldPath})",
+        { ResourceFieldRef: { } resource } => $"{ResourceValue(resource, container)} ({resource.Resource})",
         { SecretKeyRef: { } key } => $"<set to the key '{key.Key}' in secret '{key.Name}'>\tOptional: {Pieces.Truth(key.Optional)}",
         { ConfigMapKeyRef: { } key } => $"<set to the key '{key.Key}' of config map '{key.Name}'>\tOptional: {Pieces.Truth(key.Optional)}",
-        _ => "",
+        _ => null,
     };
+
+    /// <summary>kubectl fills in only these two fields.</summary>
+    private static string? FieldValue(ObjectFieldSelector field, Pod? pod) => field.FieldPath switch
+    {
+        "metadata.name" => pod?.Name,
+        "metadata.namespace" => pod?.Namespace,
+        _ => null,
+    };
+
+    /// <summary>What the container itself has. The node's amounts, which replace a missing limit, are not known here.</summary>
+    private static string ResourceValue(ResourceFieldSelector selector, Container container)
+    {
+        if (selector.Resource.Split('.', 2) is not [var side, var name]) return "";
+        var amounts = side == "limits" ? container.Resources?.Limits : container.Resources?.Requests;
+        var amount = amounts?.TryGetValue(name, out var found) == true ? found : Quantity.Zero;
+        if (amount.IsZero && selector.Resource is "limits.cpu" or "limits.memory") return "node allocatable";
+        var divisor = selector.Divisor is { Sign: > 0 } given ? given : Quantity.FromValue(1);
+        return ((amount.NanoValue + divisor.NanoValue - 1) / divisor.NanoValue).ToString(CultureInfo.InvariantCulture);
+    }
+
+    private static void Devices(TabbedText text, Container container)
+    {
+        if (container.VolumeDevices is not { Count: > 0 } devices) return;
+        text.Add(2, container.VolumeMounts is { Count: > 0 } ? "Devices:" : "Devices:\t<none>") // as kubectl prints it
+            .Lines(3, devices.OrderBy(d => d.DevicePath, StringComparer.Ordinal).Select(d => $"{d.DevicePath} from {d.Name}"));
+    }
 
     private static void Mounts(TabbedText text, IReadOnlyList<VolumeMount>? mounts)
     {

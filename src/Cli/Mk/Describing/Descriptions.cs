@@ -2,114 +2,94 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Batch;
-using MiniKube.Machinery.Api.Types.Coordination;
+using MiniKube.Machinery.Api.Types.Certificates;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Discovery;
+using MiniKube.Machinery.Api.Types.Networking;
+using MiniKube.Machinery.Api.Types.Policy;
+using MiniKube.Machinery.Api.Types.Rbac;
+using MiniKube.Machinery.Api.Types.Scheduling;
+using MiniKube.Machinery.Api.Types.Storage;
 
 namespace MiniKube.Cli.Mk.Describing;
 
-/// <summary>Chooses the form for an object's kind, and reads the other objects that the form shows.</summary>
+/// <summary>Chooses the form for an object's kind. Kinds without a form of their own are shown member by member.</summary>
 internal static class Descriptions
 {
+    private static readonly string[] WithoutEvents =
+        ["Secret", "Namespace", "ResourceQuota", "LimitRange", "NetworkPolicy", "Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
+
     internal static async Task<string> OfAsync(ApiSession session, JsonObject item, ResourceType type, bool withEvents,
         DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var text = type.Kind switch
+        var related = new RelatedObjects(session, cancellationToken);
+        var kind = type.Schema is null ? "" : type.Kind; // a custom resource may have the name of a built-in kind
+        var text = Alone(kind, item, now) ?? await WithRelatedAsync(kind, item, related, now) ?? Generic.Of(item, type);
+        if (withEvents && !WithoutEvents.Contains(kind))
+            text.Events(await related.EventsAsync(ApiJson.FromDocument<ObjectMeta>(item["metadata"]!), type), now);
+        return text.ToString();
+    }
+
+    private static TabbedText? Alone(string kind, JsonObject item, DateTimeOffset now)
+    {
+        T As<T>() => ApiJson.FromDocument<T>(item);
+        return kind switch
         {
-            _ when type.Schema is null => Generic.Of(item, type), // a custom resource may have the name of a built-in kind
-            "Pod" => PodDescription.Of(ApiJson.FromDocument<Pod>(item), now),
-            "Node" => await NodeAsync(session, ApiJson.FromDocument<Node>(item), now, cancellationToken),
-            "Deployment" => await DeploymentAsync(session, ApiJson.FromDocument<Deployment>(item), cancellationToken),
-            "ReplicaSet" => await ReplicaSetAsync(session, ApiJson.FromDocument<ReplicaSet>(item), cancellationToken),
-            "StatefulSet" => await StatefulSetAsync(session, ApiJson.FromDocument<StatefulSet>(item), cancellationToken),
-            "DaemonSet" => await DaemonSetAsync(session, ApiJson.FromDocument<DaemonSet>(item), cancellationToken),
-            "PersistentVolumeClaim" => await ClaimAsync(session, ApiJson.FromDocument<PersistentVolumeClaim>(item), now, cancellationToken),
-            "CronJob" => WorkloadDescription.CronJob(ApiJson.FromDocument<CronJob>(item)),
-            "Job" => WorkloadDescription.Job(ApiJson.FromDocument<Job>(item)),
-            "Service" => await ServiceAsync(session, ApiJson.FromDocument<Service>(item), cancellationToken),
-            "ConfigMap" => ConfigurationDescription.ConfigMap(ApiJson.FromDocument<ConfigMap>(item)),
-            "Secret" => ConfigurationDescription.Secret(ApiJson.FromDocument<Secret>(item)),
-            "Namespace" => ConfigurationDescription.Namespace(ApiJson.FromDocument<Namespace>(item)),
-            "ServiceAccount" => ConfigurationDescription.ServiceAccount(ApiJson.FromDocument<ServiceAccount>(item)),
-            "ResourceQuota" => ConfigurationDescription.Quota(ApiJson.FromDocument<ResourceQuota>(item)),
-            _ => Generic.Of(item, type),
+            "Pod" => PodDescription.Of(As<Pod>(), now),
+            "CronJob" => WorkloadDescription.CronJob(As<CronJob>()),
+            "Job" => WorkloadDescription.Job(As<Job>()),
+            "ConfigMap" => ConfigurationDescription.ConfigMap(As<ConfigMap>()),
+            "Secret" => ConfigurationDescription.Secret(As<Secret>()),
+            "ServiceAccount" => ConfigurationDescription.ServiceAccount(As<ServiceAccount>()),
+            "ResourceQuota" => NamespaceDescription.Quota(As<ResourceQuota>()),
+            "LimitRange" => NamespaceDescription.LimitRange(As<LimitRange>()),
+            "Endpoints" => AddressDescription.Endpoints(As<Endpoints>()),
+            "EndpointSlice" => AddressDescription.Slice(As<EndpointSlice>()),
+            "ServiceCIDR" => AddressDescription.Range(As<ServiceCIDR>()),
+            "IPAddress" => AddressDescription.Address(As<IPAddress>()),
+            "IngressClass" => IngressDescription.Class(As<IngressClass>()),
+            "NetworkPolicy" => NetworkPolicyDescription.Of(As<NetworkPolicy>()),
+            "PersistentVolume" => StorageDescription.Volume(As<PersistentVolume>(), now),
+            "StorageClass" => StorageDescription.Class(As<StorageClass>()),
+            "VolumeAttributesClass" => StorageDescription.AttributesClass(As<VolumeAttributesClass>()),
+            "CSINode" => StorageDescription.CsiNode(As<CSINode>()),
+            "PodDisruptionBudget" => SchedulingDescription.Budget(As<PodDisruptionBudget>()),
+            "PriorityClass" => SchedulingDescription.Priority(As<PriorityClass>()),
+            "CertificateSigningRequest" => SigningRequestDescription.Of(As<CertificateSigningRequest>()),
+            "Role" when As<Role>() is var role => AccessDescription.Role(role, role.Rules),
+            "ClusterRole" when As<ClusterRole>() is var role => AccessDescription.Role(role, role.Rules),
+            "RoleBinding" when As<RoleBinding>() is var b => AccessDescription.Binding(b, b.RoleRef, b.Subjects),
+            "ClusterRoleBinding" when As<ClusterRoleBinding>() is var b => AccessDescription.Binding(b, b.RoleRef, b.Subjects),
+            _ => null,
         };
-        // These kinds have no events in kubectl's descriptions.
-        if (!withEvents
-            || type.Kind is "Secret" or "Namespace" or "ResourceQuota" or "Role" or "ClusterRole" or "RoleBinding" or "ClusterRoleBinding")
-            return text.ToString();
-        return text.Events(await EventsAsync(session, item, type, cancellationToken), now).ToString();
     }
 
-    private static async Task<TabbedText> NodeAsync(ApiSession session, Node node, DateTimeOffset now, CancellationToken cancellationToken)
+    private static async Task<TabbedText?> WithRelatedAsync(string kind, JsonObject item, RelatedObjects related, DateTimeOffset now)
     {
-        var name = Uri.EscapeDataString(node.Name);
-        Lease? lease = null;
-        try
+        T As<T>() => ApiJson.FromDocument<T>(item);
+        return kind switch
         {
-            lease = await session.GetAsync<Lease>(ApiPath.Of<Lease>("kube-node-lease", node.Name), cancellationToken);
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            // The node has never sent a heartbeat.
-        }
-
-        var pods = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName%3D{name}", cancellationToken);
-        return NodeDescription.Of(node, lease, pods.Items, await SlicesAsync(session, node, cancellationToken), now);
-    }
-
-    private static async Task<IReadOnlyList<ResourceSlice>> SlicesAsync(ApiSession session, Node node, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var path = $"{ApiPath.Of<ResourceSlice>()}?fieldSelector=spec.nodeName%3D{Uri.EscapeDataString(node.Name)}";
-            return (await session.GetAsync<ResourceSliceList>(path, cancellationToken)).Items;
-        }
-        catch (StatusException)
-        {
-            return []; // as in kubectl: the API may be switched off, or the user may not read it
-        }
-    }
-
-    private static async Task<TabbedText> DeploymentAsync(ApiSession session, Deployment deployment, CancellationToken cancellationToken) =>
-        WorkloadDescription.Deployment(deployment, await OwnedObjects.ReplicaSetsAsync(session, deployment, cancellationToken));
-
-    private static async Task<TabbedText> ReplicaSetAsync(ApiSession session, ReplicaSet set, CancellationToken cancellationToken) =>
-        WorkloadDescription.ReplicaSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
-
-    private static async Task<TabbedText> StatefulSetAsync(ApiSession session, StatefulSet set, CancellationToken cancellationToken) =>
-        WorkloadDescription.StatefulSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
-
-    private static async Task<TabbedText> DaemonSetAsync(ApiSession session, DaemonSet set, CancellationToken cancellationToken) =>
-        WorkloadDescription.DaemonSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
-
-    private static async Task<TabbedText> ClaimAsync(ApiSession session, PersistentVolumeClaim claim, DateTimeOffset now,
-        CancellationToken cancellationToken) =>
-            ClaimDescription.Of(claim, (await session.GetAsync<PodList>(ApiPath.Of<Pod>(claim.Namespace), cancellationToken)).Items, now);
-
-    private static async Task<TabbedText> ServiceAsync(ApiSession session, Service service, CancellationToken cancellationToken)
-    {
-        var path = $"{ApiPath.Of<EndpointSlice>(service.Namespace)}?labelSelector=kubernetes.io%2Fservice-name%3D{service.Name}";
-        return ServiceDescription.Of(service, (await session.GetAsync<EndpointSliceList>(path, cancellationToken)).Items);
-    }
-
-    private static async Task<IReadOnlyList<Event>> EventsAsync(ApiSession session, JsonObject item, ResourceType type,
-        CancellationToken cancellationToken)
-    {
-        var metadata = ApiJson.FromDocument<ObjectMeta>(item["metadata"]!);
-        var name = FieldSelector.Equal("involvedObject.name", metadata.Name ?? "");
-        // Some components report about a node with its name as the uid.
-        var selector = type.Kind == "Node" ? $"{name},involvedObject.kind=Node" : $"{name},involvedObject.uid={metadata.Uid}";
-        // Any tenant can write an Event about a node, but only one that names the tenant's namespace.
-        selector += $",involvedObject.namespace={metadata.Namespace}";
-        var path = ApiPath.Of<Event>(metadata.Namespace);
-        var events = await session.GetAsync<EventList>($"{path}?fieldSelector={Uri.EscapeDataString(selector)}", cancellationToken);
-        return [.. events.Items.Where(e => e.InvolvedObject?.Uid is { } uid && (uid == metadata.Uid || uid == metadata.Name))];
+            "Node" when As<Node>() is var node => NodeDescription.Of(
+                node, await related.LeaseAsync(node), await related.PodsOnAsync(node), await related.DevicesAsync(node), now),
+            "Namespace" when As<Namespace>() is var ns =>
+                NamespaceDescription.Of(ns, await related.QuotasAsync(ns), await related.LimitRangesAsync(ns)),
+            "Deployment" when As<Deployment>() is var owner => WorkloadDescription.Deployment(owner, await related.ReplicaSetsAsync(owner)),
+            "ReplicaSet" when As<ReplicaSet>() is var set =>
+                WorkloadDescription.ReplicaSet(set, await related.PodsAsync(set).OrErrorAsync()),
+            "ReplicationController" when As<ReplicationController>() is var controller =>
+                WorkloadDescription.ReplicationController(controller, await related.PodsAsync(controller)),
+            "StatefulSet" when As<StatefulSet>() is var set => WorkloadDescription.StatefulSet(set, await related.PodsAsync(set)),
+            "DaemonSet" when As<DaemonSet>() is var set => WorkloadDescription.DaemonSet(set, await related.PodsAsync(set)),
+            "HorizontalPodAutoscaler" => AutoscalerDescription.Of(await related.InVersion2Async(item)),
+            "PersistentVolumeClaim" when As<PersistentVolumeClaim>() is var claim =>
+                ClaimDescription.Of(claim, await related.PodsInAsync(claim.Namespace), now),
+            "Service" when As<Service>() is var service =>
+                ServiceDescription.Of(service, (await related.SlicesAsync(service.Namespace, service.Name).OrErrorAsync()).Value ?? []),
+            "Ingress" when As<Ingress>() is var ingress => IngressDescription.Of(ingress, await related.BackendsAsync(ingress)),
+            _ => null,
+        };
     }
 }

@@ -1,4 +1,3 @@
-using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Describing;
@@ -10,31 +9,22 @@ internal static class EventTable
     {
         if (events.Count == 0) return text.Add(0, "Events:\t<none>");
         text.Flush();
-        text.Add(0, "Events:").Add(1, "Type\tReason\tAge\tFrom\tMessage").Add(1, "----\t------\t----\t----\t-------");
-        foreach (var e in events.OrderBy(Last))
-        {
-            var from = e.Source?.Component is { Length: > 0 } component ? component : e.ReportingComponent;
-            text.Add(1, $"{e.Type}\t{e.Reason}\t{When(e, now)}\t{from}\t{e.Message?.Trim()}");
-        }
+        return text.Add(0, "Events:").Add(1, "Type\tReason\tAge\tFrom\tMessage").Add(1, "----\t------\t----\t----\t-------")
+            .Lines(1, events.OrderBy(e => e.LastTimestamp?.Value).Select(e => Row(e, now)));
+    }
 
-        return text;
+    private static string Row(Event e, DateTimeOffset now)
+    {
+        var from = Pieces.IfAny(e.Source?.Component) ?? e.ReportingComponent;
+        var part = e.InvolvedObject?.FieldPath is { Length: > 0 } path ? path + ": " : "";
+        return $"{e.Type}\t{e.Reason}\t{When(e, now)}\t{from}\t{part}{e.Message?.Trim()}";
     }
 
     private static string When(Event e, DateTimeOffset now)
     {
-        var count = e.Series?.Count ?? e.Count ?? 1;
-        var first = Known(e.FirstTimestamp, e.EventTime) ?? Last(e);
-        return count > 1 ? $"{Age.Short(now - Last(e))} (x{count} over {Age.Short(now - first)})" : Age.Short(now - first);
-    }
-
-    private static DateTimeOffset Last(Event e) =>
-        Known(e.Series?.LastObservedTime, e.LastTimestamp, e.EventTime, e.Metadata?.CreationTimestamp) ?? default;
-
-    /// <summary>The first of these times that is set.</summary>
-    private static DateTimeOffset? Known(params ReadOnlySpan<DateTimeOffset?> times)
-    {
-        foreach (var time in times)
-            if (time is not null) return time;
-        return null;
+        var first = Pieces.Since(e.EventTime?.Value ?? e.FirstTimestamp?.Value, now);
+        return e.Series is { } series ? $"{Pieces.Since(series.LastObservedTime, now)} (x{series.Count ?? 0} over {first})"
+            : e.Count > 1 ? $"{Pieces.Since(e.LastTimestamp, now)} (x{e.Count} over {first})"
+            : first;
     }
 }

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Cli.Mk.Describing;
 
@@ -11,57 +10,41 @@ namespace MiniKube.Cli.Mk.Describing;
 public static partial class Generic
 {
     private static readonly string[] Hidden = ["managedFields", "name", "namespace", "labels", "annotations"];
+    private static readonly string[] Acronyms = ["API", "URL", "UID", "GUID"];
 
     public static TabbedText Of(JsonObject item, ResourceType type)
     {
-        var document = item["metadata"]!.AsObject();
-        var metadata = ApiJson.FromDocument<ObjectMeta>(document);
+        var document = item.DeepClone().AsObject();
+        var metadata = ApiJson.FromDocument<ObjectMeta>(document["metadata"]!);
+        (document["apiVersion"], document["kind"]) = (type.ApiVersion, type.Kind); // the items of a list may lack them
+        foreach (var name in Hidden) document["metadata"]!.AsObject().Remove(name);
         var text = new TabbedText().Add(0, $"Name:\t{metadata.Name}").Add(0, $"Namespace:\t{metadata.Namespace}");
-        text.Labels(metadata.Labels).Annotations(metadata.Annotations);
-        text.Add(0, $"API Version:\t{type.ApiVersion}").Add(0, $"Kind:\t{type.Kind}").Add(0, "Metadata:");
-        Members(text, 1, document.Where(m => !Hidden.Contains(m.Key)));
-        Members(text, 0, item.Where(m => m.Key is not ("metadata" or "apiVersion" or "kind")));
+        Members(text.Labels(metadata.Labels).Annotations(metadata.Annotations), 0, document);
         return text;
     }
 
-    private static void Members(TabbedText text, int level, IEnumerable<KeyValuePair<string, JsonNode?>> members)
+    private static void Members(TabbedText text, int level, JsonObject members)
     {
-        foreach (var (key, value) in members.OrderBy(m => m.Key, StringComparer.Ordinal)) Member(text, level, Title(key), value);
-    }
-
-    private static void Member(TabbedText text, int level, string title, JsonNode? value)
-    {
-        switch (value)
+        foreach (var (key, value) in members.OrderBy(m => m.Key, StringComparer.Ordinal))
         {
-            case JsonObject o:
-                text.Add(level, title + ":");
-                Members(text, level + 1, o);
-                break;
-            case JsonArray a when a.All(i => i is JsonObject):
-                text.Add(level, title + ":");
-                foreach (var element in a) Members(text, level + 1, element!.AsObject());
-                break;
-            case JsonArray a:
-                text.Add(level, title + ":");
-                foreach (var element in a) text.Add(level + 1, JsonPathExpression.Text(element));
-                break;
-            default:
-                text.Add(level, $"{title}:\t{JsonPathExpression.Text(value)}");
-                break;
+            text.Add(level, value is JsonObject or JsonArray ? $"{Title(key)}:" : $"{Title(key)}:\t{GoValue.Of(value)}");
+            if (value is JsonObject below) Members(text, level + 1, below);
+            foreach (var element in value as JsonArray ?? [])
+            {
+                if (element is JsonObject item) Members(text, level + 1, item);
+                else text.Add(level + 1, GoValue.Of(element));
+            }
         }
     }
 
-    /// <summary>The words of a name: <c>podIPs</c> becomes <c>Pod IPs</c>.</summary>
-    private static string Title(string key)
-    {
-        var words = Acronym().Replace(WordStart().Replace(key, " $1"), word => word.Value.ToUpperInvariant());
-        return words.Length == 0 ? words : char.ToUpperInvariant(words[0]) + words[1..];
-    }
+    /// <summary>The words of a name: <c>podCIDRs</c> becomes <c>Pod CIDRs</c>. A name with digits or dots stays as it is.</summary>
+    private static string Title(string key) => key.Any(c => !char.IsLetter(c) && c != '-')
+        ? key
+        : string.Join(' ', Word().Matches(key).Select(word => Acronyms.Contains(word.Value, StringComparer.OrdinalIgnoreCase)
+            ? word.Value.ToUpperInvariant()
+            : char.ToUpperInvariant(word.Value[0]) + word.Value[1..]));
 
-    [GeneratedRegex("(?<=[a-z0-9])([A-Z])")]
-    private static partial Regex WordStart();
-
-    /// <summary>The words that kubectl prints in upper case.</summary>
-    [GeneratedRegex("(?<=^| )(?:api|url|uid|osb|guid)(?= |$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex Acronym();
+    /// <summary>Two or more capitals stay with the word that follows them.</summary>
+    [GeneratedRegex(@"(\p{Lu}{2,})?\p{Lu}\p{Ll}+|\p{Lu}+(?!\p{Ll})|\p{Ll}+|[^\p{Lu}\p{Ll}]+")]
+    private static partial Regex Word();
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -16,36 +15,42 @@ internal static class NodeDescription
 
     private static readonly string[] BasicResources = ["cpu", "memory", "ephemeral-storage"];
 
-    /// <param name="lease">The node's heartbeat Lease, if it has one.</param>
-    /// <param name="pods">The node's pods.</param>
-    public static TabbedText Of(Node node, Lease? lease, IReadOnlyList<Pod> pods, IReadOnlyList<ResourceSlice> slices, DateTimeOffset now)
+    /// <param name="lease">The node's heartbeat Lease.</param>
+    /// <param name="pods">The node's pods; null if the user may not list them.</param>
+    public static TabbedText Of(Node node, Fetched<Lease> lease, IReadOnlyList<Pod>? pods, IReadOnlyList<ResourceSlice> slices,
+        DateTimeOffset now)
     {
         var (spec, status) = (node.Spec, node.Status);
-        var roles = string.Join(',',
-            node.Labels.Sorted()
-                .Where(l => l.Key.StartsWith(WellKnownLabels.NodeRolePrefix, StringComparison.Ordinal))
-                .Select(l => l.Key[WellKnownLabels.NodeRolePrefix.Length..]));
-        var text = new TabbedText().Add(0, $"Name:\t{node.Name}").Add(0, $"Roles:\t{(roles.Length == 0 ? "<none>" : roles)}");
-        text.Labels(node.Labels)
-            .Annotations(node.Annotations)
-            .Add(0, $"CreationTimestamp:\t{Pieces.Moment(node.Metadata?.CreationTimestamp)}");
+        var text = Pieces.Head(node).Fields(0, ("Roles", Roles(node))).LabelsAndAnnotations(node).Created(node);
         Taints(text, spec?.Taints);
         text.Add(0, $"Unschedulable:\t{Pieces.Truth(spec?.Unschedulable)}");
-        text.Add(0, "Lease:").Add(1, $"HolderIdentity:\t{lease?.Spec?.HolderIdentity ?? "<unset>"}")
-            .Add(1, $"AcquireTime:\t{Pieces.Moment(lease?.Spec?.AcquireTime)}")
-            .Add(1, $"RenewTime:\t{Pieces.Moment(lease?.Spec?.RenewTime)}");
+        Heartbeat(text, lease);
         Conditions(text, status?.Conditions);
         text.Add(0, "Addresses:");
         foreach (var address in status?.Addresses ?? []) text.Add(1, $"{address.Type}:\t{address.Address}");
-        Amounts(text, "Capacity", status?.Capacity);
-        Amounts(text, "Allocatable", status?.Allocatable);
+        text.Amounts(0, "Capacity", status?.Capacity).Amounts(0, "Allocatable", status?.Allocatable);
         if (slices.Count > 0) Slices(text, slices);
         SystemInfo(text, status?.NodeInfo);
         if (spec?.PodCIDR is { Length: > 0 } range) text.Add(0, $"PodCIDR:\t{range}");
         if (spec?.PodCIDRs is { Count: > 0 } ranges) text.Add(0, $"PodCIDRs:\t{string.Join(',', ranges)}");
         if (spec?.ProviderID is { Length: > 0 } instance) text.Add(0, $"ProviderID:\t{instance}");
-        Pods(text, [.. pods.Where(p => !p.IsTerminal)], status?.Allocatable, now);
+        if (pods is null) return text.Add(0, "Pods:\tnot authorized");
+        Pods(text, [.. pods.Where(p => !p.IsTerminal)], status?.Allocatable is { Count: > 0 } usable ? usable : status?.Capacity, now);
         return text;
+    }
+
+    private static string Roles(Node node) => Pieces.OrNone(string.Join(',', node.Labels
+        .Select(l => l.Key.StartsWith(WellKnownLabels.NodeRolePrefix, StringComparison.Ordinal)
+            ? l.Key[WellKnownLabels.NodeRolePrefix.Length..]
+            : l.Key == "kubernetes.io/role" ? l.Value : "")
+        .Where(role => role.Length > 0).Distinct().Order(StringComparer.Ordinal)));
+
+    private static void Heartbeat(TabbedText text, Fetched<Lease> lease)
+    {
+        var spec = lease.Value?.Spec;
+        if (lease.Error is { } error) text.Add(0, $"Lease:\tFailed to get lease: {error.Message}");
+        else text.Section("Lease", ("HolderIdentity", Pieces.OrUnset(spec?.HolderIdentity)),
+            ("AcquireTime", Pieces.MomentOrUnset(spec?.AcquireTime)), ("RenewTime", Pieces.MomentOrUnset(spec?.RenewTime)));
     }
 
     private static void Slices(TabbedText text, IReadOnlyList<ResourceSlice> slices)
@@ -72,17 +77,12 @@ internal static class NodeDescription
 
     private static void Conditions(TabbedText text, IReadOnlyList<NodeCondition>? conditions)
     {
+        if (conditions is not { Count: > 0 }) return;
         text.Add(0, "Conditions:")
             .Add(1, "Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage")
             .Add(1, "----\t------\t-----------------\t------------------\t------\t-------");
-        foreach (var c in conditions ?? [])
+        foreach (var c in conditions)
             text.Add(1, $"{c.Type} \t{c.Status} \t{Pieces.Moment(c.LastHeartbeatTime)} \t{Pieces.Moment(c.LastTransitionTime)} \t{c.Reason} \t{c.Message}");
-    }
-
-    private static void Amounts(TabbedText text, string title, ResourceList? amounts)
-    {
-        text.Add(0, title + ":");
-        foreach (var (name, amount) in amounts.Sorted()) text.Add(1, $"{name}:\t{amount}");
     }
 
     private static void SystemInfo(TabbedText text, NodeSystemInfo? info) => text.Add(0, "System Info:")
@@ -94,8 +94,7 @@ internal static class NodeDescription
         .Add(1, $"Operating System:\t{info?.OperatingSystem}")
         .Add(1, $"Architecture:\t{info?.Architecture}")
         .Add(1, $"Container Runtime Version:\t{info?.ContainerRuntimeVersion}")
-        .Add(1, $"Kubelet Version:\t{info?.KubeletVersion}")
-        .Add(1, $"Kube-Proxy Version:\t{info?.KubeProxyVersion}");
+        .Add(1, $"Kubelet Version:\t{info?.KubeletVersion}");
 
     private static void Pods(TabbedText text, IReadOnlyList<Pod> pods, ResourceList? allocatable, DateTimeOffset now)
     {
@@ -104,7 +103,7 @@ internal static class NodeDescription
             .Add(1, "---------\t----\t\t------------\t----------\t---------------\t-------------\t---");
         foreach (var pod in pods)
         {
-            var age = pod.Metadata?.CreationTimestamp is { } created ? Age.Short(now - created.Value) : "<unknown>";
+            var age = Pieces.Since(pod.Metadata?.CreationTimestamp, now);
             string Requested(string resource) => Share(Amount(Requests(pod), resource), resource, allocatable);
             string Limited(string resource) => Share(Amount(Limits(pod), resource), resource, allocatable);
             text.Add(1, $"{pod.Namespace}\t{pod.Name}\t\t{Requested("cpu")}\t{Limited("cpu")}\t{Requested("memory")}\t{Limited("memory")}\t{age}");
@@ -112,17 +111,19 @@ internal static class NodeDescription
 
         text.Add(0, "Allocated resources:").Add(1, "(Total limits may be over 100 percent, i.e., overcommitted.)")
             .Add(1, "Resource\tRequests\tLimits").Add(1, "--------\t--------\t------");
-        foreach (var resource in BasicResources.Concat(
-            allocatable.Sorted().Select(a => a.Key).Where(name => !BasicResources.Contains(name) && name != "pods")))
+        var others = allocatable.Sorted().Select(a => a.Key).Where(name => !BasicResources.Contains(name) && name != "pods");
+        foreach (var resource in BasicResources.Concat(others.OrderBy(name => !IsHugePages(name))))
             text.Add(1, $"{resource}\t{Total(pods.Select(Requests), resource, allocatable)}\t{Total(pods.Select(Limits), resource, allocatable)}");
     }
 
     private static string Total(IEnumerable<ResourceList> ofPods, string resource, ResourceList? allocatable)
     {
         var sum = ofPods.Aggregate(Quantity.Zero, (total, amounts) => total + Amount(amounts, resource));
-        var hasShare = BasicResources.Contains(resource) || resource.StartsWith("hugepages", StringComparison.Ordinal);
+        var hasShare = BasicResources.Contains(resource) || IsHugePages(resource);
         return hasShare ? Share(sum, resource, allocatable) : sum.ToString();
     }
+
+    private static bool IsHugePages(string resource) => resource.StartsWith("hugepages-", StringComparison.Ordinal);
 
     private static ResourceList Requests(Pod pod) => PodResources.Requests(pod);
 
@@ -134,7 +135,7 @@ internal static class NodeDescription
     private static string Share(Quantity amount, string resource, ResourceList? allocatable)
     {
         var whole = allocatable is not null && allocatable.TryGetValue(resource, out var all) ? all.MilliValue : 0;
-        var percent = whole == 0 ? 0 : (long)(100.0 * amount.MilliValue / whole);
+        var percent = whole == 0 ? 0 : (long)((double)amount.MilliValue / whole * 100);
         return string.Create(CultureInfo.InvariantCulture, $"{amount} ({percent}%)");
     }
 }

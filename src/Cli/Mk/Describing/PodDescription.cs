@@ -1,4 +1,3 @@
-using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -10,41 +9,42 @@ internal static class PodDescription
     public static TabbedText Of(Pod pod, DateTimeOffset now)
     {
         var (spec, status) = (pod.Spec, pod.Status);
-        var text = new TabbedText().Add(0, $"Name:\t{pod.Name}")
-            .Add(0, $"Namespace:\t{pod.Namespace}")
-            .Add(0, $"Priority:\t{spec?.Priority ?? 0}");
-        if (spec?.PriorityClassName is { Length: > 0 } priority) text.Add(0, $"Priority Class Name:\t{priority}");
-        if (spec?.RuntimeClassName is { Length: > 0 } runtime) text.Add(0, $"Runtime Class Name:\t{runtime}");
-        text.Add(0, $"Service Account:\t{spec?.ServiceAccountName ?? "default"}");
+        var text = Pieces.Head(pod).Fields(0, ("Priority", spec?.Priority), ("Priority Class Name", Pieces.IfAny(spec?.PriorityClassName)),
+            ("Runtime Class Name", Pieces.IfAny(spec?.RuntimeClassName)), ("Service Account", Pieces.IfAny(spec?.ServiceAccountName)));
         text.Add(0, spec?.NodeName is { Length: > 0 } node ? $"Node:\t{node}/{status?.HostIP}" : "Node:\t<none>");
         if (status?.StartTime is { } start) text.Add(0, $"Start Time:\t{Pieces.Moment(start)}");
         text.Labels(pod.Labels).Annotations(pod.Annotations);
         Phase(text, pod, now);
+        var seccomp = spec?.SecurityContext?.SeccompProfile;
+        text.Fields(0, ("SeccompProfile", seccomp?.Type), ("LocalhostProfile", seccomp?.LocalhostProfile));
         Addresses(text, status);
-        text.Controller(pod);
-        text.Containers("Init Containers", spec?.InitContainers, status?.InitContainerStatuses, template: false);
-        text.Containers("Containers", spec?.Containers, status?.ContainerStatuses, template: false);
+        text.Controller(pod).Fields(0, ("NominatedNodeName", Pieces.IfAny(status?.NominatedNodeName)));
+        if (spec?.Resources is { } resources) text.Add(0, "Resources:").Resources(1, resources);
+        text.Containers("Init Containers", spec?.InitContainers, status?.InitContainerStatuses, pod);
+        text.Containers("Containers", spec?.Containers, status?.ContainerStatuses, pod);
         text.Containers("Ephemeral Containers", spec?.EphemeralContainers?.Select(c => c.AsContainer()).ToList(),
-            status?.EphemeralContainerStatuses, template: false);
-        if (spec?.ReadinessGates is { Count: > 0 } gates)
-            text.Add(0, "Readiness Gates:").Add(1, string.Join('\n', gates.Select(g => g.ConditionType)));
-        if (status?.Conditions is { Count: > 0 } conditions)
-        {
-            text.Add(0, "Conditions:").Add(1, "Type\tStatus");
-            foreach (var condition in conditions) text.Add(1, $"{condition.Type} \t{condition.Status} ");
-        }
-
+            status?.EphemeralContainerStatuses, pod);
+        Statuses(text, "Readiness Gates", spec?.ReadinessGates?.Select(gate =>
+            (gate.ConditionType, status?.Conditions?.FirstOrDefault(c => c.Type == gate.ConditionType)?.Status ?? Pieces.None)));
+        Statuses(text, "Conditions", status?.Conditions?.Select(c => (c.Type, c.Status)));
         text.Volumes(spec?.Volumes, template: false);
-        text.Add(0, $"QoS Class:\t{status?.QosClass}");
+        text.Add(0, $"QoS Class:\t{QosClass.Of(pod)}");
         text.Placement(spec, level: 0);
         text.SpreadConstraints(spec, level: 0);
+        text.SchedulingGroup(spec, level: 0);
         return text;
+    }
+
+    private static void Statuses(TabbedText text, string title, IEnumerable<(string Type, string Status)>? conditions)
+    {
+        if (conditions?.ToList() is [_, ..] all)
+            text.Add(0, title + ":").Add(1, "Type\tStatus").Lines(1, all.Select(c => $"{c.Type} \t{c.Status} "));
     }
 
     private static void Phase(TabbedText text, Pod pod, DateTimeOffset now)
     {
-        if (pod.Metadata?.DeletionTimestamp is { } end)
-            text.Add(0, $"Status:\tTerminating (lasts {Age.Short(now - end.Value)})")
+        if (pod.Metadata?.DeletionTimestamp is { } end && !pod.IsTerminal)
+            text.Add(0, $"Status:\tTerminating (lasts {Pieces.Since(end, now)})")
                 .Add(0, $"Termination Grace Period:\t{pod.Metadata.DeletionGracePeriodSeconds}s");
         else text.Add(0, $"Status:\t{pod.Status?.Phase}");
         if (pod.Status?.Reason is { Length: > 0 } reason) text.Add(0, $"Reason:\t{reason}");

@@ -19,12 +19,18 @@ public static class PodTemplateText
         if (template?.Metadata?.Annotations is { Count: > 0 } annotations) text.Annotations(annotations, level: 1);
         var spec = template?.Spec;
         if (spec?.ServiceAccountName is { Length: > 0 } account) text.Add(1, $"Service Account:\t{account}");
-        text.Containers("Init Containers", spec?.InitContainers, null, template: true);
-        text.Containers("Containers", spec?.Containers, null, template: true);
+        text.Containers("Init Containers", spec?.InitContainers, null, pod: null);
+        text.Containers("Containers", spec?.Containers, null, pod: null);
         text.Volumes(spec?.Volumes, template: true);
         text.SpreadConstraints(spec, level: 1);
         if (spec?.PriorityClassName is { Length: > 0 } priority) text.Add(1, $"Priority Class Name:\t{priority}");
         text.Placement(spec, level: 1);
+        text.SchedulingGroup(spec, level: 1);
+    }
+
+    internal static void SchedulingGroup(this TabbedText text, PodSpec? spec, int level)
+    {
+        if (spec?.SchedulingGroup is { } group) text.Add(level, "SchedulingGroup:").Add(1, $"PodGroupName:\t{group.PodGroupName}");
     }
 
     internal static void Placement(this TabbedText text, PodSpec? spec, int level)
@@ -45,7 +51,7 @@ public static class PodTemplateText
         var title = "Topology Spread Constraints:";
         foreach (var spread in (spec?.TopologySpreadConstraints ?? []).OrderBy(c => c.TopologyKey, StringComparer.Ordinal))
         {
-            var selector = spread.LabelSelector is null ? "" : $" for selector {WorkloadDescription.Selected(spread.LabelSelector)}";
+            var selector = spread.LabelSelector is null ? "" : $" for selector {Pieces.Selected(spread.LabelSelector)}";
             text.Add(level,
                 $"{title}\t{spread.TopologyKey}:{spread.WhenUnsatisfiable} when max skew {spread.MaxSkew} is exceeded{selector}");
             title = "";

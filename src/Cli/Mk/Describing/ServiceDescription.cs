@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 
@@ -6,54 +5,59 @@ namespace MiniKube.Cli.Mk.Describing;
 
 internal static class ServiceDescription
 {
+    private const int MaxAddresses = 3;
+
     /// <param name="slices">The service's EndpointSlices.</param>
     public static TabbedText Of(Service service, IReadOnlyList<EndpointSlice> slices)
     {
-        var spec = service.Spec;
-        var text = new TabbedText().Add(0, $"Name:\t{service.Name}").Add(0, $"Namespace:\t{service.Namespace}");
-        text.Labels(service.Labels).Annotations(service.Annotations);
-        text.Add(0, $"Selector:\t{Pairs(spec?.Selector)}").Add(0, $"Type:\t{spec?.Type}");
-        if (spec?.IpFamilyPolicy is { } policy) text.Add(0, $"IP Family Policy:\t{policy}");
-        if (spec?.IpFamilies is { Count: > 0 } families) text.Add(0, $"IP Families:\t{string.Join(',', families)}");
-        text.Add(0, $"IP:\t{spec?.ClusterIP}");
-        text.Add(0, $"IPs:\t{(spec?.ClusterIPs is { Count: > 0 } addresses ? string.Join(',', addresses) : "<none>")}");
-        if (spec?.ExternalIPs is { Count: > 0 } external) text.Add(0, $"External IPs:\t{string.Join(',', external)}");
-        if (spec?.ExternalName is { Length: > 0 } name) text.Add(0, $"External Name:\t{name}");
-        if (service.Status?.LoadBalancer?.Ingress is { Count: > 0 } ingress)
-            text.Add(0, $"LoadBalancer Ingress:\t{string.Join(", ", ingress.Select(AddressOf))}");
-        foreach (var port in spec?.Ports ?? []) Port(text, port, slices);
-        text.Add(0, $"Session Affinity:\t{spec?.SessionAffinity}");
-        if (spec?.ExternalTrafficPolicy is { } outer) text.Add(0, $"External Traffic Policy:\t{outer}");
-        if (spec?.InternalTrafficPolicy is { } inner) text.Add(0, $"Internal Traffic Policy:\t{inner}");
-        return text;
+        var spec = service.Spec ?? new();
+        var text = Pieces.Head(service).LabelsAndAnnotations(service).Fields(0,
+            ("Selector", Pieces.Pairs(spec.Selector)),
+            ("Type", spec.Type ?? ""),
+            ("IP Family Policy", spec.IpFamilyPolicy),
+            ("IP Families", Joined(spec.IpFamilies) ?? Pieces.None),
+            ("IP", spec.ClusterIP ?? ""),
+            ("IPs", Joined(spec.ClusterIPs) ?? Pieces.None),
+            ("External IPs", Joined(spec.ExternalIPs)),
+            ("Desired LoadBalancer IP", Pieces.IfAny(spec.LoadBalancerIP)),
+            ("External Name", Pieces.IfAny(spec.ExternalName)),
+            ("LoadBalancer Ingress", Pieces.IfAny(string.Join(", ", (service.Status?.LoadBalancer?.Ingress ?? []).Select(AddressOf)))));
+        foreach (var port in spec.Ports ?? []) Port(text, port, slices);
+        return text.Fields(0,
+            ("Session Affinity", spec.SessionAffinity ?? ""),
+            ("External Traffic Policy", Pieces.IfAny(spec.ExternalTrafficPolicy)),
+            ("Internal Traffic Policy", spec.InternalTrafficPolicy),
+            ("HealthCheck NodePort", spec.HealthCheckNodePort is > 0 and var health ? health : null),
+            ("LoadBalancer Source Ranges", Joined(spec.LoadBalancerSourceRanges)),
+            ("Traffic Distribution", spec.TrafficDistribution));
     }
 
-    private static string AddressOf(LoadBalancerIngress ingress) =>
-        (string.IsNullOrEmpty(ingress.Ip) ? ingress.Hostname : ingress.Ip) + (ingress.IpMode is { } mode ? $" ({mode})" : "");
+    /// <summary>The first ready addresses of the port with this name.</summary>
+    public static string Endpoints(string port, IReadOnlyList<EndpointSlice> slices)
+    {
+        List<(string Address, bool IsReady)> all = [.. slices.SelectMany(slice => AddressesOf(slice, port))];
+        List<int> ready = [.. Enumerable.Range(0, all.Count).Where(i => all[i].IsReady)];
+        // Like kubectl, this says "+ 0 more" if the remaining endpoints are not ready.
+        var more = ready.Count >= MaxAddresses && ready[MaxAddresses - 1] < all.Count - 1 ? $" + {ready.Count - MaxAddresses} more..." : "";
+        return slices.Count == 0 ? Pieces.None : string.Join(',', ready.Take(MaxAddresses).Select(i => all[i].Address)) + more;
+    }
+
+    private static string? Joined(IReadOnlyList<string>? words) => Pieces.IfAny(string.Join(',', words ?? []));
+
+    private static string? AddressOf(LoadBalancerIngress ingress) =>
+        string.IsNullOrEmpty(ingress.Ip) ? ingress.Hostname : ingress.Ip + (ingress.IpMode is { } mode ? $" ({mode})" : "");
 
     private static void Port(TabbedText text, ServicePort port, IReadOnlyList<EndpointSlice> slices)
     {
-        var name = string.IsNullOrEmpty(port.Name) ? "<unset>" : port.Name;
-        text.Add(0, $"Port:\t{name}\t{port.Port}/{port.Protocol}").Add(0, $"TargetPort:\t{port.TargetPort}/{port.Protocol}");
-        if (port.NodePort is > 0 and var node) text.Add(0, $"NodePort:\t{name}\t{node}/{port.Protocol}");
-        text.Add(0, $"Endpoints:\t{Endpoints(port.Name ?? "", slices)}");
+        var name = Pieces.IfAny(port.Name) ?? Pieces.Unset;
+        text.Fields(0, ("Port", $"{name}\t{port.Port}/{port.Protocol}"), ("TargetPort", $"{port.TargetPort}/{port.Protocol}"),
+            ("AppProtocol", port.AppProtocol), ("NodePort", port.NodePort > 0 ? $"{name}\t{port.NodePort}/{port.Protocol}" : null),
+            ("Endpoints", Endpoints(port.Name ?? "", slices)));
     }
 
-    private static string Endpoints(string port, IReadOnlyList<EndpointSlice> slices)
-    {
-        const int Most = 3;
-        List<string> all = [.. slices.SelectMany(slice => AddressesOf(slice, port))];
-        return string.Join(',', all.Take(Most)) + (all.Count > Most ? $" + {all.Count - Most} more..." : "");
-    }
-
-    private static IEnumerable<string> AddressesOf(EndpointSlice slice, string port) =>
-        from p in slice.Ports ?? []
-        where (p.Name ?? "") == port
+    private static IEnumerable<(string, bool)> AddressesOf(EndpointSlice slice, string port) =>
+        from number in slice.Ports is { Count: > 0 } ports ? ports.Where(p => (p.Name ?? "") == port).Select(p => p.Port) : [null]
         from endpoint in slice.Endpoints ?? []
-        where endpoint.Conditions?.Ready != false
         from address in endpoint.Addresses.Take(1)
-        select $"{address}:{p.Port}";
-
-    private static string Pairs(IReadOnlyDictionary<string, string>? labels) =>
-        labels is { Count: > 0 } ? string.Join(',', labels.Sorted().Select(l => $"{l.Key}={l.Value}")) : "<none>";
+        select (number is null ? address : Pieces.HostPort(address, number), endpoint.Conditions?.Ready != false);
 }

@@ -17,11 +17,10 @@ public sealed class TabbedText
     private readonly StringBuilder _done = new();
     private readonly List<string[]> _lines = [];
 
-    /// <param name="level">How deep the text is indented, by two spaces each.</param>
+    /// <param name="level">How deep the text is indented, by two spaces each. As in kubectl, only its first line is.</param>
     public TabbedText Add(int level, string text)
     {
-        foreach (var line in TerminalText.Escape(text).TrimEnd('\n').Split('\n'))
-            _lines.Add((new string(' ', level * 2) + line).Split('\t', MaxColumns));
+        foreach (var line in (new string(' ', level * 2) + TerminalText.Escape(text)).Split('\n')) _lines.Add(line.Split('\t', MaxColumns));
         return this;
     }
 
@@ -38,6 +37,8 @@ public sealed class TabbedText
         return _done.ToString();
     }
 
+    private static int Width(string cell) => cell.Length - cell.Count(char.IsLowSurrogate);
+
     private void Format(int from, int to, List<int> widths)
     {
         var column = widths.Count;
@@ -47,7 +48,7 @@ public sealed class TabbedText
             Write(from, at, widths);
             from = at;
             var width = 0;
-            for (; at < to && column < _lines[at].Length - 1; at++) width = Math.Max(width, _lines[at][column].Length + Gap);
+            for (; at < to && column < _lines[at].Length - 1; at++) width = Math.Max(width, Width(_lines[at][column]) + Gap);
             widths.Add(width);
             Format(from, at, widths);
             widths.RemoveAt(column);
@@ -62,9 +63,12 @@ public sealed class TabbedText
         for (var at = from; at < to; at++)
         {
             for (var cell = 0; cell < _lines[at].Length; cell++)
-                _done.Append(cell < widths.Count && cell < _lines[at].Length - 1
-                    ? _lines[at][cell].PadRight(_done.Length < MaxAligned ? widths[cell] : _lines[at][cell].Length + Gap)
-                    : _lines[at][cell]);
+            {
+                _done.Append(_lines[at][cell]);
+                if (cell < widths.Count && cell < _lines[at].Length - 1)
+                    _done.Append(' ', _done.Length < MaxAligned ? widths[cell] - Width(_lines[at][cell]) : Gap);
+            }
+
             _done.Append('\n');
         }
     }

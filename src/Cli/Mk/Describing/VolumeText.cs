@@ -27,37 +27,20 @@ internal static class VolumeText
     {
         switch (volume)
         {
-            case { ConfigMap: { } map }:
-                text.Add(2, "Type:\tConfigMap (a volume populated by a ConfigMap)")
-                    .Add(2, $"Name:\t{map.Name}").Add(2, $"Optional:\t{Pieces.Truth(map.Optional)}");
-                break;
-            case { Secret: { } secret }:
-                text.Add(2, "Type:\tSecret (a volume populated by a Secret)")
-                    .Add(2, $"SecretName:\t{secret.SecretName}").Add(2, $"Optional:\t{Pieces.Truth(secret.Optional)}");
-                break;
-            case { EmptyDir: { } directory }:
-                text.Add(2, "Type:\tEmptyDir (a temporary directory that shares a pod's lifetime)")
-                    .Add(2, $"Medium:\t{directory.Medium}").Add(2, $"SizeLimit:\t{directory.SizeLimit?.ToString() ?? "<unset>"}");
-                break;
-            case { HostPath: { } host }:
-                text.Add(2, "Type:\tHostPath (bare host directory volume)")
-                    .Add(2, $"Path:\t{host.Path}")
-                    .Add(2, $"HostPathType:\t{host.Type}");
-                break;
             case { DownwardAPI: { } downward }:
                 text.Add(2, "Type:\tDownwardAPI (a volume populated by information about the pod)").Add(2, "Items:");
                 foreach (var item in downward.Items ?? [])
                     text.Add(3, $"{item.FieldRef?.FieldPath ?? item.ResourceFieldRef?.Resource} -> {item.Path}");
                 break;
-            case { PersistentVolumeClaim: { } claim }:
-                text.Add(2, "Type:\tPersistentVolumeClaim (a reference to a PersistentVolumeClaim in the same namespace)")
-                    .Add(2, $"ClaimName:\t{claim.ClaimName}").Add(2, $"ReadOnly:\t{Pieces.Truth(claim.ReadOnly)}");
+            case { Ephemeral: { } ephemeral }:
+                text.Add(2, "Type:\tEphemeralVolume (an inline specification for a volume that gets created and deleted with the pod)");
+                if (ephemeral.VolumeClaimTemplate is { } template) text.ClaimTemplate(template);
                 break;
             case { Projected: { } projected }:
                 Projected(text, projected);
                 break;
             default:
-                text.Add(2, $"Type:\t{ApiJson.ToDocument(volume).FirstOrDefault(member => member.Key != "name").Key}");
+                text.Source(ApiJson.ToDocument(volume), isPersistent: false);
                 break;
         }
     }
