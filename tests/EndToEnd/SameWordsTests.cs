@@ -44,6 +44,11 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         describe ns default
         describe rs
         describe sa default
+        describe clusterrolebinding cluster-admin
+        describe clusterrole view
+        describe storageclass --show-events
+        explain pod.spec.containers
+        explain deployments.apps --recursive
         logs -l app=web --tail=1
         logs deploy/web --tail=1
         exec deploy/web -- sh -c 'echo out; echo err >&2'
@@ -79,6 +84,8 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         get pods --context=x
         get pods --as=nobody
         describe pod nope
+        explain pod.nope
+        debug nope --image=mk-web:1 --profile=general
         logs nope
         logs deploy/nope
         logs deploy/web -c nope
@@ -133,6 +140,7 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         apply -f {root}/deploy/examples/web.yaml --dry-run=server
         apply -f {root}/deploy/examples/web.yaml --dry-run=client
         apply -f {root}/deploy/examples/web.yaml -o name
+        diff -f {root}/deploy/examples/web.yaml
         label deploy web x=y
         label deploy web nope-
         label deploy web app=web
@@ -259,12 +267,12 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
 
     /// <summary>
     /// Removes ages, column widths, the name of the program, and what has changed since kubectl 1.32: an empty member, port names
-    /// and some fields of descriptions.
+    /// and some fields of descriptions, such as the container that an event is about.
     /// </summary>
     private static string Plain(string text)
     {
         text = ChosenPod().Replace(CreationTimestamp().Replace(text, ""), "$1ONE");
-        text = Ages().Replace(PortName().Replace(NewerField().Replace(text, ""), ""), "AGE");
+        text = Ages().Replace(PortName().Replace(ChangedField().Replace(text, ""), ""), "AGE");
         return Gaps()
             .Replace(Program().Replace(Moments().Replace(text, "MOMENT"), "PROGRAM"), " ")
             .Replace("ConfigMapOptional: <nil>", "Optional: false", StringComparison.Ordinal)
@@ -277,9 +285,9 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
     [GeneratedRegex(@"(?<=\d/(TCP|UDP)) \([a-z0-9-]+\)")]
     private static partial Regex PortName();
 
-    [GeneratedRegex(@"^(Service Name|Pod Management Policy|Persistent Volume Claim Retention Policy|  When(Deleted|Scaled)|Time Zone):.*\n",
+    [GeneratedRegex(@"^(Time Zone|Mountable secrets|Tokens|  Kube-Proxy Version):.*\n|(?<=  )spec\.\w+\{[a-z0-9-]+\}: ",
         RegexOptions.Multiline)]
-    private static partial Regex NewerField();
+    private static partial Regex ChangedField();
 
     /// <summary>If several pods are equally suitable, the two programs may choose different ones.</summary>
     [GeneratedRegex(@"(using pod/|not valid for pod )\S+")]

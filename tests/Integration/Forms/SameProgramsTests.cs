@@ -39,7 +39,7 @@ public sealed class SameProgramsTests
 
         var run = await Tool.RunAsync("sh", ["-ec", $"""
             cd "$1"; printf '#!/bin/sh\nexec /usr/bin/env\n' >kubectl; chmod +x kubectl
-            exec env -i PATH="$1" HOME="$1" KUBECONFIG=/dev/null {setting} "$0" explain pods
+            exec env -i PATH="$1" HOME="$1" KUBECONFIG=/dev/null {setting} "$0" proxy
             """, TestedPrograms.PathOf("mk"), folder.Path]);
 
         var variables = run.Require().Split('\n');

@@ -16,16 +16,18 @@ public sealed class HandoverTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("explain pods --anything", "the command \"explain\"")]
+    [InlineData("proxy --anything", "the command \"proxy\"")]
     [InlineData("-n get cp a b", "the command \"cp\"")]
-    [InlineData("help debug", "the command \"debug\"")]
     [InlineData("set selector svc/web a=b", "the command \"set selector\"")]
+    [InlineData("help proxy", "the command \"proxy\"")]
     [InlineData("create ing web --rule=/=web:80", "the command \"create ing\"")]
     [InlineData("apply view-last-applied deploy/web", "the command \"apply view-last-applied\"")]
     [InlineData("apply -Rk dir", "the flag -k of \"apply\"")]
     [InlineData("apply -f x --prune -l a=b", "the flag --prune of \"apply\"")]
     [InlineData("--vmodule x get pods", "the flag --vmodule of \"get\"")]
-    [InlineData("diff -f crd.yaml", "the flag -f of \"diff\"")]
+    [InlineData("diff -f crd.yaml --prune", "the flag --prune of \"diff\"")]
+    [InlineData("debug web --image=x --custom=root.yaml", "the flag --custom of \"debug\"")]
+    [InlineData("explain pods -o plaintext-openapiv2", "the output format plaintext-openapiv2 of \"explain\"")]
     [InlineData("get pods -ogo-template={{.}}", "the output format go-template of \"get\"")]
     [InlineData("api-resources --output json", "the output format json of \"api-resources\"")]
     [InlineData("get pods -o json --at 5m", null)]
@@ -45,7 +47,7 @@ public sealed class HandoverTests : IDisposable
 
     [Theory]
     [InlineData("get pods --at 5m -o go-template=x", "only kubectl has the output format go-template, and only mk has --at")]
-    [InlineData("diff -f x --from 5m", "only kubectl has the flag -f, and only mk has --from")]
+    [InlineData("diff -k x --from 5m", "only kubectl has the flag -k, and only mk has --from")]
     [InlineData("apply --prune --bogus", "unknown flag: --bogus")]
     public void A_line_that_neither_program_can_run_is_refused(string line, string message) =>
         Assert.Contains(message, Assert.Throws<CommandLineException>(() => Missing(line)).Message, StringComparison.Ordinal);
@@ -57,7 +59,7 @@ public sealed class HandoverTests : IDisposable
         var kubeconfig = new Machinery.Cluster.ClusterPaths(_folder).AdminKubeconfig;
         Directory.CreateDirectory(Path.GetDirectoryName(kubeconfig)!);
         await File.WriteAllTextAsync(kubeconfig, "");
-        Assert.Equal((9, $"[explain][a b][][$HOME][{kubeconfig}]input\n"), await RunAsync("explain", "a b", "", "$HOME"));
+        Assert.Equal((9, $"[proxy][a b][][$HOME][{kubeconfig}]input\n"), await RunAsync("proxy", "a b", "", "$HOME"));
     }
 
     [Fact]
@@ -76,9 +78,9 @@ public sealed class HandoverTests : IDisposable
     {
         if (kubectl == "link") File.CreateSymbolicLink(Path.Combine(_folder, "kubectl"), Mk);
         if (kubectl == "script") Script("kubectl", $"exec '{Mk}' \"$@\"");
-        var (exitCode, text) = await RunAsync("explain", "pods");
+        var (exitCode, text) = await RunAsync("proxy");
         Assert.Equal(1, exitCode);
-        Assert.StartsWith("error: mk does not have the command \"explain\", but kubectl does\n", text, StringComparison.Ordinal);
+        Assert.StartsWith("error: mk does not have the command \"proxy\", but kubectl does\n", text, StringComparison.Ordinal);
     }
 
     private static string? Missing(string line) => MissingFeature.Find(CommandTree.Build(TimeProvider.System), line.Split(' '));

@@ -9,7 +9,7 @@ namespace MiniKube.Cli.Mk.Commands.Handover;
 internal static class MissingFeature
 {
     private static readonly string[] KubectlFormats =
-        ["go-template", "go-template-file", "template", "templatefile", "kyaml", "json", "yaml"];
+        ["go-template", "go-template-file", "template", "templatefile", "kyaml", "json", "yaml", "plaintext-openapiv2"];
 
     /// <returns>For example <c>the flag --prune of "apply"</c>. Null if the line is for mk to run, or to refuse.</returns>
     /// <exception cref="CommandLineException">The line also uses something that kubectl lacks, so neither program can run it.</exception>

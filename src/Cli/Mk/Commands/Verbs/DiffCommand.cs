@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Verbs.Diffing;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
@@ -11,37 +12,55 @@ using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
-/// <summary><c>mk diff</c>: what has changed since a moment that the store still has.</summary>
+/// <summary><c>mk diff</c>: what has changed since a moment that the store still has. With <c>-f</c>, <see cref="ManifestDiff"/>.
+/// </summary>
 public sealed class DiffCommand(TimeProvider time)
 {
     /// <summary>The exit code for every error, because 1 means that something has changed.</summary>
-    private const int Failure = 2;
+    internal const int Failure = 2;
 
     /// <summary>These change all the time, so they are compared only if the user names them.</summary>
     private static readonly string[] Noisy = ["events", "leases"];
 
     private readonly Argument<string[]> _words = Words.Argument("RESOURCE",
-        "TYPE [NAME...], TYPE/NAME... or TYPE,TYPE (default: all types except events and leases; with -n, only namespaced ones)");
-    private readonly Option<string> _from = new("--from") { Description = Moment.Help, HelpName = "WHEN", Required = true };
+        "with --from: TYPE [NAME...], TYPE/NAME... or TYPE,TYPE (default: all types except events and leases; with -n, only namespaced)");
+    private readonly Option<string> _from = new("--from") { Description = Moment.Help, HelpName = "WHEN" };
     private readonly Option<string?> _to = new("--to") { Description = "the moment to compare with (default: now)", HelpName = "WHEN" };
     private readonly Option<bool> _everywhere = new("--all-namespaces", "-A") { Description = "compare the objects of all namespaces" };
     private readonly Option<string?> _labels =
-        new("--selector", "-l") { Description = "label selector that an object must match at either moment, such as app=web" };
+        new("--selector", "-l") { Description = "labels that an object must have in its file or at either moment, such as app=web" };
     private readonly Option<bool> _summary = new("--summary") { Description = "only list the objects that differ" };
+    private readonly ManifestDiff _files = new();
     private int _failures;
 
     public static Command Build(TimeProvider time)
     {
         var diff = new DiffCommand(time);
         var command = new CommandWithFailureCode("diff", Failure,
-            "Show how objects differ between two moments, without the changes in between; the exit code is 1 if any do, 2 for errors")
+            "Show what applying a file would change, or how two moments differ; the exit code is 1 for differences, 2 for errors")
         {
             diff._words, diff._from, diff._to, diff._everywhere, diff._labels, diff._summary,
         };
-        return new Connection().Verb(command, diff.RunAsync);
+        var forFiles = diff._files.AddTo(command);
+        return new Connection().Verb(command,
+            (session, arguments, cancellation) => diff.RunAsync(session, arguments, forFiles, cancellation));
     }
 
-    private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
+    private Task<int> RunAsync(ApiSession session, ParseResult arguments, IReadOnlyList<Option> forFiles,
+        CancellationToken cancellationToken)
+    {
+        bool Given(Option option) => arguments.GetResult(option) is { Implicit: false };
+        var hasFiles = _files.Given(arguments);
+        if (!hasFiles && !Given(_from)) throw new CommandException("must specify one of -f and --from");
+        if ((hasFiles ? [_from, _to, _everywhere, _summary] : forFiles).FirstOrDefault(Given) is { } other)
+            throw new CommandException($"{other.Name} cannot be used with {(hasFiles ? "-f" : "--from")}");
+        if (!hasFiles) return CompareMomentsAsync(session, arguments, cancellationToken);
+        return arguments.GetValue(_words) is [_, ..] words
+            ? throw Words.Mistake(arguments, $"Unexpected args: [{string.Join(' ', words)}]")
+            : _files.RunAsync(session, arguments, arguments.GetValue(_labels), cancellationToken);
+    }
+
+    private async Task<int> CompareMomentsAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken, Moment.DeletedTypeHint);
         var targets = Targets(session, catalog, arguments).ToList();
