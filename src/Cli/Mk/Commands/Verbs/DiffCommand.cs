@@ -17,7 +17,7 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 public sealed class DiffCommand(TimeProvider time)
 {
     /// <summary>The exit code for every error, because 1 means that something has changed.</summary>
-    internal const int Failure = 2;
+    private const int Failure = 2;
 
     /// <summary>These change all the time, so they are compared only if the user names them.</summary>
     private static readonly string[] Noisy = ["events", "leases"];

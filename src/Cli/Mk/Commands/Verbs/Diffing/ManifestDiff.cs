@@ -43,15 +43,18 @@ internal sealed class ManifestDiff
         var query = _choice.Query(arguments) with { Labels = selector ?? "" };
         var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
         using var folders = new DiffFolders();
-        var exitCode = await objects.ForEachAsync(ObjectReading.None, async chosen =>
+        await foreach (var chosen in objects.ReadAsync(ObjectReading.None, cancellationToken))
         {
+            objects.Failures.ThrowFirst();
             var (live, merged) = await preview.OfAsync(chosen, cancellationToken);
             if (live?["metadata"]?["deletionTimestamp"] is not null)
                 await Console.Error.WriteLineAsync(
                     $"Warning: Detected changes to resource {chosen.Address.Name} which is currently being deleted.");
             Add(folders, chosen.Address, live, merged, arguments);
-        }, ifNone: null, cancellationToken);
-        return exitCode != 0 ? DiffCommand.Failure : await folders.CompareAsync(cancellationToken) ? 1 : 0;
+        }
+
+        objects.Failures.ThrowFirst();
+        return await folders.CompareAsync(cancellationToken) ? 1 : 0;
     }
 
     private void Add(DiffFolders folders, ObjectAddress address, JsonObject? live, JsonObject merged, ParseResult arguments)
