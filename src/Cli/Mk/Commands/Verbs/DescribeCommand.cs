@@ -1,20 +1,7 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Describing;
-using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Catalogue;
-using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Selectors;
-using MiniKube.Machinery.Api.Types.Apps;
-using MiniKube.Machinery.Api.Types.Batch;
-using MiniKube.Machinery.Api.Types.Coordination;
-using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Api.Types.Devices;
-using MiniKube.Machinery.Api.Types.Discovery;
+using MiniKube.Cli.Mk.Resources.Choosing;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -24,179 +11,51 @@ namespace MiniKube.Cli.Mk.Commands.Verbs;
 /// </summary>
 public sealed class DescribeCommand(TimeProvider time)
 {
-    private readonly Argument<string[]> _words = Words.Argument("RESOURCE", "TYPE [NAME...] or TYPE/NAME");
-    private readonly Option<string?> _labels = new("--selector", "-l") { Description = "label selector to filter on, such as app=web" };
-    private readonly Option<bool> _everywhere = new("--all-namespaces", "-A")
-    {
-        Description = "list the requested objects across all namespaces",
-    };
-    private readonly Option<bool> _showEvents = new("--show-events")
-    {
-        Description = "display events related to the object",
-        DefaultValueFactory = _ => true,
-    };
+    private readonly ObjectChoice _choice =
+        new("TYPE [NAME...] or TYPE/NAME", ChosenBy.Files | ChosenBy.Labels | ChosenBy.AllNamespaces) { TypeMeansAll = true };
+    private readonly Option<bool?> _showEvents =
+        new("--show-events") { Description = "display events related to the object (default: if there is only one object)" };
 
     public static Command Build(TimeProvider time)
     {
         var describe = new DescribeCommand(time);
-        return new Connection().Verb(
-            new Command("describe", "Show details of a specific resource or group of resources")
-            {
-                describe._words, describe._labels, describe._everywhere, describe._showEvents,
-            }, describe.RunAsync);
+        var command = new Command("describe", "Show details of a specific resource or group of resources") { describe._showEvents };
+        return new Connection().Verb(describe._choice.AddTo(command), describe.RunAsync);
     }
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        if (arguments.GetValue(_words) is not { Length: > 0 } given)
+        var query = _choice.Query(arguments) with { OverridesNamespace = true };
+        if (query is { Words.Count: 0, Files.Count: 0 })
             throw new CommandLineException(
                 "error: You must specify the type of resource to describe. Use \"mk api-resources\" for a complete list of supported resources.");
-        var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
-        var (shown, failures) = (0, 0);
-        foreach (var target in ResourceArguments.Parse(given, catalog))
+        var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
+        var found = await objects.ReadAsync(ObjectReading.Live, cancellationToken).ToListAsync(cancellationToken);
+        var withEvents = arguments.GetValue(_showEvents) ?? (found.Count == 1 && objects.Failures.Count == 0);
+        Task<string> TextAsync(ChosenObject chosen) =>
+            Descriptions.OfAsync(session, chosen.Item, chosen.Address.Type, withEvents, time.GetUtcNow(), cancellationToken);
+
+        if (objects.Failures is { Count: 1, AreAllNotFound: true } && await AlikeAsync(session, objects, query, cancellationToken) is [_, ..] alike)
         {
-            try
-            {
-                foreach (var item in await ItemsAsync(session, target, arguments, cancellationToken))
-                {
-                    if (shown++ > 0) await Console.Out.WriteAsync("\n\n");
-                    await Console.Out.WriteAsync(
-                        await TextAsync(session, item, target.Type, arguments.GetValue(_showEvents), cancellationToken));
-                }
-            }
-            catch (StatusException e) when (e.IsNotFound)
-            {
-                failures++;
-                await Console.Error.WriteLineAsync(ErrorText.Of(e));
-            }
+            foreach (var chosen in alike) await Console.Out.WriteLineAsync(await TextAsync(chosen));
+            return 0;
         }
 
-        if (shown == 0 && failures == 0)
-            await Console.Error.WriteLineAsync(arguments.GetValue(_everywhere)
-                ? "No resources found"
-                : $"No resources found in {session.Namespace} namespace.");
-        return failures == 0 ? 0 : 1;
+        var shown = 0;
+        foreach (var chosen in found)
+            await objects.Failures.TryAsync(async () => await Console.Out.WriteAsync((shown++ > 0 ? "\n\n" : "") + await TextAsync(chosen)));
+        if (found.Count == 0 && objects.Failures.Count == 0)
+            await Console.Error.WriteLineAsync(query.AllNamespaces ? "No resources found" : $"No resources found in {session.Namespace} namespace.");
+        return await objects.Failures.ReportAsync();
     }
 
-    /// <summary>The object of that name, or if there is none, all whose names begin with it.</summary>
-    private async Task<IReadOnlyList<JsonObject>> ItemsAsync(ApiSession session, ResourceTarget target, ParseResult arguments,
+    /// <summary>The objects whose names begin with the one name that was not found. Unlike in kubectl, also for <c>TYPE/NAME</c>.</summary>
+    private static async Task<List<ChosenObject>> AlikeAsync(ApiSession session, ChosenObjects objects, ObjectQuery query,
         CancellationToken cancellationToken)
     {
-        var collection = target.Type.Path(arguments.GetValue(_everywhere) ? null : session.Namespace);
-        try
-        {
-            var query = target.Name is null && arguments.GetValue(_labels) is { } selector
-                ? "?labelSelector=" + Uri.EscapeDataString(selector)
-                : "";
-            var answer =
-                await session.GetAsync((target.Name is null ? collection : target.Type.Path(session.Namespace, target.Name)) + query,
-                    cancellationToken);
-            return OutputOption.Items(answer);
-        }
-        catch (StatusException e) when (e.IsNotFound && target.Name is not null)
-        {
-            var all = OutputOption.Items(await session.GetAsync(collection, cancellationToken));
-            List<JsonObject> alike = [.. all.Where(
-                o => ((string?)o["metadata"]?["name"])?.StartsWith(target.Name, StringComparison.Ordinal) == true)];
-            if (alike.Count == 0) throw;
-            return alike;
-        }
-    }
-
-    private async Task<string> TextAsync(ApiSession session, JsonObject item, ResourceType type, bool withEvents,
-        CancellationToken cancellationToken)
-    {
-        var now = time.GetUtcNow();
-        var text = type.Kind switch
-        {
-            _ when type.Schema is null => Generic.Of(item, type), // a custom resource may have the name of a built-in kind
-            "Pod" => PodDescription.Of(ApiJson.FromDocument<Pod>(item), now),
-            "Node" => await NodeAsync(session, ApiJson.FromDocument<Node>(item), now, cancellationToken),
-            "Deployment" => await DeploymentAsync(session, ApiJson.FromDocument<Deployment>(item), cancellationToken),
-            "ReplicaSet" => await ReplicaSetAsync(session, ApiJson.FromDocument<ReplicaSet>(item), cancellationToken),
-            "StatefulSet" => await StatefulSetAsync(session, ApiJson.FromDocument<StatefulSet>(item), cancellationToken),
-            "DaemonSet" => await DaemonSetAsync(session, ApiJson.FromDocument<DaemonSet>(item), cancellationToken),
-            "PersistentVolumeClaim" => await ClaimAsync(session, ApiJson.FromDocument<PersistentVolumeClaim>(item), now, cancellationToken),
-            "CronJob" => WorkloadDescription.CronJob(ApiJson.FromDocument<CronJob>(item)),
-            "Job" => WorkloadDescription.Job(ApiJson.FromDocument<Job>(item)),
-            "Service" => await ServiceAsync(session, ApiJson.FromDocument<Service>(item), cancellationToken),
-            "ConfigMap" => ConfigurationDescription.ConfigMap(ApiJson.FromDocument<ConfigMap>(item)),
-            "Secret" => ConfigurationDescription.Secret(ApiJson.FromDocument<Secret>(item)),
-            "Namespace" => ConfigurationDescription.Namespace(ApiJson.FromDocument<Namespace>(item)),
-            "ServiceAccount" => ConfigurationDescription.ServiceAccount(ApiJson.FromDocument<ServiceAccount>(item)),
-            "ResourceQuota" => ConfigurationDescription.Quota(ApiJson.FromDocument<ResourceQuota>(item)),
-            _ => Generic.Of(item, type),
-        };
-        // These kinds have no events in kubectl's descriptions.
-        if (!withEvents
-            || type.Kind is "Secret" or "Namespace" or "ResourceQuota" or "Role" or "ClusterRole" or "RoleBinding" or "ClusterRoleBinding")
-            return text.ToString();
-        return text.Events(await EventsAsync(session, item, type, cancellationToken), now).ToString();
-    }
-
-    private static async Task<TabbedText> NodeAsync(ApiSession session, Node node, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        var name = Uri.EscapeDataString(node.Name);
-        Lease? lease = null;
-        try
-        {
-            lease = await session.GetAsync<Lease>(ApiPath.Of<Lease>("kube-node-lease", node.Name), cancellationToken);
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            // The node has never sent a heartbeat.
-        }
-
-        var pods = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName%3D{name}", cancellationToken);
-        return NodeDescription.Of(node, lease, pods.Items, await SlicesAsync(session, node, cancellationToken), now);
-    }
-
-    private static async Task<IReadOnlyList<ResourceSlice>> SlicesAsync(ApiSession session, Node node, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var path = $"{ApiPath.Of<ResourceSlice>()}?fieldSelector=spec.nodeName%3D{Uri.EscapeDataString(node.Name)}";
-            return (await session.GetAsync<ResourceSliceList>(path, cancellationToken)).Items;
-        }
-        catch (StatusException)
-        {
-            return []; // as in kubectl: the API may be switched off, or the user may not read it
-        }
-    }
-
-    private static async Task<TabbedText> DeploymentAsync(ApiSession session, Deployment deployment, CancellationToken cancellationToken) =>
-        WorkloadDescription.Deployment(deployment, await OwnedObjects.ReplicaSetsAsync(session, deployment, cancellationToken));
-
-    private static async Task<TabbedText> ReplicaSetAsync(ApiSession session, ReplicaSet set, CancellationToken cancellationToken) =>
-        WorkloadDescription.ReplicaSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
-
-    private static async Task<TabbedText> StatefulSetAsync(ApiSession session, StatefulSet set, CancellationToken cancellationToken) =>
-        WorkloadDescription.StatefulSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
-
-    private static async Task<TabbedText> DaemonSetAsync(ApiSession session, DaemonSet set, CancellationToken cancellationToken) =>
-        WorkloadDescription.DaemonSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
-
-    private static async Task<TabbedText> ClaimAsync(ApiSession session, PersistentVolumeClaim claim, DateTimeOffset now,
-        CancellationToken cancellationToken) =>
-            ClaimDescription.Of(claim, (await session.GetAsync<PodList>(ApiPath.Of<Pod>(claim.Namespace), cancellationToken)).Items, now);
-
-    private static async Task<TabbedText> ServiceAsync(ApiSession session, Service service, CancellationToken cancellationToken)
-    {
-        var path = $"{ApiPath.Of<EndpointSlice>(service.Namespace)}?labelSelector=kubernetes.io%2Fservice-name%3D{service.Name}";
-        return ServiceDescription.Of(service, (await session.GetAsync<EndpointSliceList>(path, cancellationToken)).Items);
-    }
-
-    private static async Task<IReadOnlyList<Event>> EventsAsync(ApiSession session, JsonObject item, ResourceType type,
-        CancellationToken cancellationToken)
-    {
-        var metadata = ApiJson.FromDocument<ObjectMeta>(item["metadata"]!);
-        var name = FieldSelector.Equal("involvedObject.name", metadata.Name ?? "");
-        // Some components report about a node with its name as the uid.
-        var selector = type.Kind == "Node" ? $"{name},involvedObject.kind=Node" : $"{name},involvedObject.uid={metadata.Uid}";
-        // Any tenant can write an Event about a node, but only one that names the tenant's namespace.
-        selector += $",involvedObject.namespace={metadata.Namespace}";
-        var path = ApiPath.Of<Event>(metadata.Namespace);
-        var events = await session.GetAsync<EventList>($"{path}?fieldSelector={Uri.EscapeDataString(selector)}", cancellationToken);
-        return [.. events.Items.Where(e => e.InvolvedObject?.Uid is { } uid && (uid == metadata.Uid || uid == metadata.Name))];
+        if (query.Files.Count > 0 || objects.Targets().ToList() is not [{ Name: { } prefix }]) return [];
+        var all = new ChosenObjects(session, objects.Catalog, new ObjectQuery { Words = [query.Words[0].Split('/')[0]], TypeMeansAll = true });
+        return await all.ReadAsync(ObjectReading.Live, cancellationToken)
+            .Where(chosen => chosen.Address.Name.StartsWith(prefix, StringComparison.Ordinal)).ToListAsync(cancellationToken);
     }
 }
