@@ -5,12 +5,12 @@ namespace MiniKube.Cli.Mk.Describing;
 /// <summary>A pod template, as it appears in descriptions of workloads and in <c>rollout history --revision</c>.</summary>
 public static class PodTemplateText
 {
-    /// <summary>The text alone, with the columns that kubectl's history has.</summary>
+    /// <summary>The text alone, with tabs instead of columns, as in kubectl's history.</summary>
     public static string Of(PodTemplateSpec template)
     {
         var text = new TabbedText();
         text.Template(template);
-        return text.ToString();
+        return text.Unaligned();
     }
 
     internal static void Template(this TabbedText text, PodTemplateSpec? template)

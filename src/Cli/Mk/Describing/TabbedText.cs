@@ -37,6 +37,9 @@ public sealed class TabbedText
         return _done.ToString();
     }
 
+    /// <summary>The lines that have not been flushed, with their tabs.</summary>
+    public string Unaligned() => string.Concat(_lines.Select(cells => string.Join('\t', cells) + "\n"));
+
     private static int Width(string cell) => cell.Length - cell.Count(char.IsLowSurrogate);
 
     private void Format(int from, int to, List<int> widths)

@@ -34,14 +34,29 @@ public static class PodFinder
         return found[0];
     }
 
-    /// <summary>The container that is meant if the user names none. Says which one if there are several.</summary>
-    public static string DefaultContainer(Pod pod)
+    /// <summary>The named container, which may be an init container or an ephemeral one. Without a name it is the default one, and the
+    /// user is told which if there are several.</summary>
+    /// <exception cref="CommandException">The pod has no such container.</exception>
+    public static string Container(Pod pod, string? name)
     {
-        List<string> containers = [.. (pod.Spec?.Containers ?? []).Select(c => c.Name)];
-        var chosen = pod.Annotations.GetValueOrDefault("kubectl.kubernetes.io/default-container") ?? containers[0];
-        List<string> all = [.. containers, .. (pod.Spec?.InitContainers ?? []).Select(c => $"{c.Name} (init)")];
-        if (all.Count > 1) Console.Error.WriteLine($"Defaulted container \"{chosen}\" out of: {string.Join(", ", all)}");
-        return chosen;
+        List<(string Name, string Mark)> all =
+        [
+            .. (pod.Spec?.Containers ?? []).Select(c => (c.Name, "")),
+            .. (pod.Spec?.EphemeralContainers ?? []).Select(c => (c.Name, " (ephem)")),
+            .. (pod.Spec?.InitContainers ?? []).Select(c => (c.Name, " (init)")),
+        ];
+        var choice = string.Join(", ", all.Select(c => c.Name + c.Mark));
+        if (!string.IsNullOrEmpty(name))
+        {
+            return all.Exists(c => c.Name == name)
+                ? name
+                : throw new CommandException($"container {name} is not valid for pod {pod.Name} out of: {choice}");
+        }
+
+        if (pod.Annotations.GetValueOrDefault("kubectl.kubernetes.io/default-container") is { } usual && all.Exists(c => c.Name == usual))
+            return usual;
+        if (all.Count > 1) Console.Error.WriteLine($"Defaulted container \"{all[0].Name}\" out of: {choice}");
+        return all[0].Name;
     }
 
     private static Selector SelectorOf(JsonObject owner, string kind) => kind switch

@@ -28,9 +28,7 @@ public static class ExecCommand
             var target = await PodFinder.FindAsync(session, words.Before[0], cancellation);
             if (target.IsTerminal)
                 throw new CommandException($"cannot exec into a container in a completed pod; current phase is {target.Phase}");
-            var chosen = arguments.GetValue(container) ?? PodFinder.DefaultContainer(target);
-            if (target.Spec?.Containers.Any(c => c.Name == chosen) != true)
-                throw new CommandLineException($"Error from server (BadRequest): container {chosen} is not valid for pod {target.Name}");
+            var chosen = PodFinder.Container(target, arguments.GetValue(container));
             var terminal = arguments.GetValue(tty) && !Console.IsInputRedirected;
             if (arguments.GetValue(tty) && !terminal && !arguments.GetValue(quiet))
                 await Console.Error.WriteLineAsync("Unable to use a TTY - input is not a terminal or the right kind of file");

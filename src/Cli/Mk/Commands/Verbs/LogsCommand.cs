@@ -174,8 +174,7 @@ public sealed class LogsCommand(TimeProvider time)
         ];
         if (arguments.GetValue(_allContainers)) return all;
         var named = arguments.GetValue(_container) ?? (arguments.GetValue(_words) is [_, var second] ? second : null);
-        if (named is null) return [PodFinder.DefaultContainer(pod)];
-        return all.Contains(named) ? [named] : throw new CommandException($"container {named} is not valid for pod {pod.Name}");
+        return [PodFinder.Container(pod, named)];
     }
 
     private string Path(ApiSession session, string pod, string chosen, ParseResult arguments)
