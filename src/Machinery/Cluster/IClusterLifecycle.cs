@@ -17,4 +17,8 @@ internal interface IClusterLifecycle
 
     /// <inheritdoc cref="LocalCluster.StopAsync"/>
     Task StopAsync(LocalCluster cluster, PodRemover removePods, Progress progress, CancellationToken cancellationToken);
+
+    /// <summary>Only a kind whose members are on several machines can be in doubt.</summary>
+    Task<Standing> IdentifyAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
+        Task.FromResult(Standing.Member);
 }

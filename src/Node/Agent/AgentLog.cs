@@ -23,6 +23,10 @@ internal static partial class AgentLog
         Message = "Stopping the API server and the store, because the cluster at {Address} has removed this machine; see `mk doctor`")]
     public static partial void MachineRemoved(this ILogger log, string address);
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "Stopping the processes, because this machine is a copy of {Name}, which runs at {Address}; see `mk doctor`")]
+    public static partial void MachineIsCopy(this ILogger log, string name, string address);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Signing request {Request} of {User}: {Decision}. {Reason}")]
     public static partial void RequestDecided(this ILogger log, string request, string user, string decision, string reason);
 }

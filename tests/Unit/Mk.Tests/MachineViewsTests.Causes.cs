@@ -57,10 +57,19 @@ public sealed partial class MachineViewsTests
     [Fact]
     public void Only_a_lone_control_plane_moves_to_a_new_address()
     {
-        var (own, moved) = (WithStore(M1, "failed", "cannot listen"), new MachineFacts { LacksItsAddress = true });
+        var (own, moved) = (WithStore(M1, "failed", "cannot listen"), new MachineFacts { Standing = Standing.Moved });
         const string Title = "no longer has the address 192.168.1.1";
         Advises(Of(own) with { Spec = Spec(1), Machine = moved }, Title, "sudo mk init --address NEW", "mk start");
         Advises(Of(own, M2, M3) with { Spec = Spec(1), Machine = moved }, Title, "sudo mk reset", "mk init");
+    }
+
+    [Fact]
+    public void A_copy_is_told_to_clear_only_itself()
+    {
+        var facts = Of(WithStore(M1, "failed", "not prepared"), M2, M3) with { Spec = Spec(1) };
+        Advises(facts with { Machine = new() { Standing = Standing.Copy } }, "is a copy of m1", "sudo mk reset", "mk leave");
+        Advises(facts with { Machine = new() { Standing = Standing.Unproven } }, "no longer has the address",
+            "if this is a copy of m1, only run `sudo mk reset`", "mk init");
     }
 
     [Fact]

@@ -93,8 +93,7 @@ public sealed record MachineFacts
     /// <summary>Limits by their sysctl names, and <c>nofile</c>, the number of open files.</summary>
     public IReadOnlyDictionary<string, long> Limits { get; init; } = new Dictionary<string, long>();
 
-    /// <summary>Whether no network device has the address under which the machine is in its cluster.</summary>
-    internal bool LacksItsAddress { get; init; }
+    internal Standing Standing { get; init; }
 }
 
 /// <summary>Objects of the API.</summary>

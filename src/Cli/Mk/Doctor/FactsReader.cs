@@ -57,6 +57,7 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = ObjectReader.ReadAsync(cluster, isBrief, deadline.Token);
+        var standing = LocalMachine.IdentifyAsync(cluster.Spec, cluster.Paths, cancellationToken);
         var survey = await cluster.Kind.Doctor().SurveyAsync(cluster, sample, time, cancellationToken);
         var processes = survey?.Processes ?? await cluster.ReadStatusAsync(sample, cancellationToken);
         var isHurried = Problems.OfApi(processes).Any(p => p.IsOutage) || (isBrief && processes.Any(p => !p.IsHealthy));
@@ -74,7 +75,7 @@ internal static class FactsReader
             ApiFailure = failure ?? (isHurried ? survey?.ApiFailure ?? "" : $"no response within {Limit.TotalSeconds:0}s"),
             CertificateFiles = certificates,
             Certificates = certificates.Where(c => c.Damaged is null).ToDictionary(c => c.Name, c => c.End),
-            Machine = cluster.Kind.Doctor().ReadMachine(cluster.Spec),
+            Machine = cluster.Kind.Doctor().ReadMachine(cluster.Spec) with { Standing = await standing },
             ControlPlane = Advice.List(ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})")),
             Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),
         };

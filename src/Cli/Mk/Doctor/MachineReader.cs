@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.NetworkInformation;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -21,9 +20,6 @@ internal static class MachineReader
             Limits = limits,
         };
     }
-
-    public static bool HasAddress(string address) => NetworkInterface.GetAllNetworkInterfaces()
-        .SelectMany(device => device.GetIPProperties().UnicastAddresses).Any(a => a.Address.ToString() == address);
 
     /// <summary>The limits of the control plane's processes, by name.</summary>
     public static Dictionary<string, CpuLimit> CpuLimits(IEnumerable<ProcessStatus> processes) => processes

@@ -1,6 +1,8 @@
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;
@@ -17,9 +19,13 @@ internal sealed class MachineCommands : LocalCommands
         await base.ForgetAsync(cluster, progress, cancellationToken);
         var (machine, paths) = (cluster.Spec.RequireMachine(), cluster.Paths);
         if (machine.HasSystemd) await new SystemdUnits(paths).RemoveAsync(cancellationToken);
-        if (ControlPlaneList.Load(paths).Machines.Any(m => m.Name != machine.Name))
-            progress.Line("!", "cluster",
-                $"if it goes on, remove this machine from it: run `sudo mk leave {machine.Name}` on its control plane");
+        var standing = await MachineIdentity.CheckAsync(machine, paths, cancellationToken);
+        var leave = $"run `sudo mk leave {machine.Name}` on its control plane";
+        if (standing == Standing.Copy)
+            progress.Line("✓", "cluster", $"{machine.Name} stays a member: {MemberProof.Doubt(standing, machine)}");
+        else if (ControlPlaneList.Load(paths).Machines.Any(m => m.Name != machine.Name))
+            progress.Line("!", "cluster", standing.MayWithdraw() ? $"if it goes on, remove this machine from it: {leave}"
+                : $"if this is {machine.Name} itself and not a copy, {leave}");
         MachineFolder.BeginClear(paths);
     }
 }

@@ -18,13 +18,8 @@ internal sealed class MachineDoctor : LocalDoctor
     public override async Task<MachineSurvey?> SurveyAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time,
         CancellationToken cancellationToken) => await new MembershipReader(cluster, time).SurveyAsync(sample, cancellationToken);
 
-    public override MachineFacts ReadMachine(ClusterSpec spec)
-    {
-        var machine = spec.RequireMachine();
-        // The units of systemd set their own limit.
-        var facts = MachineReader.Read(includesOpenFiles: !machine.HasSystemd);
-        return facts with { LacksItsAddress = !MachineReader.HasAddress(machine.Address) };
-    }
+    /// <summary>The units of systemd set their own limit of open files.</summary>
+    public override MachineFacts ReadMachine(ClusterSpec spec) => MachineReader.Read(includesOpenFiles: !spec.RequireMachine().HasSystemd);
 
     /// <summary>Each machine has its own folder of backups, and only the leader writes to its one.</summary>
     public override bool HasNewestBackups(Facts facts) =>

@@ -13,12 +13,18 @@ internal static partial class Admission
     private const uint UsualUmask = 0b000_010_010;
 
     /// <summary>Does nothing if the command line asks for help.</summary>
-    /// <exception cref="CommandException">The command needs root, or does not work in this kind of cluster.</exception>
+    /// <exception cref="CommandException">The command needs root, or does not work in this kind of cluster or on this machine.
+    /// </exception>
     public static void Admit(ParseResult parsed, string[] args, bool isRoot)
     {
+        if (parsed.Action != parsed.CommandResult.Command.Action) return;
+        CheckRoot(parsed, CheckCluster(parsed), args, isRoot);
+        MemberProof.Require(parsed);
+    }
+
+    private static void CheckRoot(ParseResult parsed, IClusterKind? kind, string[] args, bool isRoot)
+    {
         var command = parsed.CommandResult.Command;
-        if (parsed.Action != command.Action) return;
-        var kind = CheckCluster(parsed);
         if (command.DeclaredRoot() is not { } root || !root.AppliesTo(kind, parsed.CommandResult)) return;
         if (!isRoot)
         {
@@ -48,11 +54,14 @@ internal static partial class Admission
     }
 
     /// <summary>Null if the folder has no cluster that this user can read.</summary>
-    public static IClusterKind? KindIn(ClusterPaths paths)
+    public static IClusterKind? KindIn(ClusterPaths paths) => SpecIn(paths)?.Kind;
+
+    /// <inheritdoc cref="KindIn"/>
+    public static ClusterSpec? SpecIn(ClusterPaths paths)
     {
         try
         {
-            return ClusterSpec.Load(paths)?.Kind;
+            return ClusterSpec.Load(paths);
         }
         catch (Exception e) when (e is ClusterException or IOException)
         {

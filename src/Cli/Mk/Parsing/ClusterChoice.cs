@@ -24,6 +24,17 @@ internal static class ClusterChoice
         return PathsOf(parsed, null);
     }
 
+    /// <summary>The state folder with whose identity a command acts, which it also does with another bucket. Null if there is none.
+    /// </summary>
+    public static ClusterPaths? FindActor(ParseResult parsed)
+    {
+        var options = parsed.CommandResult.Command.Options;
+        return options.FirstOrDefault(o => o.Name == "--state") is Option<string?> state
+            && !options.Any(o => o.Name != "--backup-url" && Elsewhere.Contains(o.Name) && parsed.GetResult(o) is { Implicit: false })
+            ? PathsOf(parsed, parsed.GetValue(state))
+            : null;
+    }
+
     /// <summary>The value of <c>--simulated</c>; null if the command line has none.</summary>
     public static bool? Asked(ParseResult parsed) =>
         parsed.CommandResult.Command.Options.FirstOrDefault(o => o.Name == SimulatedFlag) is Option<bool?> option

@@ -51,6 +51,10 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     {
         // The next attempt deletes the store, so it must not accept writes.
         if (UnfinishedChange.Read(_paths) == MachineChange.Restore) UnfinishedChange.RequireNone(_paths);
+        // A copy of the machine would act with the original's identity. systemd repeats this, so the address can come late.
+        if (!MachineIdentity.HasAddress(_machine.Address))
+            throw new ClusterException($"this machine does not have the address {_machine.Address}, so it does not start as "
+                + $"{_machine.Name}; see `mk doctor`");
         await new MachineFiles(cluster, progress, time).RepairAsync(cancellationToken).ConfigureAwait(false);
         await MachineKernel.PrepareBootAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
     }
@@ -80,6 +84,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     public async Task ConfigureAsync(CancellationToken cancellationToken)
     {
         MachineFolder.Create(cluster);
+        HardwareRecord.Save(_machine.Address, _paths);
         await new MachineFiles(cluster, progress, time).WriteAsync(cancellationToken).ConfigureAwait(false);
         await cluster.Nodes.CreateAsync(progress, cancellationToken).ConfigureAwait(false);
         if (cluster.Spec.ConsolePort != 0 && !File.Exists(_paths.ConsoleToken)) Hosting.Tls.PemFiles.WritePrivate(_paths.ConsoleToken, "");

@@ -22,6 +22,10 @@ public static class LocalMachine
     public static Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken) =>
         cluster.Kind.Lifecycle.InspectAsync(cluster, cancellationToken);
 
+    /// <summary>What <see cref="MachineIdentity"/> says, for any kind of cluster.</summary>
+    public static Task<Standing> IdentifyAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
+        spec.Kind.Lifecycle.IdentifyAsync(spec, paths, cancellationToken);
+
     internal static async Task PrepareKernelAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
     {
         await KernelSettings.LoadModulesAsync(cancellationToken).ConfigureAwait(false);

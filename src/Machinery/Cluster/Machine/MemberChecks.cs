@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
 
@@ -21,7 +20,7 @@ public static class MemberChecks
         var isNew = !File.Exists(cluster.Paths.SpecFile);
         var isAlone = !isNew && machine.IsControlPlane && ControlPlaneList.Load(cluster.Paths).Machines.Count <= 1;
         List<MachineProblem> problems = [];
-        if (!OwnAddresses().Contains(IPAddress.Parse(machine.Address)))
+        if (!MachineIdentity.HasAddress(machine.Address))
             problems.Add(new(true, $"this machine does not have the address {machine.Address}", "The other machines look for it there.",
                 ClusterSpec.Load(cluster.Paths)?.NodeIp(1) != machine.Address ? "name one of its addresses with --address"
                     : AddressFix(machine, isAlone)));
@@ -44,7 +43,4 @@ public static class MemberChecks
     private static string AddressFix(MachineSpec machine, bool isAlone) => "give it that address again, and make it a fixed one; or "
         + (isAlone ? "move the cluster to the new one: mk init --address NEW"
             : $"run `mk leave {machine.Name}` on another machine of the control plane, then `mk reset` here, and join again");
-
-    private static IEnumerable<IPAddress> OwnAddresses() =>
-        NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 }

@@ -77,7 +77,7 @@ public sealed class AdmissionTests : IDisposable
     {
         "kubeadm" => new ClusterSpec { Layout = "kubeadm" },
         "compose" => new ClusterSpec { ContainerNetwork = "10.90.0" },
-        "machine" => new ClusterSpec { Machine = new MachineSpec { Name = "m1", Address = "192.0.2.1" } },
+        "machine" => new ClusterSpec { Machine = new MachineSpec { Name = "m1", Address = "127.0.0.1" } },
         "simulated" => new SimulationSpec().ToCluster(),
         _ => new ClusterSpec(),
     };

@@ -143,7 +143,8 @@ internal sealed class InitCommand(TimeProvider time)
     private async Task<string> ChangeAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
         var address = member.Machine.Address;
-        member = await new MachineMove(member, progress, time).RunAsync(_machine.Address(result), cancellationToken);
+        member = await new MachineMove(member, progress, time) { NamesBucket = _backups.Url(result, null) is not null }
+            .RunAsync(_machine.Address(result), cancellationToken);
         UnfinishedChange.RequireNone(member.Paths);
         var wanted = Change(result, member.Cluster.Spec);
         var hasNewFlags = Component.All.Any(component => component.Differs(member.Cluster.Spec, wanted));

@@ -45,15 +45,24 @@ internal sealed class LeaveCommand(TimeProvider time)
             && await Member.FinishClearingAsync(ClusterPaths.From(result.GetValue(_state)), progress, time, cancellationToken)) return;
         var member = Member.Open(result, _state, time);
         var removal = new MachineRemoval(member, progress, time) { Timeout = _timeout.Read(result), IsForced = result.GetValue(_force) };
+        var standing = await member.IdentifyAsync(cancellationToken);
         if (result.GetValue(_name) is { } name && name != member.Machine.Name)
         {
             member.RequireControlPlane();
+            if (standing is Standing.Copy or Standing.Unproven) throw MemberProof.Refusal(standing, member.Machine);
             var isAlive = await removal.RemoveAsync(name, cancellationToken);
             await Console.Out.WriteLineAsync($"{name} is removed from the cluster. "
                 + $"{(isAlive ? "It still runs:" : "If it returns,")} run `sudo mk reset` on it, which keeps its volumes.");
             return;
         }
 
+        if (standing == Standing.Copy || (!standing.MayWithdraw() && removal.IsForced && !member.Machine.IsControlPlane))
+            await Console.Out.WriteLineAsync(await ResetCommand.RunAsync(member, standing, progress, time, cancellationToken));
+        else await LeaveAsync(member, removal, progress, cancellationToken);
+    }
+
+    private static async Task LeaveAsync(Member member, MachineRemoval removal, Progress progress, CancellationToken cancellationToken)
+    {
         try
         {
             if (MachineFolder.IsJoining(member.Paths)) await removal.WithdrawAsync(cancellationToken);

@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Commands.Verbs;
+using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -37,6 +38,7 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     /// <summary>Drains and removes this machine. Its processes are left to the caller.</summary>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
+        await RequireProofAsync(cancellationToken);
         if (_own.IsControlPlane && ControlPlaneList.Load(member.Paths).Machines.All(m => m.Name == _own.Name))
             throw new CommandException($"{_own.Name} is the only machine of the control plane, so the cluster would end with it; "
                 + "to end it, and to keep its volumes and a last backup, run: mk reset");
@@ -50,7 +52,9 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
     /// <summary>Removes this machine without a drain.</summary>
     public async Task WithdrawAsync(CancellationToken cancellationToken)
     {
-        if (!File.Exists(Kubeconfig) || await FinishIfRemovedAsync(cancellationToken)) return;
+        if (!File.Exists(Kubeconfig)) return;
+        await RequireProofAsync(cancellationToken);
+        if (await FinishIfRemovedAsync(cancellationToken)) return;
         await ResumeStoreAsync(cancellationToken);
         await using var client = await ConnectAsync(_own.Name, cancellationToken);
         if (_own.IsControlPlane) await RemoveFromControlPlaneAsync(client, _own.Name, _own.Address, cancellationToken);
@@ -80,6 +84,13 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
         if (node is not null)
             await progress.StepAsync("node", () => Departures.RemoveAsync(admin, name, cancellationToken), $"{name} is removed");
         return isAlive;
+    }
+
+    /// <exception cref="CommandException">This machine may be a copy, which would remove its original.</exception>
+    private async Task RequireProofAsync(CancellationToken cancellationToken)
+    {
+        if (await member.IdentifyAsync(cancellationToken) is var standing && !standing.MayWithdraw())
+            throw MemberProof.Refusal(standing, _own);
     }
 
     /// <summary>The store is not asked, because the one that this machine knows may have been replaced in a recovery.</summary>

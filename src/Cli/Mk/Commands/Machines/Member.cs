@@ -59,6 +59,9 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
                 + "for that; give them to it: mk init --backup-url URL --backup-credentials FILE");
     }
 
+    public Task<Standing> IdentifyAsync(CancellationToken cancellationToken) =>
+        MachineIdentity.CheckAsync(Machine, Paths, cancellationToken);
+
     /// <summary>Only one command at a time may add or remove this machine, or restart its processes.</summary>
     /// <exception cref="CommandException">Another one runs.</exception>
     public static IDisposable Lock() => Machinery.Hosting.Files.FileLock.TryTake("/run/mk-machine.lock")

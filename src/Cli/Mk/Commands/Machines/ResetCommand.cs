@@ -28,7 +28,7 @@ internal static class ResetCommand
             var (paths, progress) = (ClusterPaths.From(result.GetValue(state)), new Progress(Console.Error, time));
             await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
             await Console.Out.WriteLineAsync(Member.Find(paths, time) is { } member
-                ? await RunAsync(member, progress, time, cancellationToken)
+                ? await RunAsync(member, await member.IdentifyAsync(cancellationToken), progress, time, cancellationToken)
                 : DefaultFolders.Current().Real is var usual && File.Exists(usual.SpecFile)
                     ? throw new CommandException($"there is no cluster in {paths.Root}; that of this machine is in {usual.Root}")
                     : $"There is no cluster in {paths.Root}, so nothing is left to reset.");
@@ -36,27 +36,44 @@ internal static class ResetCommand
         return command;
     }
 
+    /// <summary>The cluster is told only if the machine has proven that it is the member.</summary>
     /// <returns>What to print.</returns>
-    private static async Task<string> RunAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<string> RunAsync(Member member, Standing standing, Progress progress, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         var (name, paths) = (member.Machine.Name, member.Paths);
-        var hasOthers = ControlPlaneList.Load(paths).Machines.Any(m => m.Name != name);
-        var isWithdrawn = hasOthers && await TryWithdrawAsync(member, progress, time, cancellationToken);
+        var others = ControlPlaneList.Load(paths).Machines.Count(m => m.Name != name);
+        // One of two members that goes without a word takes the quorum with it.
+        if (standing == Standing.OnOtherHardware && others == 1 && member.Machine.IsControlPlane
+            && member.Cluster.Process("store").IsRunning)
+            throw MemberProof.Refusal(standing, member.Machine);
+        if (standing == Standing.Copy || (others > 0 && !standing.MayWithdraw()))
+            progress.Line(standing == Standing.Copy ? "✓" : "!", "cluster",
+                $"{name} stays a member: {MemberProof.Doubt(standing, member.Machine)}");
+        var isWithdrawn = others > 0 && standing.MayWithdraw() && await TryWithdrawAsync(member, progress, time, cancellationToken);
         await member.StopAsync(progress, cancellationToken);
         var backup = await FinalBackup.SaveAsync(paths, progress, cancellationToken);
         await member.ClearStoppedAsync(progress, cancellationToken);
         List<string> lines =
         [
-            $"\n{name} is reset. If it joins its cluster again under that name, pods find their volumes.",
+            standing == Standing.Copy
+                ? $"\nOnly this copy is reset, and {name} goes on. To add this machine to the cluster, join it with another --name."
+                : $"\n{name} is reset. If it joins its cluster again under that name, pods find their volumes.",
             member.Machine.RuntimeEndpoint is not null ? "Its container runtime keeps running, and keeps its images."
                 : "Its images are deleted, so repeat any `mk image load` afterwards.",
         ];
-        if (hasOthers && !isWithdrawn)
-            lines.Add($"If the cluster still lists it, first run `sudo mk leave {name}` on a machine of the control plane.");
-        if (!hasOthers && Directory.Exists(paths.Backups))
+        if (standing == Standing.Copy) return string.Join('\n', lines);
+        if (others > 0 && !isWithdrawn)
+            lines.Add(standing.MayWithdraw()
+                ? $"If the cluster still lists it, first run `sudo mk leave {name}` on a machine of the control plane."
+                : $"If this was {name} itself, first run `sudo mk leave {name}` on a machine of the control plane. "
+                    + "If it was a copy, leave the cluster as it is, and join with another --name.");
+        if (others == 0 && Directory.Exists(paths.Backups))
             lines.Add($"To bring the cluster back {(backup is null ? "from its newest backup" : "with its last write")}:\n"
                 + $"  {Installation.RootCommand} init --name {name} --restore {Installation.Quote(backup ?? paths.Backups)} "
                 + $"--recovery-key {Installation.Quote(paths.PkiFile(ClusterKeys.RecoveryKeyFile))}{member.StateFlag}");
+        if (others == 0 && !standing.MayWithdraw() && member.Machine.Backups.Url is not null)
+            lines.Add($"If this was a copy of {name}, add --backup-url with another prefix, so that the original keeps its backups.");
         return string.Join('\n', lines);
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
@@ -8,16 +9,12 @@ internal static class IdentityChecks
 {
     private const string SetClock = "set the clock, for example with `sudo timedatectl set-ntp true`";
 
-    public static IEnumerable<Finding> HasItsAddress(Facts facts)
+    public static IEnumerable<Finding> HasItsAddress(Facts facts) => facts.Machine.Standing switch
     {
-        if (!facts.Machine.LacksItsAddress) yield break;
-        var isAlone = !facts.IsWorker && facts.Machines.Count(m => m.Machine.IsControlPlane) == 1;
-        yield return new Finding(Severity.Error, $"this machine no longer has the address {facts.Spec.NodeIp(1)}",
-            "Its processes listen there, and the other machines look for it there. Either fix keeps its volumes and backups.",
-            "give it that address again, and make it a fixed one; or "
-                + (isAlone ? "move the cluster to its new address: sudo mk init --address NEW" : facts.ResetAndJoin()))
-        { IsBlocking = true };
-    }
+        Standing.Copy => [Copy(facts) with { IsBlocking = true }],
+        Standing.Moved or Standing.Unproven => [LostAddress(facts) with { IsBlocking = true }],
+        _ => [],
+    };
 
     public static IEnumerable<Finding> ClockFitsCertificates(Facts facts)
     {
@@ -37,6 +34,22 @@ internal static class IdentityChecks
         select new Finding(Severity.Error, $"{file.Damaged} is damaged", "The processes that need it cannot start, or cannot connect.",
             facts.Kind.CertificateFix(file, facts))
         { IsBlocking = facts.IsFrozen || facts.Objects is null };
+
+    private static Finding Copy(Facts facts) => new(Severity.Error,
+        $"this machine is a copy of {facts.Spec.NodeName(1)}, which runs at {facts.Spec.NodeIp(1)}",
+        "It has the original's files and keys, but takes no part in the cluster. A reset here does not affect the original.",
+        "sudo mk reset; to add this machine to the cluster, then join it with another --name");
+
+    private static Finding LostAddress(Facts facts)
+    {
+        var isAlone = !facts.IsWorker && facts.Machines.Count(m => m.Machine.IsControlPlane) == 1;
+        var ifCopy = facts.Machine.Standing == Standing.Moved ? ""
+            : $"if this is a copy of {facts.Spec.NodeName(1)}, only run `sudo mk reset` here. Otherwise, ";
+        return new Finding(Severity.Error, $"this machine no longer has the address {facts.Spec.NodeIp(1)}",
+            "Its processes listen there, and the other machines look for it there. Either fix keeps its volumes and backups.",
+            $"{ifCopy}give it that address again, and make it a fixed one; or "
+                + (isAlone ? "move the cluster to its new address: sudo mk init --address NEW" : facts.ResetAndJoin()));
+    }
 
     private static string Date(DateTimeOffset date) => date.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 }

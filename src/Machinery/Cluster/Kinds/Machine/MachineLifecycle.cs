@@ -14,6 +14,9 @@ internal sealed class MachineLifecycle : IClusterLifecycle
     public Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken) =>
         Preflight.InspectAsync(cluster, cancellationToken);
 
+    public Task<Standing> IdentifyAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
+        MachineIdentity.CheckAsync(spec.RequireMachine(), paths, cancellationToken);
+
     public Task StartAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken) =>
         new MachineStarter(cluster, progress, cluster.Time).RunAsync(cancellationToken);
 
