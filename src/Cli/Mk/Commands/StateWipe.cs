@@ -29,8 +29,9 @@ internal sealed class StateWipe(ClusterPaths paths, Progress progress, TimeProvi
             await DeleteClusterAsync(LocalCluster.Open(paths, time), timeout, cancellationToken);
         }
 
-        progress.Line("✓", "state", $"{paths.Root} deleted");
-        foreach (var left in _kept.Describe()) progress.Line("!", "kept", $"{left}, on a disk of its own");
+        progress.Line("✓", "state", Directory.Exists(paths.Root) ? $"deleted from {paths.Root}" : $"{paths.Root} deleted");
+        foreach (var left in _kept.Describe())
+            progress.Line("!", "kept", _kept.DescribeDeletable().Contains(left) ? left : $"{left}, on a disk of its own");
     }
 
     private async Task DeleteClusterAsync(LocalCluster cluster, TimeSpan timeout, CancellationToken cancellationToken)

@@ -89,6 +89,8 @@ public sealed class UpCommand
             return;
         }
 
+        // A wipe would delete the files in a folder such as logs. The folders of containers are prepared before the first start.
+        if (saved is null && result.GetValue(_containers) is null) MachineFolder.RequireUnused(paths);
         var wanted = _components.Apply(result, _size.Apply(result, Apply(result, Defaults(result, saved)), isNew: saved is null));
         var spec = await LocalMachine.AdaptAsync(StoreGrowth.Plan(wanted, saved),
             saved is null ? _networks.Given(result) : null, cancellationToken);

@@ -11,7 +11,7 @@ public static class MachineFolder
     private const string Marker = JoinMarker.FileName;
 
     /// <summary>These are deleted last, and in this order, so that an interrupted removal can be repeated.</summary>
-    internal static readonly string[] LastEntries = ["cluster.json", Marker, UnfinishedChange.FileName];
+    internal static readonly string[] LastEntries = ["cluster.json", Marker, UnfinishedChange.FileName, SharedFolder.Marker];
 
     private static readonly string[] Entries = ["store-1", "nodes", "images", "runtimes", "logs", "run", "conf", "dotnet", "firewall"];
 
@@ -19,6 +19,7 @@ public static class MachineFolder
     public static void Create(LocalCluster cluster)
     {
         cluster.Paths.CreateFolders();
+        SharedFolder.Note(cluster.Paths);
         cluster.Spec.Save(cluster.Paths);
     }
 
@@ -37,7 +38,7 @@ public static class MachineFolder
     public static void RequireUnused(ClusterPaths paths)
     {
         if (!IsJoining(paths) && OfCluster(paths).Append(paths.SpecFile).FirstOrDefault(HasFiles) is { } found)
-            throw new ClusterException($"{found} exists, but belongs to no cluster; move it away");
+            throw new ClusterException($"{found} exists, but belongs to no cluster; move it away, or choose another folder with --state");
     }
 
     /// <summary>From here on, the machine is not started again with what is left of its files. Its processes must have stopped.</summary>
@@ -81,6 +82,6 @@ public static class MachineFolder
         .Concat(StateFiles.Names(paths.Pki).Where(name => name != ClusterKeys.RecoveryKeyFile).Select(paths.PkiFile));
 
     /// <summary>An interrupted command leaves empty folders, and so does a user who prepares a disk.</summary>
-    private static bool HasFiles(string path) => File.Exists(path)
+    internal static bool HasFiles(string path) => File.Exists(path)
         || StateFiles.Names(path).Select(name => Path.Combine(path, name)).Any(inner => StateFiles.IsLink(inner) || HasFiles(inner));
 }
