@@ -23,8 +23,7 @@ internal static class EnvtestCommand
         };
         command.SetAction(async (result, _) =>
         {
-            var path = result.GetValue(folder) is { Length: > 0 } given ? Path.GetFullPath(given)
-                : throw new CommandException("the name of the folder must not be empty");
+            var path = Path.GetFullPath(result.GetValue(folder)!);
             var host = ProgramForm.Current.Sibling("mk-testing-host");
             if (!File.Exists(host)) throw new CommandException($"{host} is missing from this installation");
             var code = await ForegroundProgram.RunAsync(new ProcessStartInfo(host, ["envtest", path, "--print", result.GetValue(print)!]));

@@ -38,7 +38,8 @@ internal static class LocalCommand
         new Connection().Verb(command, (session, result, cancellation) =>
         {
             var words = Words.Of(result, all);
-            if (words.Before.Count > 1) throw Words.Mistake(result, "expected one TYPE/NAME, then -- and the program");
+            if (words.Before.Count > 1 || words.Before.Any(string.IsNullOrWhiteSpace))
+                throw Words.Mistake(result, "expected one TYPE/NAME, then -- and the program");
             var settings = new PodSettings
             {
                 Notice = LocalRun.Say,

@@ -13,11 +13,12 @@ internal static partial class Admission
     private const uint UsualUmask = 0b000_010_010;
 
     /// <summary>Does nothing if the command line asks for help.</summary>
-    /// <exception cref="CommandException">The command needs root, or does not work in this kind of cluster or on this machine.
-    /// </exception>
+    /// <exception cref="CommandException">A value is blank, or the command needs root, or does not work in this kind of cluster or on
+    /// this machine.</exception>
     public static void Admit(ParseResult parsed, string[] args, bool isRoot)
     {
         if (parsed.Action != parsed.CommandResult.Command.Action) return;
+        BlankValues.Refuse(parsed, args, Environment.GetEnvironmentVariable(BlankValues.StateVariable));
         CheckRoot(parsed, CheckCluster(parsed), args, isRoot);
         MemberProof.Require(parsed);
     }

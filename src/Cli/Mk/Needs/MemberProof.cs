@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics.CodeAnalysis;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -24,6 +25,7 @@ internal static class MemberProof
     internal static readonly string[] Moving = ["init", "store recover", "store snapshot restore"];
 
     /// <exception cref="CommandException">The command would act as a member that this machine may not be.</exception>
+    [SuppressMessage("Usage", "VSTHRD002", Justification = "The command has not begun, so this thread has nothing else to do.")]
     public static void Require(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command.FullName();

@@ -26,14 +26,11 @@ internal static class ClusterChoice
 
     /// <summary>The state folder with whose identity a command acts, which it also does with another bucket. Null if there is none.
     /// </summary>
-    public static ClusterPaths? FindActor(ParseResult parsed)
-    {
-        var options = parsed.CommandResult.Command.Options;
-        return options.FirstOrDefault(o => o.Name == "--state") is Option<string?> state
-            && !options.Any(o => o.Name != "--backup-url" && Elsewhere.Contains(o.Name) && parsed.GetResult(o) is { Implicit: false })
-            ? PathsOf(parsed, parsed.GetValue(state))
-            : null;
-    }
+    public static ClusterPaths? FindActor(ParseResult parsed) =>
+        ActorOption(parsed) is { } state ? PathsOf(parsed, parsed.GetValue(state)) : null;
+
+    /// <summary>Whether the command acts with a state folder that the command line does not name.</summary>
+    public static bool UsesDefault(ParseResult parsed) => ActorOption(parsed) is { } state && parsed.GetValue(state) is null;
 
     /// <summary>The value of <c>--simulated</c>; null if the command line has none.</summary>
     public static bool? Asked(ParseResult parsed) =>
@@ -49,6 +46,11 @@ internal static class ClusterChoice
         true => DefaultFolders.Current().Simulated
             ?? throw new CommandException("neither XDG_STATE_HOME nor HOME is set; choose a folder with --state"),
     };
+
+    private static Option<string?>? ActorOption(ParseResult parsed) => parsed.CommandResult.Command.Options is var options
+        && !options.Any(o => o.Name != "--backup-url" && Elsewhere.Contains(o.Name) && parsed.GetResult(o) is { Implicit: false })
+        ? options.FirstOrDefault(o => o.Name == "--state") as Option<string?>
+        : null;
 
     /// <summary>If there are two clusters, says which one is meant. Data is never deleted on a guess.</summary>
     internal static void NameChoice(DefaultFolders folders, string name, ParseResult parsed)

@@ -65,6 +65,7 @@ public sealed class StoreTarget
         };
         var dial = new TimeoutOption("a member to respond", CallTimeout, "--dial-timeout");
         foreach (var option in new Option[] { state, endpoints, authority, certificate, key, user, dial }) command.Options.Add(option);
+        command.AllowsOneOf(endpoints, state);
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var paths = ClusterPaths.From(arguments.GetValue(state));

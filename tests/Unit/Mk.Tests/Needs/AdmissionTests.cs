@@ -70,8 +70,15 @@ public sealed class AdmissionTests : IDisposable
     [InlineData("local", "store recover --yes")]
     [InlineData("machine", "token list")]
     [InlineData("machine", "store recover")]
-    [InlineData("machine", "store recover --yes --data-dir=copy")]
     public void Any_user_is_admitted(string? kind, string line) => Assert.Null(RefusalOf(kind, line));
+
+    [Fact]
+    public void Any_user_may_recover_a_folder_of_their_own()
+    {
+        var parsed = CommandRunner.Parse(CommandTree.Build(TimeProvider.System), ["store", "recover", "--yes", "--data-dir=copy"]);
+        Assert.Null(ClusterChoice.Find(parsed));
+        Assert.Null(Record.Exception(() => Admission.Admit(parsed, [], isRoot: false)));
+    }
 
     private static ClusterSpec SpecOf(string kind) => kind switch
     {

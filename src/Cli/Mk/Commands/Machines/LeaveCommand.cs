@@ -38,7 +38,6 @@ internal sealed class LeaveCommand(TimeProvider time)
 
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        if (result.GetValue(_name) is "") throw new CommandException("NAME must not be empty");
         using var _ = Member.Lock();
         var progress = new Progress(Console.Error, time);
         if (result.GetValue(_name) is null

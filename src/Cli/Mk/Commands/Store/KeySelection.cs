@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Google.Protobuf;
+using MiniKube.Cli.Mk.Parsing;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -10,7 +11,10 @@ internal sealed class KeySelection
 
     private readonly Argument<string> _key = new("KEY");
     private readonly Argument<string?> _end = new("END") { Description = "end of the range [KEY, END)", Arity = ArgumentArity.ZeroOrOne };
-    private readonly Option<bool> _prefix = new("--prefix") { Description = "all keys with the prefix KEY; an empty KEY selects all keys" };
+    private readonly Option<bool> _prefix = new("--prefix")
+    {
+        Description = "all keys with the prefix KEY; an empty KEY selects all keys, but `mk store delete` refuses it",
+    };
     private readonly Option<bool> _from = new("--from-key") { Description = "all keys greater than or equal to KEY" };
 
     public KeySelection(Command command)
@@ -19,6 +23,7 @@ internal sealed class KeySelection
         command.Arguments.Add(_end);
         command.Options.Add(_prefix);
         command.Options.Add(_from);
+        command.AllowsOneOf(_end, _prefix, _from);
     }
 
     public (ByteString Key, ByteString End) Of(ParseResult arguments)

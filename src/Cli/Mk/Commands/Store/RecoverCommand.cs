@@ -28,6 +28,7 @@ internal static class RecoverCommand
         };
         var command = new Command("recover",
             "Start a new cluster from the best surviving member after a permanent loss of quorum") { folders, yes, state };
+        command.AllowsOneOf(folders, state);
         command.RequiresRoot(onlyOn: ClusterFeatures.Machines, onlyWith: yes).Requires(SharedNeeds.StoreMembers);
         command.SetAction(async (arguments, cancellation) =>
         {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Authpb;
 using Etcdserverpb;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.StoreAccess;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
@@ -26,7 +27,7 @@ internal static class UserCommands
                 async (c, a,
                     ct) => string.Join('\n',
                         (await c.UserGetAsync(new AuthUserGetRequest { Name = a.GetValue(name) }, cancellationToken: ct)).Roles)),
-            Act(new Command("add", "Add a new user") { name, password, none }, async (c, a, ct) =>
+            Act(new Command("add", "Add a new user") { name, password, none }.AllowsOneOf(password, none), async (c, a, ct) =>
             {
                 var request = new AuthUserAddRequest
                 {
