@@ -48,6 +48,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         await TheFirstReturnsAsync();
         await NothingIsLostAsync("m1", acknowledged);
         await OnlyTheOrdersStayAsync();
+        await ACloneOfTheFirstClearsOnlyItselfAsync();
         await TwoOfThreeAreLostAndReturnAsync();
         await NothingIsLostAsync("m1", acknowledged);
         await AMemberLosesItsDataAsync();
@@ -55,7 +56,8 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         Assert.Equal(untouched, await MachineStateAsync("m3"));
         await _lab.MustRunAsync("m2", $"sudo mk leave {Patiently}");
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m4 Ready\n");
-        await OnlyUnusedProgramsAreRemovedAsync();
+        await ClonesOfTheWorkerClearOnlyThemselvesAsync();
+        await TheWorkerWithdrawsFromAnotherAddressAsync(await OnlyUnusedProgramsAreRemovedAsync());
     }
 
     /// <returns>The two commands that it prints.</returns>
@@ -140,6 +142,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
 
     private async Task TheFirstReturnsAsync()
     {
+        await _lab.DoAsync("save m1 clone");
         await _lab.DoAsync("plug m1");
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m2 Ready,m3 Ready,m4 Ready\n");
         var port = await _lab.UntilOutsideAsync("kubectl -n shop get service frontend -o jsonpath='{..nodePort}'");
@@ -160,12 +163,14 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     }
 
     /// <summary>The worker goes on without its package, and the program that the removal names still works.</summary>
-    private async Task OnlyUnusedProgramsAreRemovedAsync()
+    /// <returns>The command that it names for a reset.</returns>
+    private async Task<string> OnlyUnusedProgramsAreRemovedAsync()
     {
         const string Remove = "sudo dpkg --remove minikube-mk";
         (await _lab.RunAsync("m3", $"{Remove} && test ! -e /usr/lib/minikube-mk")).MustSucceed();
         var advice = (await _lab.RunAsync("m4", Remove)).MustSucceed().MustSay("still has a cluster").Output.Split('\n');
         var leave = advice.Single(line => line.Contains("mk leave", StringComparison.Ordinal));
         await _lab.UntilAsync("m4", leave.Replace("mk leave", "mk status", StringComparison.Ordinal), "kubelet-m4");
+        return advice.Single(line => line.Contains("mk reset", StringComparison.Ordinal));
     }
 }
