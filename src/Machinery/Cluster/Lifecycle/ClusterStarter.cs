@@ -35,7 +35,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (saved is null) new KeptData(_paths).SetAside(null, progress);
         _paths.CreateFolders();
         FileModes.CreatePrivateFolder(_paths.Traces);
-        SharedFolder.Note(_paths);
+        if (!cluster.Containers.Any()) SharedFolder.Note(_paths);
         _spec.Save(_paths);
         var images = progress.StepAsync("images", () => BuildImagesAsync(cancellationToken),
             _ => "pause, busybox, the example's web server and the add-ons are available");

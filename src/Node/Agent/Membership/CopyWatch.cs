@@ -31,6 +31,7 @@ internal sealed class CopyWatch(LocalCluster cluster, TimeProvider time, ILogger
     /// </summary>
     private async Task CheckAsync(MachineSpec machine, CancellationToken cancellationToken)
     {
+        if (MachineIdentity.HasAddress(machine.Address)) return;
         var active = cluster.Processes.Where(p => p.Spec.Kind is not (ProcessKind.Agent or ProcessKind.Containerd) && !p.IsStopped);
         if (!active.Any() || await MachineIdentity.CheckAsync(machine, cluster.Paths, cancellationToken) != Standing.Copy) return;
         log.MachineIsCopy(machine.Name, machine.Address);
