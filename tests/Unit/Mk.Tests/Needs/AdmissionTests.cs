@@ -70,14 +70,21 @@ public sealed class AdmissionTests : IDisposable
     [InlineData("local", "store recover --yes")]
     [InlineData("machine", "token list")]
     [InlineData("machine", "store recover")]
-    [InlineData("machine", "store recover --yes --data-dir=copy")]
     public void Any_user_is_admitted(string? kind, string line) => Assert.Null(RefusalOf(kind, line));
+
+    [Fact]
+    public void Any_user_may_recover_a_folder_of_their_own()
+    {
+        var parsed = CommandRunner.Parse(CommandTree.Build(TimeProvider.System), ["store", "recover", "--yes", "--data-dir=copy"]);
+        Assert.Null(ClusterChoice.Find(parsed));
+        Assert.Null(Record.Exception(() => Admission.Admit(parsed, [], isRoot: false)));
+    }
 
     private static ClusterSpec SpecOf(string kind) => kind switch
     {
         "kubeadm" => new ClusterSpec { Layout = "kubeadm" },
         "compose" => new ClusterSpec { ContainerNetwork = "10.90.0" },
-        "machine" => new ClusterSpec { Machine = new MachineSpec { Name = "m1", Address = "192.0.2.1" } },
+        "machine" => new ClusterSpec { Machine = new MachineSpec { Name = "m1", Address = "127.0.0.1" } },
         "simulated" => new SimulationSpec().ToCluster(),
         _ => new ClusterSpec(),
     };
