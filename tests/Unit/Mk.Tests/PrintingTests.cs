@@ -32,7 +32,8 @@ public sealed class PrintingTests
     [InlineData((3600 * 5) + 120, "5h2m")]
     [InlineData(86400 * 3, "3d")]
     [InlineData((86400 * 3) + 7200, "3d2h")]
-    [InlineData(86400 * 800, "2y")]
+    [InlineData(86400 * 800, "2y70d")]
+    [InlineData(86400 * 3000, "8y")]
     public void Age_is_short(int seconds, string expected) => Assert.Equal(expected, Age.Short(TimeSpan.FromSeconds(seconds)));
 
     [Fact]

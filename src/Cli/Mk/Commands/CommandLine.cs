@@ -1,5 +1,4 @@
 using System.CommandLine;
-using MiniKube.Cli.Mk.Commands.Handover;
 using MiniKube.Cli.Mk.Parsing;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -16,7 +15,7 @@ public static class CommandLine
     {
         var (path, rest) = Split(root, words);
         var name = NameOf(path);
-        var result = new TypedWords(name, path is [_, var verb, ..] && KubectlCommand.ReadRoot().Subcommand(verb.Name) is not null);
+        var result = new TypedWords(name, path.Count > 1 && !path[^1].IsOwn());
         var options = path.SelectMany(c => c.Options).Reverse().ToList(); // a command's own flag hides that of its parent
         var i = 0;
         for (; i < rest.Count && rest[i] != "--"; i++)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Quantities;
 
 namespace MiniKube.Cli.Mk.Describing;

@@ -14,10 +14,8 @@ internal static class MemberProof
     /// <summary>These only read, or change only this machine. <c>reset</c>, <c>leave</c> and <c>prepare</c> ask for themselves.</summary>
     internal static readonly string[] Harmless =
     [
-        "reset", "leave", "prepare", "status", "doctor", "watch", "console", "logs", "down", "stop", "kill", "pause", "ended",
-        "certs check-expiration", "image ls", "image load", "image rm", "store status", "store members", "store get", "store watch",
-        "store hash", "store snapshot save", "store backups", "store drill", "store alarms list", "store lease list", "store lease show",
-        "store user list", "store user show", "store role list", "store role show", "store auth status",
+        .. OwnCommands.Reading, "reset", "leave", "prepare", "logs", "down", "stop", "kill", "pause", "ended", "image load", "image rm",
+        "store snapshot save", "store drill",
     ];
 
     /// <summary>With these, a control plane goes on at another address, perhaps on other hardware. They change no other machine, and are

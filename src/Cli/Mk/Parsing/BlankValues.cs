@@ -4,7 +4,8 @@ using System.CommandLine.Parsing;
 namespace MiniKube.Cli.Mk.Parsing;
 
 /// <summary>Refuses empty and blank values, which usually come from a shell variable that is not set. Otherwise they would select the
-/// default cluster, every key, or a member that has no name yet. The verbs of kubectl are left to its rules.</summary>
+/// default cluster, every key, or a member that has no name yet. Commands that only read accept them, and the verbs of kubectl
+/// are left to its rules.</summary>
 internal static class BlankValues
 {
     public const string StateVariable = "MK_STATE";
@@ -13,7 +14,7 @@ internal static class BlankValues
     /// role is given all keys by an empty prefix.</summary>
     internal static readonly string[] Allowed =
     [
-        "store put VALUE", "store elect VALUE", "store get KEY", "store get END", "store get --only", "store watch KEY", "store watch END",
+        "store put VALUE", "store elect VALUE", "up --disable", "init --disable",
         "store role allow KEY", "store role deny KEY", "store lock COMMAND", "ssh COMMAND", "local WORKLOAD", "explore PROGRAM",
         "explore --feature-gates", "token create --description", "trace --namespace", "crictl ps --name", "crictl pods --name",
     ];
@@ -24,6 +25,7 @@ internal static class BlankValues
     public static void Refuse(ParseResult parsed, IEnumerable<string> words, string? stateVariable)
     {
         var command = parsed.CommandResult.Command;
+        if (OwnCommands.Reading.Contains(command.FullName())) return;
         var cutShort = words.TakeWhile(word => word != "--").Select(word => word.TrimEnd())
             .Where(word => word.EndsWith('=')).Select(word => word[..^1]);
         var switches = command.Options.Where(o => o is Option<bool> or Option<bool?> && cutShort.Any(o.Aliases.Append(o.Name).Contains));

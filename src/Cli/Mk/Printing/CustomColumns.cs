@@ -32,5 +32,5 @@ internal sealed class CustomColumns
         items.Select(item => _columns.Select(column => Cell(column.Path, item)).ToArray()), withHeader);
 
     private static string Cell(JsonPathExpression? path, JsonObject item) =>
-        path?.Select(item, item).Select(RelaxedPath.Text).ToList() is [_, ..] values ? string.Join(',', values) : "<none>";
+        path?.Select(item, item).Select(GoValue.Of).ToList() is [_, ..] values ? string.Join(',', values) : "<none>";
 }

@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Cli.Mk.Printing;
@@ -27,16 +25,6 @@ internal static partial class RelaxedPath
         ? match.Groups["path"].Value is ['$' or '@', ..] rooted ? rooted : "." + match.Groups["path"].Value
         : throw new CommandException(
             "unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' or '{.name1.name2}'");
-
-    /// <summary>A value as Go prints it: <c>map[app:web]</c>, <c>[80 443]</c>.</summary>
-    public static string Text(JsonNode? node) => node switch
-    {
-        null => "<nil>",
-        JsonObject members =>
-            $"map[{string.Join(' ', members.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => $"{m.Key}:{Text(m.Value)}"))}]",
-        JsonArray items => $"[{string.Join(' ', items.Select(Text))}]",
-        _ => GoText.Plain(node),
-    };
 
     [GeneratedRegex(@"^(\{\.?(?<path>[^{}]+)\}|\.?(?<path>[^{}]+))\z")]
     private static partial Regex Forms();

@@ -11,12 +11,13 @@ public sealed class BlankValueTests
 {
     private readonly RootCommand _root = CommandTree.Build(TimeProvider.System);
 
-    private IEnumerable<Command> Commands => _root.Descendants().Where(command => command.Action is not null && command.IsOwn());
+    private IEnumerable<Command> Commands => _root.Descendants()
+        .Where(command => command.Action is not null && command.IsOwn() && !OwnCommands.Reading.Contains(command.FullName()));
 
     [Theory]
     [InlineData("")]
     [InlineData(" ")]
-    public void Every_value_of_every_own_command_is_refused_if_it_is_blank(string blank)
+    public void Every_value_of_every_own_command_that_changes_something_is_refused_if_it_is_blank(string blank)
     {
         var lines = (
             from command in Commands
@@ -51,6 +52,8 @@ public sealed class BlankValueTests
 
     [Theory]
     [InlineData("store get  --prefix", null)]
+    [InlineData("status", "")]
+    [InlineData("up --disable ", null)]
     [InlineData("store put a ", null)]
     [InlineData("store delete a b --prefix=false", null)]
     [InlineData("ssh node-1 -- echo  --wipe=", null)]

@@ -10,14 +10,14 @@ public sealed class ParseErrorTests
     private readonly RootCommand _root = CommandTree.Build(TimeProvider.System);
 
     [Theory]
-    [InlineData("up --nodes abc", "\"abc\" for \"--nodes\" flag: must be a whole number", "up")]
-    [InlineData("up --nodes=", "\"\" for \"--nodes\" flag: must be a whole number", "up")]
-    [InlineData("up --nodes 99999999999", "\"99999999999\" for \"--nodes\" flag: value out of range", "up")]
-    [InlineData("chaos --minutes x", "\"x\" for \"--minutes\" flag: must be a number", "chaos")]
-    [InlineData("logs web --tail x -- -h", "\"x\" for \"--tail\" flag: must be a whole number", "logs")]
-    [InlineData("ended store-1 x 0", "\"x\" for PID: must be a whole number", "ended")]
-    public void A_bad_value_is_named(string line, string message, string command) =>
-        Assert.Equal($"error: invalid argument {message}\nSee 'mk {command} -h' for help and examples",
+    [InlineData("up --nodes abc", "\"abc\" for \"--nodes\" flag: must be a whole number", "'mk up -h' for help and examples")]
+    [InlineData("up --nodes=", "\"\" for \"--nodes\" flag: must be a whole number", "'mk up -h' for help and examples")]
+    [InlineData("up --nodes 99999999999", "\"99999999999\" for \"--nodes\" flag: value out of range", "'mk up -h' for help and examples")]
+    [InlineData("chaos --minutes x", "\"x\" for \"--minutes\" flag: must be a number", "'mk chaos -h' for help and examples")]
+    [InlineData("logs web --tail x -- -h", "\"x\" for \"--tail\" flag: must be a whole number", "'mk logs --help' for usage.")]
+    [InlineData("ended store-1 x 0", "\"x\" for PID: must be a whole number", "'mk ended -h' for help and examples")]
+    public void A_bad_value_is_named(string line, string message, string help) =>
+        Assert.Equal($"error: invalid argument {message}\nSee {help}",
             Assert.Throws<CommandLineException>(() => CommandRunner.Parse(_root, line.Split(' '))).Message);
 
     [Theory]

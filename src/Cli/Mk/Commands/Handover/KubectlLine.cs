@@ -1,3 +1,5 @@
+using MiniKube.Cli.Mk.Parsing;
+
 namespace MiniKube.Cli.Mk.Commands.Handover;
 
 /// <summary>A command line as kubectl would read it.</summary>

@@ -77,7 +77,7 @@ internal sealed class SetCommand(string description, ChosenBy flags = ChosenBy.F
         var (address, item, _) = chosen;
         JsonObject Whole(PodSpec spec)
         {
-            var whole = PathOf(address).Reverse().Aggregate(ApiJson.ToDocument(spec), (below, name) => new JsonObject { [name] = below });
+            var whole = Enumerable.Reverse(PathOf(address)).Aggregate(ApiJson.ToDocument(spec), (below, name) => new JsonObject { [name] = below });
             whole["metadata"] = new JsonObject { ["resourceVersion"] = item["metadata"]?["resourceVersion"]?.DeepClone() ?? "" };
             return whole;
         }
@@ -100,7 +100,7 @@ internal sealed class SetCommand(string description, ChosenBy flags = ChosenBy.F
         await Write.PrintAsync(arguments, address.Type, item, outcome + Write.DryRun.Suffix(arguments));
     }
 
-    private static IEnumerable<string> PathOf(ObjectAddress address) => PodSpecPath(address.Type)?.Split('.') ?? throw new CommandException(
+    private static string[] PathOf(ObjectAddress address) => PodSpecPath(address.Type)?.Split('.') ?? throw new CommandException(
         $"error: {address.InErrors} the object is not a pod or does not have a pod template: *{address.Type.Version}.{address.Type.Kind}");
 
     private static string? PodSpecPath(ResourceType type) => (type.Group, type.Kind) switch

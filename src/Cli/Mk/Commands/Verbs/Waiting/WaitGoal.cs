@@ -57,7 +57,7 @@ internal sealed partial record WaitGoal(Func<JsonObject?, bool> IsMet)
             [_, _] => throw new CommandException("given jsonpath expression matches more than one value"),
             _ when value is null => true,
             [JsonObject or JsonArray] => throw new CommandException("jsonpath leads to a nested object or list which is not supported"),
-            var found => RelaxedPath.Text(found[0]).Trim() == value.Trim(),
+            var found => GoValue.Of(found[0]).Trim() == value.Trim(),
         });
     }
 

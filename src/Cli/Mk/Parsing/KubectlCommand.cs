@@ -1,4 +1,4 @@
-namespace MiniKube.Cli.Mk.Commands.Handover;
+namespace MiniKube.Cli.Mk.Parsing;
 
 /// <summary>A command of kubectl as <c>kubectl.txt</c> lists it. With that list, mk knows what kubectl has even if it is not installed.
 /// </summary>

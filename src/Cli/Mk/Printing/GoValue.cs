@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace MiniKube.Cli.Mk.Describing;
+namespace MiniKube.Cli.Mk.Printing;
 
 /// <summary>A JSON value as Go prints it after decoding: <c>[a b]</c>, <c>map[a:1]</c>, <c>1.5e+06</c>.</summary>
 internal static class GoValue
@@ -10,8 +10,8 @@ internal static class GoValue
     public static string Of(JsonNode? node) => node switch
     {
         null => "<nil>",
-        JsonArray items => Pieces.Bracketed(items.Select(Of)),
-        JsonObject map => "map" + Pieces.Bracketed(map.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => $"{m.Key}:{Of(m.Value)}")),
+        JsonArray items => $"[{string.Join(' ', items.Select(Of))}]",
+        JsonObject map => $"map[{string.Join(' ', map.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => $"{m.Key}:{Of(m.Value)}"))}]",
         _ when node.GetValueKind() == JsonValueKind.Number && !long.TryParse(node.ToString(), CultureInfo.InvariantCulture, out _) =>
             Float(node),
         _ => node.ToString(),
