@@ -92,7 +92,8 @@ internal abstract class Client(HttpClient server) : IAsyncDisposable
 /// <summary>Starts the real kubectl for each line.</summary>
 internal sealed class KubectlClient(HttpClient server, string program) : Client(server)
 {
-    protected override async Task<(int? Code, string Output, string Error)> ExecuteAsync(string[] words, CancellationToken cancellationToken)
+    protected override async Task<(int? Code, string Output, string Error)> ExecuteAsync(string[] words,
+        CancellationToken cancellationToken)
     {
         // The link gives the program its usual name, which is also its default field manager.
         if (!File.Exists(Home["kubectl"])) File.CreateSymbolicLink(Home["kubectl"], OnPath(program));

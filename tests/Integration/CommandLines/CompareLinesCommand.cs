@@ -25,7 +25,8 @@ internal static class CompareLinesCommand
         IEnumerable<Line> lines = args switch
         {
             [] => Comparison.Generate(),
-            ["--file", var file] => File.ReadLines(file).Where(l => l is [not ('#' or ' ' or '='), ..]).Select(l => new Line(l.Split("   # ")[0])),
+            ["--file", var file] => File.ReadLines(file).Where(l => l is [not ('#' or ' ' or '='), ..])
+                .Select(l => new Line(l.Split("   # ")[0])),
             _ => [Line.Of(args[1..])],
         };
         int count = args is [] ? Comparison.Number("MK_COMPARE_LINES") ?? 5000 : int.MaxValue;

@@ -76,7 +76,7 @@ internal sealed partial class Comparison(Client kubectl, Client mk, int minor, i
             long start = Stopwatch.GetTimestamp();
             var (theirs, ours) = await RunBothAsync(line, timeouts[attempt]);
             if (ours.IsHandedOver) return new Verdict(line, theirs, ours, Kind: null, IsKnown: false);
-            if (minor < Followed && theirs.Error.Contains("unknown flag: --", StringComparison.Ordinal)) return null;
+            if (minor < Followed && UnknownFlag().IsMatch(theirs.Error)) return null;
 
             (theirs, ours) = (theirs.Normalize(line), ours.Normalize(line));
             string[] different = [.. Outcome.Kinds.Where(kind => theirs[kind] != ours[kind])];
@@ -97,6 +97,9 @@ internal sealed partial class Comparison(Client kubectl, Client mk, int minor, i
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+
+    [GeneratedRegex("unknown (flag: --|shorthand flag: '[a-zA-Z])")]
+    private static partial Regex UnknownFlag();
 
     [GeneratedRegex(@"v1\.(\d+)\.")]
     private static partial Regex MinorVersion();

@@ -26,7 +26,8 @@ internal sealed class Fixtures(RunningApiServer server)
         _generatedFiles["tls.key"] = Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem());
         _generatedFiles["binary.dat"] = [0xff, 0, 1, 2];
         string text = (await File.ReadAllTextAsync($"{Folder}/objects.yaml"))
-            .Replace("$REQUEST", Convert.ToBase64String(Encoding.ASCII.GetBytes(request.CreateSigningRequestPem())), StringComparison.Ordinal);
+            .Replace("$REQUEST", Convert.ToBase64String(Encoding.ASCII.GetBytes(request.CreateSigningRequestPem())),
+                StringComparison.Ordinal);
         foreach (JsonNode item in YamlDocuments.Parse(text)) await CreateAsync(item.AsObject());
     }
 

@@ -24,7 +24,8 @@ internal sealed partial class Grammar
         _verbs = [.. Verbs(CommandTree.Build(TimeProvider.System), "")
             .Where(v => only.Count == 0 || only.Any(name => $"{v.Path} ".StartsWith($"{name} ", StringComparison.Ordinal)))];
         if (_verbs.Count == 0) throw new ArgumentException($"mk and kubectl have no command {string.Join(" or ", only)} to compare");
-        _verbs.AddRange([.. _rules["frequent"].Usual.SelectMany(path => _verbs.Where(v => v.Path == path)).SelectMany(v => new[] { v, v, v })]);
+        _verbs.AddRange(
+            [.. _rules["frequent"].Usual.SelectMany(path => _verbs.Where(v => v.Path == path)).SelectMany(v => new[] { v, v, v })]);
     }
 
     /// <summary>The rows of mk's <c>kubectl.txt</c>. A flag that takes the next word ends with <c>=</c>.</summary>

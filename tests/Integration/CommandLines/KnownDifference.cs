@@ -20,7 +20,8 @@ internal sealed record KnownDifference(string Reason, string[] Kinds, int Before
     {
         List<KnownDifference> known = [.. all.Where(k => k.Kinds.Contains(kind) && Regex.IsMatch(line.Text, k.Line)
             && Regex.IsMatch(kubectl.ToString(), k.Kubectl) && Regex.IsMatch(mk.ToString(), k.Mk))];
-        string Rest(Outcome outcome) => known.Aggregate(outcome[kind], (text, k) => k.Remove is null ? "" : Regex.Replace(text, k.Remove, ""));
+        string Rest(Outcome outcome) =>
+            known.Aggregate(outcome[kind], (text, k) => k.Remove is null ? "" : Regex.Replace(text, k.Remove, ""));
         return Rest(kubectl) == Rest(mk);
     }
 }

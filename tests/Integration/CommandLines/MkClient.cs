@@ -42,7 +42,8 @@ internal sealed class MkClient(HttpClient server) : Client(server)
         await base.DisposeAsync();
     }
 
-    protected override async Task<(int? Code, string Output, string Error)> ExecuteAsync(string[] words, CancellationToken cancellationToken)
+    protected override async Task<(int? Code, string Output, string Error)> ExecuteAsync(string[] words,
+        CancellationToken cancellationToken)
     {
         foreach (string file in (string[])["output", "error"]) await File.WriteAllTextAsync(Home[file], "", CancellationToken.None);
         _process ??= Start("/bin/sh", ["-c", $"exec \"$0\" \"$1\" {Argument} 3<&0 4>&1 <stdin.yaml >>output 2>>error",

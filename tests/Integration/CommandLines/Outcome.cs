@@ -24,6 +24,7 @@ internal sealed partial record Outcome(string Writes, int? ExitCode, string Outp
         (new(@"\bmk\b"), "kubectl"),
         (new(@"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b"), "UID"),
         (new(@"\beyJ[\w-]+\.[\w-]+\.[\w-]+"), "TOKEN"),
+        (new(@"\b10\.96\.[1-9]\d*\.\d+\b|\b10\.96\.0\.(?!5\b|77\b)\d+|(?<=nodePort""?: ?)3(?!0080)\d{4}"), "ALLOCATED"),
         (new(@"(?<=HOME/tmp/)[\w-]+"), "RANDOM"),
     ];
 
@@ -44,12 +45,12 @@ internal sealed partial record Outcome(string Writes, int? ExitCode, string Outp
     /// <summary>Hides what differs between two runs of the same program.</summary>
     public Outcome Normalize(Line line)
     {
-        // kubectl evicts in parallel, and lists labels in the order of a Go map.
-        bool isUnordered = line.Verb == "drain" || (line.Verb is "label" or "annotate" && line.Text.Contains("--list", StringComparison.Ordinal));
+        bool isUnordered = Unordered().IsMatch(line.Text);
         string Hide(string text, IEnumerable<(Regex Pattern, string Replacement)> rules)
         {
             text = rules.Aggregate(text, (t, rule) => rule.Pattern.Replace(t, rule.Replacement));
-            return isUnordered ? string.Join('\n', text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)) : text;
+            if (!isUnordered) return text;
+            return string.Join('\n', text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal));
         }
 
         return this with
@@ -68,6 +69,10 @@ internal sealed partial record Outcome(string Writes, int? ExitCode, string Outp
 
     [GeneratedRegex(@"^\{\n(    .*\n)+\}$", RegexOptions.Multiline)]
     private static partial Regex JsonDocument();
+
+    /// <summary>kubectl evicts in parallel, and lists labels and clusters in the order of a Go map.</summary>
+    [GeneratedRegex(@"\b(drain|get-clusters)\b|^(?=.*\b(label|annotate) ).*--list")]
+    private static partial Regex Unordered();
 
     [GeneratedRegex(@"\bmk (does not|cannot) |only kubectl has ")]
     private static partial Regex Handover();
