@@ -279,7 +279,7 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
             .Replace("'PROGRAM", "PROGRAM", StringComparison.Ordinal);
     }
 
-    [GeneratedRegex(@"^ *creationTimestamp: null\n", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^( *creationTimestamp: null|preferences: \{\})\n", RegexOptions.Multiline)]
     private static partial Regex CreationTimestamp();
 
     [GeneratedRegex(@"(?<=\d/(TCP|UDP)) \([a-z0-9-]+\)")]

@@ -33,8 +33,8 @@ public sealed class CreateCommand
         Workloads.Namespace(), Workloads.Deployment(), Workloads.ServiceAccount(), Workloads.DisruptionBudget(),
         Jobs.Job(), Jobs.CronJob(),
         Configuration.ConfigMap(), Configuration.Secret(), Services.All(),
-        Access.Role("Role"), Access.Role("ClusterRole"), Access.Binding("RoleBinding"), Access.Binding("ClusterRoleBinding"),
-        Access.Token(),
+        Roles.Build("Role"), Roles.Build("ClusterRole"), Bindings.Build("RoleBinding"), Bindings.Build("ClusterRoleBinding"),
+        AccountTokenCommand.Build(),
     ];
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.Authentication;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
@@ -12,12 +14,10 @@ public static class InformationCommands
 {
     public static Command ApiResources()
     {
-        var namespaced =
-            new Option<string?>("--namespaced")
-            {
-                Description = "limit to namespaced (true) or non-namespaced (false) resources",
-                HelpName = "true|false",
-            };
+        var namespaced = new ModeOption("--namespaced", "limit to namespaced (true) or non-namespaced (false) resources", "true", "false")
+        {
+            HelpName = "true|false",
+        };
         var group = new Option<string?>("--api-group") { Description = "limit to resources in the specified API group" };
         var verbs = new Option<string[]>("--verbs")
         {
@@ -39,15 +39,23 @@ public static class InformationCommands
         return new Connection().Verb(command, async (session, arguments, cancellation) =>
         {
             var format = arguments.GetValue(output);
-            if (format is not (null or "" or "wide" or "name")) throw new CommandException($"--output {format} is not available");
+            if (format is not (null or "" or "wide" or "name"))
+            {
+                throw new CommandException(
+                    $"unable to match a printer suitable for the output format \"{format}\", allowed formats are: json,kyaml,name,wide,yaml");
+            }
+
+            var scope = namespaced.Read(arguments);
+            if (scope is not (null or "true" or "false"))
+                throw Words.Mistake(arguments, $"invalid argument \"{scope}\" for \"--namespaced\" flag: must be true or false");
             var catalog = await ResourceCatalog.ReadAsync(session, cancellation);
             // The preferred version of a group comes first.
             var chosen = catalog.All.DistinctBy(r => r.GroupResource)
                 .OrderBy(r => r.Group, StringComparer.Ordinal).ThenBy(r => r.Plural, StringComparer.Ordinal)
-                .Where(r => arguments.GetValue(namespaced) is not { } wanted || r.Namespaced == (wanted != "false"))
+                .Where(r => scope is null || r.Namespaced == (scope == "true"))
                 .Where(r => arguments.GetValue(group) is not { } wanted || r.Group == wanted)
-                .Where(r => Parts(arguments.GetValue(verbs)).All(r.Verbs.Contains)
-                    && Parts(arguments.GetValue(categories)).All(r.Categories.Contains)).ToList();
+                .Where(r => CommaLists.Split(arguments.GetValue(verbs)).All(r.Verbs.Contains)
+                    && CommaLists.Split(arguments.GetValue(categories)).All(r.Categories.Contains)).ToList();
             if (format == "name")
             {
                 foreach (var resource in chosen) await Console.Out.WriteLineAsync(resource.GroupResource.ToString());
@@ -61,7 +69,7 @@ public static class InformationCommands
                         ? [string.Join(',', r.Verbs.Order(StringComparer.Ordinal)), string.Join(',', r.Categories)]
                         : Array.Empty<string>()]);
             await Console.Out.WriteAsync(
-                TextTable.Format(["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND", .. more], rows,
+                TextTable.LikeKubectl(["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND", .. more], rows,
                     withHeader: !arguments.GetValue(noHeaders)));
             return 0;
         });
@@ -78,33 +86,30 @@ public static class InformationCommands
                 return 0;
             });
 
-    private static string[] Parts(string[]? values) =>
-        [.. (values ?? []).SelectMany(v => v.Split(',', StringSplitOptions.RemoveEmptyEntries))];
-
     public static Command Auth() => new("auth", "Inspect authorization") { WhoAmI(), CanICommand.Build() };
 
     private static Command WhoAmI()
     {
-        var output = OutputOption.Create();
-        return new Connection().Verb(new Command("whoami", "Check self subject attributes") { output },
+        var write = new WriteFlags(defaultManager: null) { HasDryRun = false };
+        return write.Verb(new Command("whoami", "Check self subject attributes"),
             async (session, arguments, cancellation) =>
             {
                 var review = new JsonObject { ["apiVersion"] = "authentication.k8s.io/v1", ["kind"] = "SelfSubjectReview" };
                 var answer = await session.SendAsync(HttpMethod.Post, ApiPath.Of<SelfSubjectReview>(), review, null, cancellation);
-                if (arguments.GetValue(output) is { } format)
+                if (write.HasFormat(arguments))
                 {
-                    await Console.Out.WriteAsync(
-                        OutputOption.Format(format, answer, _ => throw new CommandException("a review has no name")));
+                    if (write.Format(arguments) == "name") answer["metadata"] = new JsonObject { ["name"] = "<unknown>" };
+                    await write.PrintAsync(arguments, BuiltInResources.Of<SelfSubjectReview>(), answer, "");
                     return 0;
                 }
 
                 var user = ApiJson.FromDocument<SelfSubjectReview>(answer).Status?.UserInfo;
                 List<string[]> rows = [["Username", user?.Username ?? ""]];
                 if (user?.Uid is { Length: > 0 } uid) rows.Add(["UID", uid]);
-                rows.Add(["Groups", $"[{string.Join(' ', user?.Groups ?? [])}]"]);
+                if (user?.Groups is [_, ..] groups) rows.Add(["Groups", $"[{string.Join(' ', groups)}]"]);
                 rows.AddRange(
                     (user?.Extra
-                        ?? new Dictionary<string, IReadOnlyList<string>>()).Select(
+                        ?? new Dictionary<string, IReadOnlyList<string>>()).OrderBy(e => e.Key, StringComparer.Ordinal).Select(
                             e => new[] { $"Extra: {e.Key}", $"[{string.Join(' ', e.Value)}]" }));
                 await Console.Out.WriteAsync(TextTable.Format(["ATTRIBUTE", "VALUE"], rows));
                 return 0;

@@ -35,7 +35,9 @@ internal static class ConfigViews
                 }
             }
 
-            return OutputOption.Format(run.Arguments.GetValue(output) ?? "yaml", KubeconfigWriter.FileForm(config),
+            var form = KubeconfigWriter.FileForm(config);
+            if (form["preferences"] is JsonObject { Count: 0 }) form.Remove("preferences");
+            return OutputOption.Format(run.Arguments.GetValue(output) is [_, ..] format ? format : "yaml", form,
                 _ => throw new CommandException("a kubeconfig has no resource name"));
         });
     }
@@ -53,17 +55,17 @@ internal static class ConfigViews
         var noHeaders = ConfigAction.Flag("--no-headers", "do not print headers");
         return ConfigAction.Reading(new Command("get-contexts", "Describe one or many contexts") { output, noHeaders }, run =>
         {
+            var format = run.Arguments.GetValue(output);
+            if (format is not (null or "" or "name"))
+                throw new CommandException(
+                    $"--output {format} is not available in mk config get-contexts; resetting to default output format");
             var known = run.Files.Names(KubeConfigDocument.Contexts);
-            if (run.Names.Except(known).FirstOrDefault() is { } unknown) throw new CommandException($"context {unknown} not found");
-            var names = known.Where(name => run.Names.Count == 0 || run.Names.Contains(name));
-            return run.Arguments.GetValue(output) switch
-            {
-                "name" => Lines(names),
-                null or "" => TextTable.Format(["CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE"],
-                    names.Select(n => Row(run.Files, n)),
-                    withHeader: !run.Arguments.GetValue(noHeaders)),
-                var other => throw new CommandException($"--output {other} is not available in mk config get-contexts"),
-            };
+            var names = (run.Names.Count == 0 ? known : run.Names.Where(known.Contains)).Order(StringComparer.Ordinal);
+            var text = format == "name" ? Lines(names) : TextTable.LikeKubectl(["CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE"],
+                names.Select(n => Row(run.Files, n)), withHeader: !run.Arguments.GetValue(noHeaders));
+            if (run.Names.Except(known).FirstOrDefault() is not { } unknown) return text;
+            Console.Out.Write(text);
+            throw new CommandException($"context {unknown} not found");
         }, "NAME...");
     }
 

@@ -78,7 +78,7 @@ internal sealed class CredentialChanges
         if (run.Has(_version)) exec["apiVersion"] = run.Arguments.GetValue(_version);
         if (run.Has(_mode)) exec["interactiveMode"] = run.Arguments.GetValue(_mode);
         if (run.Has(_clusterInfo)) exec["provideClusterInfo"] = run.Arguments.GetValue(_clusterInfo);
-        if (run.Has(_arguments)) exec["args"] = new JsonArray([.. CommaLists.Split(run.Arguments.GetValue(_arguments))]);
+        if (CommaLists.Split(run.Arguments.GetValue(_arguments)).ToList() is [_, ..] words) exec["args"] = new JsonArray([.. words]);
         foreach (var (key, value) in (run.Arguments.GetValue(_variables) ?? []).Select(pair => Pair(pair, _variables)))
         {
             if (exec["env"] is not JsonArray variables) exec["env"] = variables = [];

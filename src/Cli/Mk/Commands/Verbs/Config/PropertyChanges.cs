@@ -47,6 +47,7 @@ internal static class PropertyChanges
     /// <summary>Names may contain dots, so a name ends where a known member begins.</summary>
     private static (string Section, string Name, JsonPropertyInfo? Member) Parse(string path)
     {
+        if (path.Length == 0) throw new CommandException("you must specify a property");
         var steps = path.Split('.');
         var members = steps switch
         {

@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 
@@ -22,32 +23,34 @@ public static class Generator
     {
         foreach (var alias in aliases) command.Aliases.Add(alias);
         command.Arguments.Add(words);
-        var output = OutputOption.Create();
-        var dryRun = new DryRunOption();
-        command.Options.Add(output);
-        dryRun.AddTo(command);
-        return new Connection().Verb(command, async (session, arguments, cancellation) =>
+        var write = new WriteFlags("kubectl-create");
+        return write.Verb(command, async (session, arguments, cancellation) =>
         {
-            OutputOption.RequireKnown(arguments.GetValue(output));
             var item = await build(session, arguments, Words.Of(arguments, words), cancellation);
-            if (session.NamespaceIsNamed && (string?)item["kind"] is not ("Namespace" or "ClusterRole" or "ClusterRoleBinding"))
-                item["metadata"]!["namespace"] = session.Namespace;
-            var catalog = await ResourceCatalog.ReadAsync(session, cancellation);
-            var type = catalog.ForKind((string)item["apiVersion"]!, (string)item["kind"]!);
+            var type = BuiltInResources.ForKind((string)item["apiVersion"]!, (string)item["kind"]!)!;
+            if (session.NamespaceIsNamed && type.Namespaced) item["metadata"]!["namespace"] = session.Namespace;
+            if (type.Namespaced && !write.DryRun.IsClient(arguments)) ObjectAddress.RequireValidNamespace(session.Namespace);
+            ZeroValues.Normalize(item, type.Schema!);
             try
             {
-                var path = $"{type.Path(session.Namespace)}?fieldManager=kubectl-create&fieldValidation=Strict&{dryRun.Query(arguments)}".TrimEnd(
-                    '&');
-                var made = dryRun.IsClient(arguments) ? item : await session.SendAsync(HttpMethod.Post, path, item, null, cancellation);
-                await PrintAsync(arguments.GetValue(output), made, type, dryRun.Suffix(arguments));
-                return 0;
+                var path = $"{type.Path(session.Namespace)}?{write.Query(arguments)}&fieldValidation=Strict";
+                if (!write.DryRun.IsClient(arguments)) item = await session.SendAsync(HttpMethod.Post, path, item, null, cancellation);
             }
             catch (StatusException e) when (refusal is not null)
             {
                 throw new CommandException($"failed to create {refusal} {e.Status.Message}");
             }
+
+            await write.PrintAsync(arguments, type, item, "created" + write.DryRun.Suffix(arguments));
+            return 0;
         });
     }
+
+    /// <summary>For the kinds of which kubectl refuses an empty name itself.</summary>
+    public static string RequiredName(ParseResult arguments, Words words) =>
+        words.Name(arguments) is [_, ..] name ? name : throw new CommandException("name must be specified");
+
+    public static JsonArray List(IEnumerable<string> values) => new([.. values.Select(v => (JsonNode)v)]);
 
     public static JsonObject Object(string apiVersion, string kind, string name) =>
         new() { ["apiVersion"] = apiVersion, ["kind"] = kind, ["metadata"] = new JsonObject { ["name"] = name } };
@@ -56,16 +59,8 @@ public static class Generator
     public static JsonObject Container(string name, string image, IReadOnlyList<string> command, int? port = null)
     {
         var container = new JsonObject { ["name"] = name, ["image"] = image, ["resources"] = new JsonObject() };
-        if (command.Count > 0) container["command"] = new JsonArray([.. command.Select(c => (JsonNode)c)]);
+        if (command.Count > 0) container["command"] = List(command);
         if (port is { } number) container["ports"] = new JsonArray(new JsonObject { ["containerPort"] = number });
         return container;
-    }
-
-    internal static async Task PrintAsync(string? format, JsonObject item, ResourceType type, string suffix)
-    {
-        if (format is "json" or "yaml") (item["metadata"] as JsonObject)?.Remove("managedFields");
-        await Console.Out.WriteAsync(OutputOption.IsTable(format)
-            ? $"{type.Named((string)item["metadata"]!["name"]!)} created{suffix}\n"
-            : OutputOption.Format(format!, item, _ => type));
     }
 }

@@ -56,7 +56,8 @@ internal static class Jobs
                     ["jobTemplate"] = new JsonObject
                     {
                         ["metadata"] = new JsonObject { ["name"] = name },
-                        ["spec"] = Spec(name, Words.Required(arguments, image), words.After, arguments.GetValue(restart)!),
+                        ["spec"] = Spec(name, Words.Required(arguments, image), words.After,
+                            arguments.GetValue(restart) is [_, ..] policy ? policy : "OnFailure"),
                     },
                 };
                 item["status"] = new JsonObject();

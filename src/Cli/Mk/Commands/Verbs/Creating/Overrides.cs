@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands.Verbs.Changing;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 
@@ -9,9 +10,12 @@ namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 internal sealed class Overrides
 {
     private readonly Option<string?> _patch = new("--overrides") { Description = "patch for the generated object", HelpName = "JSON" };
-    private readonly Option<string> _type =
-        new Option<string>("--override-type") { Description = "type of that patch", DefaultValueFactory = _ => "merge" }
-            .AcceptOnlyFromAmong(PatchText.Types);
+    private readonly Option<string> _type = new("--override-type")
+    {
+        Description = "type of that patch",
+        DefaultValueFactory = _ => "merge",
+        CompletionSources = { PatchText.Types },
+    };
 
     public Command AddTo(Command command)
     {
@@ -23,10 +27,19 @@ internal sealed class Overrides
     public JsonObject Apply(ParseResult arguments, JsonObject item, ResourceType type)
     {
         if (arguments.GetValue(_patch) is not { Length: > 0 } text) return item;
-        var patched = PatchText.Parse(arguments.GetValue(_type)!, text).Apply(item, type);
-        return patched["metadata"] is JsonObject metadata
-            && metadata["name"]?.GetValueKind() is null or System.Text.Json.JsonValueKind.String
-            ? patched
-            : throw new CommandException("--overrides must leave the object with valid metadata");
+        var kind = arguments.GetValue(_type) is [_, ..] given ? given : "merge";
+        if (!PatchText.Types.Contains(kind)) throw new CommandException($"invalid override type: {kind}");
+        try
+        {
+            var (patched, problems) = StrictDecoder.Decode(PatchText.Parse(kind, text).Apply(item, type), type.Schema!);
+            foreach (var problem in problems) Console.Error.WriteLine($"Warning: {problem}");
+            ZeroValues.Normalize(patched, type.Schema!);
+            patched["metadata"] ??= new JsonObject();
+            return patched;
+        }
+        catch (DecodeException e)
+        {
+            throw new CommandException($"invalid --overrides: {e.Message}");
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 
@@ -29,8 +30,9 @@ internal static class Services
         {
             var name = words.Name(arguments);
             var spec = Spec(name, type);
-            var list = (arguments.GetValue(ports) ?? []).SelectMany(p => p.Split(',')).Select(Port).ToList();
-            if (type == "NodePort" && arguments.GetValue(nodePort) is > 0 and var fixedPort) list.ForEach(p => p["nodePort"] = fixedPort);
+            var list = CommaLists.Split(arguments.GetValue(ports)).Select(Port).ToList();
+            if (type != "ClusterIP" && arguments.GetValue(nodePort) is not 0 and var fixedPort)
+                list.ForEach(p => p["nodePort"] = fixedPort);
             if (list.Count > 0) spec["ports"] = new JsonArray([.. list]);
             else if (type != "ClusterIP" || arguments.GetValue(address) != "None")
                 throw new CommandException("at least one tcp port specifier must be provided");
@@ -45,9 +47,11 @@ internal static class Services
         return Generator.Of(new Command("externalname", "Create an ExternalName service") { target },
             Words.Argument("NAME", "name of the object"), (arguments, words) =>
             {
-                var name = words.Name(arguments);
+                var (host, name) = (Words.Required(arguments, target), words.Name(arguments));
                 var spec = Spec(name, "ExternalName");
-                spec["externalName"] = Words.Required(arguments, target);
+                spec["externalName"] = NameRules.Dns1123Subdomain(host.TrimEnd('.')) is null
+                    ? host
+                    : throw new CommandException($"invalid service external name {host}");
                 return Service(name, spec);
             }, "ExternalName service:");
     }
@@ -66,8 +70,12 @@ internal static class Services
     private static JsonObject Port(string text)
     {
         var parts = text.Split(':', 2);
-        if (!int.TryParse(parts[0], CultureInfo.InvariantCulture, out var port)) throw new CommandException($"invalid port: {text}");
-        JsonNode target = int.TryParse(parts[^1], CultureInfo.InvariantCulture, out var number) ? number : parts[^1];
-        return new JsonObject { ["name"] = text.Replace(':', '-'), ["port"] = port, ["protocol"] = "TCP", ["targetPort"] = target };
+        if (!ushort.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+            throw new CommandException($"invalid port \"{parts[0]}\": not a number between 0 and 65535");
+        var isNumber = long.TryParse(parts[^1], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
+        if (parts.Length > 1 && (isNumber ? NameRules.PortNumber(number) : NameRules.PortName(parts[1])) is { } problem)
+            throw new CommandException(problem.Replace(NameRules.Separator, ",", StringComparison.Ordinal));
+        JsonNode target = isNumber ? number : parts[^1];
+        return new JsonObject { ["name"] = text.Replace(':', '-'), ["port"] = (int)port, ["protocol"] = "TCP", ["targetPort"] = target };
     }
 }

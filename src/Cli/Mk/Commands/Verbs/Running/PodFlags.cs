@@ -51,9 +51,12 @@ internal sealed partial class PodFlags
         if (!ImageReference().IsMatch(image)) throw new CommandException($"Invalid image name \"{image}\": invalid reference format");
         if (arguments.GetValue(_tty) && !arguments.GetValue(Stdin))
             throw Words.Mistake(arguments, "-i/--stdin is required for containers with -t/--tty=true");
-        var restart = arguments.GetValue(_restart)!;
+        var restart = arguments.GetValue(_restart) is [_, ..] policy ? policy : "Always";
         if (!RestartPolicies.Contains(restart)) throw Words.Mistake(arguments, $"invalid restart policy: {restart}");
 
+        if (arguments.GetValue(_pull) is [_, ..] pull && !PullPolicies.Contains(pull))
+            throw Words.Mistake(arguments, $"invalid image pull policy: {pull}");
+        if (name.Length == 0) throw new CommandException("Parameter: name is required");
         var item = Generator.Object("v1", "Pod", name);
         item["metadata"]!["labels"] = Labels(arguments, name).ToJson();
         if (arguments.GetValue(_annotations) is [_, ..] annotations)
@@ -85,12 +88,7 @@ internal sealed partial class PodFlags
         if (extra.Count > 0)
             container[arguments.GetValue(_command) ? "command" : "args"] = new JsonArray([.. extra.Select(w => (JsonNode)w)]);
         if (arguments.GetValue(_env) is [_, ..] variables) container["env"] = new JsonArray([.. variables.Select(Variable)]);
-        if (arguments.GetValue(_pull) is [_, ..] pull)
-        {
-            if (!PullPolicies.Contains(pull)) throw Words.Mistake(arguments, $"invalid image pull policy: {pull}");
-            container["imagePullPolicy"] = pull;
-        }
-
+        if (arguments.GetValue(_pull) is [_, ..] pull) container["imagePullPolicy"] = pull;
         if (arguments.GetValue(_privileged)) container["securityContext"] = new JsonObject { ["privileged"] = true };
         if (arguments.GetValue(Stdin)) container["stdin"] = true;
         if (arguments.GetValue(Stdin) && !arguments.GetValue(LeaveStdinOpen)) container["stdinOnce"] = true;

@@ -22,12 +22,7 @@ internal sealed class RunCommand(TimeProvider time)
     private readonly Option<bool> _attach = new("--attach") { Description = "wait for the pod and attach to it (default: with --stdin)" };
     private readonly Option<bool> _remove = new("--rm") { Description = "delete the pod after the attached session has ended" };
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "only print the output of the container" };
-    private readonly Option<string> _timeout = new("--pod-running-timeout")
-    {
-        Description = "how long to wait for the pod to run",
-        HelpName = "TIME",
-        DefaultValueFactory = _ => "1m",
-    };
+    private readonly DurationOption _timeout = new("--pod-running-timeout", "how long to wait for the pod to run", "1m");
 
     private static ResourceType Pods => BuiltInResources.Of<Pod>();
 
@@ -46,7 +41,7 @@ internal sealed class RunCommand(TimeProvider time)
         var words = Words.Of(arguments, _words);
         var item = _overrides.Apply(arguments, _pod.Build(arguments, words), Pods);
         var attaches = arguments.GetResult(_attach) is { Implicit: false } ? arguments.GetValue(_attach) : arguments.GetValue(_pod.Stdin);
-        var timeout = ShortDuration.Parse(arguments.GetValue(_timeout)!);
+        var timeout = _timeout.Read(arguments);
         if (Mistake(arguments, attaches, timeout) is { } mistake) throw Words.Mistake(arguments, mistake);
 
         var outcome = "created" + _write.DryRun.Suffix(arguments);
@@ -106,8 +101,8 @@ internal sealed class RunCommand(TimeProvider time)
             var name = (string)item["metadata"]!["name"]!;
             try
             {
-                await session.SendAsync(HttpMethod.Delete, type.Path(session.Namespace, name), null, null, CancellationToken.None);
-                if (!isQuiet) await Console.Out.WriteLineAsync($"{type.Singular} \"{name}\" deleted");
+                await new Deletion().SendAsync(session, new ObjectAddress(type, session.Namespace, name), CancellationToken.None);
+                if (!isQuiet) await Console.Out.WriteLineAsync($"{type.Singular} \"{name}\" deleted from {session.Namespace} namespace");
             }
             catch (StatusException e) when (e.IsNotFound)
             {
