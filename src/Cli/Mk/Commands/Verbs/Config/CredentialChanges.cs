@@ -61,9 +61,10 @@ internal sealed class CredentialChanges
     {
         if (run.Arguments.GetValue(_provider) is { } name && (user["auth-provider"] as JsonObject)?["name"]?.ToString() != name)
             user["auth-provider"] = new JsonObject { ["name"] = name };
+        var settings = CommaLists.Split(run.Arguments.GetValue(_settings)).Select(pair => Pair(pair, _settings)).ToList();
         if (user["auth-provider"] is not JsonObject provider) return;
         if (provider["config"] is not JsonObject config) provider["config"] = config = [];
-        foreach (var (key, value) in CommaLists.Split(run.Arguments.GetValue(_settings)).Select(pair => Pair(pair, _settings)))
+        foreach (var (key, value) in settings)
         {
             if (value is null) config.Remove(key);
             else config[key] = value;
@@ -73,13 +74,14 @@ internal sealed class CredentialChanges
     private void SetPlugin(ConfigAction run, JsonObject user)
     {
         if (run.Has(_command) && user["exec"] is not JsonObject) user["exec"] = new JsonObject();
+        var changes = (run.Arguments.GetValue(_variables) ?? []).Select(pair => Pair(pair, _variables)).ToList();
         if (user["exec"] is not JsonObject exec) return;
         if (run.Has(_command)) (exec["command"], exec["args"]) = (run.Arguments.GetValue(_command), null);
         if (run.Has(_version)) exec["apiVersion"] = run.Arguments.GetValue(_version);
         if (run.Has(_mode)) exec["interactiveMode"] = run.Arguments.GetValue(_mode);
         if (run.Has(_clusterInfo)) exec["provideClusterInfo"] = run.Arguments.GetValue(_clusterInfo);
         if (CommaLists.Split(run.Arguments.GetValue(_arguments)).ToList() is [_, ..] words) exec["args"] = new JsonArray([.. words]);
-        foreach (var (key, value) in (run.Arguments.GetValue(_variables) ?? []).Select(pair => Pair(pair, _variables)))
+        foreach (var (key, value) in changes)
         {
             if (exec["env"] is not JsonArray variables) exec["env"] = variables = [];
             var known = variables.OfType<JsonObject>().FirstOrDefault(v => v["name"]?.ToString() == key);
