@@ -6,13 +6,13 @@
 
 - reason: >-
     mk accepts a few clear lines that kubectl refuses or misreads: env files beside other sources, any variable name that the server takes, a list of service
-    accounts, a comma at the end of a list, a type with its version in a role, and a name after the type of can-i.
-  line: '--from-env-file.*--from-(file|literal)|--from-(file|literal).*--from-env-file|\brun\b.*1 A=b|1 A=b.*\brun\b|shop:a,shop:b|--resource[= ](pods,( |$)|deployments\.v1)|can-i.* get pods .*p1'
+    accounts, a comma at the end of a list, a type with its version in a role, a name after the type of can-i, and --merge=false with one kubeconfig.
+  line: '--from-env-file.*--from-(file|literal)|--from-(file|literal).*--from-env-file|\brun\b.*1 A=b|1 A=b.*\brun\b|shop:a,shop:b|--resource[= ](pods,( |$)|deployments\.v1)|can-i.* get pods .*p1|--merge=(false|0)'
   kinds: [write, exit code, output, error text]
 
 - reason: mk refuses a word that kubectl ignores, or answers with its help.
   line: '\b(config|whoami|api-resources|api-versions|1:2:3)\b'
-  mk: 'error: (unrecognized command or argument|Unexpected args|must contain only)'
+  mk: 'error: (unrecognized command or argument|Unexpected args|must contain only|invalid (auth-provider-arg|exec-env) format)'
   kinds: [write, exit code, output, error text]
 
 - reason: mk has its own words for a bad port, file or patch of a new object.
