@@ -35,15 +35,7 @@ public static class OutputOption
     {
         if (string.IsNullOrEmpty(format)) return;
         var (name, argument) = Parts(format);
-        if (!Allowed.Contains(name) || (format != name && name is "json" or "yaml" or "name" or "wide"))
-        {
-            // The templates of Go and kyaml are handed over to kubectl.
-            var all = Allowed.Where(f => hasTables || f is not ("custom-columns" or "custom-columns-file" or "wide"))
-                .Concat(["go-template", "go-template-file", "kyaml", "template", "templatefile"]).Order(StringComparer.Ordinal);
-            throw new CommandException(
-                $"unable to match a printer suitable for the output format \"{format}\", allowed formats are: {string.Join(',', all)}");
-        }
-
+        if (!Allowed.Contains(name) || (format != name && name is "json" or "yaml" or "name" or "wide")) throw Unknown(format, hasTables);
         if (name.StartsWith("jsonpath", StringComparison.Ordinal)) _ = Template(name, argument);
         if (name.StartsWith("custom-columns", StringComparison.Ordinal)) _ = Columns(name, argument);
     }
@@ -59,6 +51,7 @@ public static class OutputOption
             case "yaml": return PrettyJson.Yaml(document);
             case "name": return string.Concat(Items(document).Select(o => typeOf(o).Named((string?)o["metadata"]?["name"] ?? "") + "\n"));
             case "custom-columns" or "custom-columns-file": return Columns(name, argument).Format(Items(document), withHeader);
+            case "wide": throw Unknown(format, hasTables: false);
         }
 
         RequireKnown(format);
@@ -84,6 +77,14 @@ public static class OutputOption
 
     private static (string Name, string Argument) Parts(string format) =>
         format.IndexOf('=') is var equals and >= 0 ? (format[..equals], format[(equals + 1)..]) : (format, "");
+
+    /// <summary>Also lists the templates of Go and kyaml, which are handed over to kubectl.</summary>
+    private static CommandException Unknown(string format, bool hasTables)
+    {
+        var all = Allowed.Where(f => hasTables || f is not ("custom-columns" or "custom-columns-file" or "wide"))
+            .Concat(["go-template", "go-template-file", "kyaml", "template", "templatefile"]).Order(StringComparer.Ordinal);
+        return new($"unable to match a printer suitable for the output format \"{format}\", allowed formats are: {string.Join(',', all)}");
+    }
 
     private static JsonPathTemplate Template(string name, string argument)
     {

@@ -97,6 +97,7 @@ public sealed class DeleteCommand(TimeProvider time)
     {
         if (arguments.GetValue(_output) is not (null or "" or "name") and var format)
             throw new CommandException($"unexpected -o output mode: {format}. We only support '-o name'");
+        _choice.RefuseAllWithSelector(arguments);
         if (!arguments.GetValue(_force)) return;
         if (deletion.GracePeriod > 0) throw new CommandException("--force and --grace-period greater than 0 cannot be specified together");
         await Console.Error.WriteLineAsync(

@@ -55,15 +55,24 @@ internal sealed class ObjectChoice(string? description, ChosenBy flags, string a
 
     public bool HasAll(ParseResult arguments) => arguments.GetValue(_all);
 
+    /// <summary>Whether the label selector has any text, even a blank one.</summary>
+    public bool HasLabels(ParseResult arguments) => arguments.GetValue(_labels) is { Length: > 0 };
+
     public bool HasLabelFlag(ParseResult arguments) => arguments.GetResult(_labels) is not null;
 
     /// <summary>All arguments are in <see cref="ObjectQuery.Words"/>. A verb takes out those that say what to change.</summary>
     /// <exception cref="CommandException"><c>--all</c> is given with a selector.</exception>
     public ObjectQuery Query(ParseResult arguments)
     {
+        RefuseAllWithSelector(arguments);
+        return QueryOfSelectorOrAll(arguments);
+    }
+
+    /// <exception cref="CommandException"><c>--all</c> is given with a selector, even a blank one.</exception>
+    public void RefuseAllWithSelector(ParseResult arguments)
+    {
         if (HasAll(arguments) && Array.Find([_labels, _fields], o => arguments.GetValue(o) is { Length: > 0 }) is { } selector)
             throw new CommandException($"cannot set --all and {selector.Name} at the same time");
-        return QueryOfSelectorOrAll(arguments);
     }
 
     /// <summary>For the verbs that accept <c>--all</c> beside a selector, which then applies.</summary>

@@ -33,7 +33,7 @@ internal sealed class TaintCommand
     {
         var catalog = ResourceCatalog.BuiltIn();
         var query = _choice.QueryOfSelectorOrAll(arguments) with { ExcludesNames = _choice.HasAll(arguments) };
-        if (query.ExcludesNames && query.HasSelector)
+        if (query.ExcludesNames && _choice.HasLabels(arguments))
             throw new CommandException("setting 'all' parameter with a non empty selector is prohibited");
 
         // Unlike in kubectl, the type can be left out.
