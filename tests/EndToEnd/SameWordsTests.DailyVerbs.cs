@@ -32,6 +32,7 @@ public sealed partial class SameWordsTests
         autoscale deploy web --min=3 --max=2
         create job words --from=deploy/web
         set image deploy/web nope=mk-web:1
+        set env deploy/nope --list
         patch deploy web -p '{"spec": {"replicas": -1}}'
         edit deploy nope
         top pod --sort-by=name
@@ -41,7 +42,7 @@ public sealed partial class SameWordsTests
     [Fact]
     public Task What_mk_lacks_is_done_by_kubectl() => CompareAsync("""
         get deploy web -o go-template='{{.spec.replicas}} {{len .spec.template.spec.containers}}'
-        set env deploy/nope --list
+        set serviceaccount deploy/nope words
         """);
 
     [Fact]

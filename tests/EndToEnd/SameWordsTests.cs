@@ -12,6 +12,17 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
 {
     private const int Tries = 5;
 
+    /// <summary>The messages of kubectl 1.36, which mk follows, that 1.32 words differently.</summary>
+    private static readonly (Regex Pattern, string Replacement)[] ChangedSince132 =
+    [
+        (new(@"(?m)^Error: (?=unknown )"), "error: "),
+        (new(@"(?<= deleted) from \S+ namespace|(?<=not valid for pod \S+) out of: .*"), ""),
+        (new(@"Error from server \(BadRequest\)(?=: container )"), "error"),
+        (new(@"error: no objects passed to scale (?=\S)"), "Error from server (NotFound): "),
+        (new(@" configured(?= \(dry run\))"), " unchanged"),
+        (new(@"(?m)^Warning: resource \S+ was previously managed .*\n?"), ""),
+    ];
+
     [Fact]
     public Task Shown_as_kubectl_shows_it() => CompareAsync("""
         get nodes
@@ -36,13 +47,13 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         get -f {root}/deploy/examples/web.yaml -o name
         get --raw /healthz
         get po nope --ignore-not-found
-        describe pod -l app=web
+        describe pod -l app=web --show-events
         describe node node-1
         describe deployment web
         describe svc web
         describe cm web
         describe ns default
-        describe rs
+        describe rs --show-events
         describe sa default
         describe clusterrolebinding cluster-admin
         describe clusterrole view
@@ -271,6 +282,7 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
     /// </summary>
     private static string Plain(string text)
     {
+        text = ChangedSince132.Aggregate(text, (before, change) => change.Pattern.Replace(before, change.Replacement));
         text = ChosenPod().Replace(CreationTimestamp().Replace(text, ""), "$1ONE");
         text = Ages().Replace(PortName().Replace(ChangedField().Replace(text, ""), ""), "AGE");
         return Gaps()

@@ -54,7 +54,8 @@ public sealed class ChangingVerbTests : SmallClusterTests
     {
         var run = await MkAsync($"delete po p --wait=false {flag}");
         Assert.EndsWith("deleted from default namespace\n", run.Output, StringComparison.Ordinal);
-        Assert.Equal($$"""{"apiVersion":"v1",{{member}}"kind":"DeleteOptions","propagationPolicy":"Background"}""", Assert.Single(Changes()).Body);
+        Assert.Equal($$"""{"apiVersion":"v1",{{member}}"kind":"DeleteOptions","propagationPolicy":"Background"}""",
+            Assert.Single(Changes()).Body);
     }
 
     [Theory]
@@ -80,10 +81,12 @@ public sealed class ChangingVerbTests : SmallClusterTests
     public async Task A_request_is_approved_unless_it_has_been_denied()
     {
         Assert.Equal(
-            (1, "certificatesigningrequest.certificates.k8s.io/new approved\n", "error: certificate signing request \"bad\" is already Denied\n"),
+            (1, "certificatesigningrequest.certificates.k8s.io/new approved\n",
+                "error: certificate signing request \"bad\" is already Denied\n"),
             await MkAsync("certificate approve bad new"));
         Assert.Equal("PUT new/approval", Writes());
-        Assert.Contains("\"reason\":\"KubectlApprove\",\"status\":\"True\",\"type\":\"Approved\"", Changes()[0].Body, StringComparison.Ordinal);
+        Assert.Contains("\"reason\":\"KubectlApprove\",\"status\":\"True\",\"type\":\"Approved\"", Changes()[0].Body,
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,7 +42,8 @@ public sealed class ReadingVerbTests : SmallClusterTests
     [Fact]
     public async Task Wait_sees_a_state_that_does_not_last()
     {
-        Intercept = http => !http.Request.Query.ContainsKey("fieldSelector") ? null : FakeApi.JsonAsync(http, http.Request.Query.ContainsKey("watch")
+        Intercept = http => !http.Request.Query.ContainsKey("fieldSelector") ? null
+            : FakeApi.JsonAsync(http, http.Request.Query.ContainsKey("watch")
             ? """{"type": "MODIFIED", "object": {"status": {"phase": "Failed"}}}""" + "\n"
             : """{"metadata": {"resourceVersion": "7"}, "items": [{"status": {"phase": "Running"}}]}""");
         Assert.Equal(0, (await MkAsync("wait --for=jsonpath={.status.phase}=Failed po/p --timeout=1m")).ExitCode);

@@ -50,7 +50,8 @@ public abstract class SmallClusterTests : ApiCommandTests
         try
         {
             foreach (var (index, text) in files.Index()) await File.WriteAllTextAsync(Path.Join(folder.FullName, $"{index}.yaml"), text);
-            return await RunAsync([.. line.Split(' ').Select(word => word switch { "''" => "", "_" => " ", "DIR" => folder.FullName, _ => word })]);
+            return await RunAsync(
+                [.. line.Split(' ').Select(word => word switch { "''" => "", "_" => " ", "DIR" => folder.FullName, _ => word })]);
         }
         finally
         {

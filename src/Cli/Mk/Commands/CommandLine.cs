@@ -120,7 +120,8 @@ public static class CommandLine
     {
         if (value is null && NeedsValue(option))
         {
-            if (i + 1 >= rest.Count) throw result.Mistake($"flag needs an argument: {(flag is ['-', var letter] ? $"'{letter}' in " : "")}{flag}");
+            if (i + 1 >= rest.Count)
+                throw result.Mistake($"flag needs an argument: {(flag is ['-', var letter] ? $"'{letter}' in " : "")}{flag}");
             value = rest[++i];
         }
         else if (value is null && option is ModeOption mode && i + 1 < rest.Count && mode.Takes(rest[i + 1]))

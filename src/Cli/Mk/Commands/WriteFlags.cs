@@ -52,9 +52,11 @@ internal sealed class WriteFlags(string? defaultManager)
             : await session.SendAsync(HttpMethod.Post, $"{type.Path(session.Namespace)}?{Query(arguments)}", item, null, cancellationToken);
     }
 
-    public string Query(ParseResult arguments) =>
-        $"{(arguments.GetValue(_manager) is { Length: > 0 } name ? ApiPath.Parameter("fieldManager", name) : UsualManager)}&{DryRun.Query(arguments)}"
-            .TrimEnd('&');
+    public string Query(ParseResult arguments)
+    {
+        var manager = arguments.GetValue(_manager) is { Length: > 0 } name ? ApiPath.Parameter("fieldManager", name) : UsualManager;
+        return $"{manager}&{DryRun.Query(arguments)}".TrimEnd('&');
+    }
 
     public string? Format(ParseResult arguments) => arguments.GetValue(_output);
 

@@ -76,7 +76,8 @@ public sealed class JsonPathTemplate
                     output.Append(literal.Text);
                     break;
                 case Value value when asJson:
-                    output.Append(PrettyJson.Format(new JsonArray([.. value.Path.Select(root, current).Select(n => n?.DeepClone())]))).Append('\n');
+                    output.Append(PrettyJson.Format(new JsonArray([.. value.Path.Select(root, current).Select(n => n?.DeepClone())])))
+                        .Append('\n');
                     break;
                 case Value value:
                     output.AppendJoin(' ', value.Path.Select(root, current).Select(GoText.Plain));

@@ -17,7 +17,8 @@ internal static class ApiPath
         .Aggregate(path, (all, parameter) => $"{all}{(all.Contains('?', StringComparison.Ordinal) ? '&' : '?')}{parameter}");
 
     /// <summary>Empty if the value is.</summary>
-    public static string Parameter(string name, string? value) => string.IsNullOrEmpty(value) ? "" : $"{name}={Uri.EscapeDataString(value)}";
+    public static string Parameter(string name, string? value) =>
+        string.IsNullOrEmpty(value) ? "" : $"{name}={Uri.EscapeDataString(value)}";
 
     /// <summary>The parameter that selects one object of a collection.</summary>
     public static string Named(string name) => Parameter("fieldSelector", FieldSelector.Equal("metadata.name", name).ToString());

@@ -29,7 +29,8 @@ public sealed record ObjectAddress(ResourceType Type, string Namespace, string N
     public string PathOf(string? subresource)
     {
         if (Name.Length == 0) throw new CommandException("resource name may not be empty");
-        if (NameRules.PathSegment(Name) is { } problem) throw new CommandException($"invalid resource name {GoText.Quote(Name)}: [{problem}]");
+        if (NameRules.PathSegment(Name) is { } problem)
+            throw new CommandException($"invalid resource name {GoText.Quote(Name)}: [{problem}]");
         if (Type.Namespaced && Namespace.Length == 0)
             throw new CommandException("an empty namespace may not be set when a resource name is provided");
         if (Type.Namespaced) RequireValidNamespace(Namespace);

@@ -40,7 +40,8 @@ internal sealed class DeletionGuard(PodFolder folder, PodContainer container)
     {
         // On macOS, /tmp is a link.
         bool Holds(string path) => PodCommand.IsInside(workingFolder, path)
-            || (Directory.ResolveLinkTarget(path, returnFinalTarget: true) is { } real && PodCommand.IsInside(workingFolder, real.FullName));
+            || (Directory.ResolveLinkTarget(path, returnFinalTarget: true) is { } real
+                && PodCommand.IsInside(workingFolder, real.FullName));
         if (mountPaths.FirstOrDefault(Holds) is { } around)
         {
             throw new TestClusterException($"The working folder {workingFolder} is below the pod's volume at {around}, which this system "

@@ -78,7 +78,8 @@ public sealed class ApplyCommand(TimeProvider time)
             }
 
             if (results.Count > 0 && objects.Failures.Count == 0)
-                await Console.Out.WriteAsync(OutputOption.Format(format!, results is [var one] ? one : ObjectLists.Of(results), objects.Catalog.Of));
+                await Console.Out.WriteAsync(
+                    OutputOption.Format(format!, results is [var one] ? one : ObjectLists.Of(results), objects.Catalog.Of));
         }
         finally
         {

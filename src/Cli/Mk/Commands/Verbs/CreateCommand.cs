@@ -22,7 +22,8 @@ public sealed class CreateCommand
     public static Command Build()
     {
         var create = new CreateCommand();
-        var command = create._choice.AddTo(new Command("create", "Create a resource from a file or from stdin") { create._validate.Option });
+        var command = create._choice.AddTo(
+            new Command("create", "Create a resource from a file or from stdin") { create._validate.Option });
         foreach (var generator in Generators()) command.Subcommands.Add(generator);
         command.Arguments.Add(create._words);
         return create._write.Verb(command, create.RunAsync);

@@ -56,7 +56,8 @@ public sealed class DeleteCommand(TimeProvider time)
             if (warns && !chosen.Address.Type.Namespaced)
                 await Console.Error.WriteLineAsync("Warning: deleting cluster-scoped resources, not scoped to the provided namespace");
             warns &= chosen.Address.Type.Namespaced;
-            if (!_dryRun.IsClient(arguments)) deleted.Add((chosen.Address, await DeleteAsync(session, deletion, chosen, cancellationToken)));
+            if (!_dryRun.IsClient(arguments))
+                deleted.Add((chosen.Address, await DeleteAsync(session, deletion, chosen, cancellationToken)));
             await Console.Out.WriteLineAsync(arguments.GetValue(_output) == "name"
                 ? chosen.Address.Display
                 : DeleteOptions.Outcome(chosen.Address, deletion.GracePeriod == 0) + _dryRun.Suffix(arguments));

@@ -35,7 +35,8 @@ public sealed class DescribeCommand(TimeProvider time)
         Task<string> TextAsync(ChosenObject chosen) =>
             Descriptions.OfAsync(session, chosen.Item, chosen.Address.Type, withEvents, time.GetUtcNow(), cancellationToken);
 
-        if (objects.Failures is { Count: 1, AreAllNotFound: true } && await AlikeAsync(session, objects, query, cancellationToken) is [_, ..] alike)
+        if (objects.Failures is { Count: 1, AreAllNotFound: true }
+            && await AlikeAsync(session, objects, query, cancellationToken) is [_, ..] alike)
         {
             foreach (var chosen in alike) await Console.Out.WriteLineAsync(await TextAsync(chosen));
             return 0;
@@ -43,9 +44,11 @@ public sealed class DescribeCommand(TimeProvider time)
 
         var shown = 0;
         foreach (var chosen in found)
-            await objects.Failures.TryAsync(async () => await Console.Out.WriteAsync((shown++ > 0 ? "\n\n" : "") + await TextAsync(chosen)));
+            await objects.Failures.TryAsync(async () =>
+                await Console.Out.WriteAsync((shown++ > 0 ? "\n\n" : "") + await TextAsync(chosen)));
         if (found.Count == 0 && objects.Failures.Count == 0)
-            await Console.Error.WriteLineAsync(query.AllNamespaces ? "No resources found" : $"No resources found in {session.Namespace} namespace.");
+            await Console.Error.WriteLineAsync(
+                query.AllNamespaces ? "No resources found" : $"No resources found in {session.Namespace} namespace.");
         return await objects.Failures.ReportAsync();
     }
 
@@ -54,7 +57,8 @@ public sealed class DescribeCommand(TimeProvider time)
         CancellationToken cancellationToken)
     {
         if (query.Files.Count > 0 || objects.Targets().ToList() is not [{ Name: { } prefix }]) return [];
-        var all = new ChosenObjects(session, objects.Catalog, new ObjectQuery { Words = [query.Words[0].Split('/')[0]], TypeMeansAll = true });
+        var all = new ChosenObjects(session, objects.Catalog,
+            new ObjectQuery { Words = [query.Words[0].Split('/')[0]], TypeMeansAll = true });
         return await all.ReadAsync(ObjectReading.Live, cancellationToken)
             .Where(chosen => chosen.Address.Name.StartsWith(prefix, StringComparison.Ordinal)).ToListAsync(cancellationToken);
     }

@@ -71,7 +71,8 @@ public sealed class DrainCommand(TimeProvider time)
 
         return pending.Count == 0 ? 0 : throw new CommandLineException(string.Join('\n',
         [
-            .. pending.Select(p => $"error: unable to drain node \"{p.Node}\" due to error: {Failures.Join(p.Problems)}, continuing command..."),
+            .. pending.Select(p =>
+                $"error: unable to drain node \"{p.Node}\" due to error: {Failures.Join(p.Problems)}, continuing command..."),
             "There are pending nodes to be drained:", .. pending.Select(p => " " + p.Node),
             .. pending is [var only] ? only.Problems : pending.Select(p => Failures.Join(p.Problems)),
         ]));
@@ -80,7 +81,8 @@ public sealed class DrainCommand(TimeProvider time)
     /// <returns>Why the node is not drained.</returns>
     private async Task<List<string>> DrainAsync(ApiSession session, string node, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var consent = new DrainConsent(arguments.GetValue(_ignoreDaemonSets), arguments.GetValue(_deleteEmptyDir), arguments.GetValue(_force));
+        var consent =
+            new DrainConsent(arguments.GetValue(_ignoreDaemonSets), arguments.GetValue(_deleteEmptyDir), arguments.GetValue(_force));
         var (leaving, problems, warnings) = await DrainPlan.ReadAsync(session, node, consent, cancellationToken);
         if (problems.Count > 0) return problems;
         if (warnings.Count > 0) await Console.Error.WriteLineAsync("Warning: " + string.Join("; ", warnings));

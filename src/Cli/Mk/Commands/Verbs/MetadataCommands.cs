@@ -39,7 +39,8 @@ public sealed class MetadataCommands
         var (query, words) = ObjectChoice.SplitChanges(_choice.Query(arguments), _noun, ObjectChoice.IsPair);
         var changes = Parse(words);
         var lists = arguments.GetValue(_list);
-        if (lists && IsLabel && _write.HasFormat(arguments)) throw new CommandException("--list and --output may not be specified together");
+        if (lists && IsLabel && _write.HasFormat(arguments))
+            throw new CommandException("--list and --output may not be specified together");
         if (changes.Count == 0 && !lists) throw new CommandException($"at least one {_noun} update is required");
         var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
         return await objects.ForEachAsync(ObjectReading.Live, chosen => lists

@@ -52,7 +52,8 @@ internal sealed class NodeCommands
                     patch, PatchMediaTypes.StrategicMerge, cancellationToken);
             }
 
-            await Console.Out.WriteLineAsync($"{address.Display} {(already ? "already " : "")}{(unschedulable ? "" : "un")}cordoned{suffix}");
+            await Console.Out.WriteLineAsync(
+                $"{address.Display} {(already ? "already " : "")}{(unschedulable ? "" : "un")}cordoned{suffix}");
         }
 
         return [.. nodes.Select(node => node.Address.Name)];

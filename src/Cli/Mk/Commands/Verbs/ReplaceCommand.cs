@@ -38,8 +38,10 @@ internal sealed class ReplaceCommand(TimeProvider time)
         var query = _choice.QueryOfFiles(arguments, _validate.IsOn(arguments));
         var isForced = arguments.GetValue(_force);
         if (!isForced && deletion.GracePeriod >= 0) throw new CommandException("--grace-period must have --force specified");
-        if (!isForced && _deleting.Timeout.Read(arguments) != TimeSpan.Zero) throw new CommandException("--timeout must have --force specified");
-        if (isForced && _write.DryRun.Suffix(arguments).Length > 0) throw new CommandException("--dry-run can not be used when --force is set");
+        if (!isForced && _deleting.Timeout.Read(arguments) != TimeSpan.Zero)
+            throw new CommandException("--timeout must have --force specified");
+        if (isForced && _write.DryRun.Suffix(arguments).Length > 0)
+            throw new CommandException("--dry-run can not be used when --force is set");
         if (isForced && arguments.GetValue(_subresource) is { Length: > 0 })
             throw new CommandException("mk cannot use --subresource with --force, which deletes whole objects");
         var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
@@ -109,7 +111,8 @@ internal sealed class ReplaceCommand(TimeProvider time)
             {
                 await Deletion.WaitAsync(new ObjectWatch(session, time), address, uid: null, limit.Token, cancellationToken);
                 var created = await Deletion.RecreateAsync(LastApplied.Renew(manifest, address.Namespace), original,
-                    item => session.CreateFromManifestAsync($"{address.Type.Path(address.Namespace)}?{Query(arguments)}", item, cancellationToken));
+                    item => session.CreateFromManifestAsync($"{address.Type.Path(address.Namespace)}?{Query(arguments)}", item,
+                        cancellationToken));
                 await _write.PrintAsync(arguments, address.Type, created, "replaced");
             });
         }

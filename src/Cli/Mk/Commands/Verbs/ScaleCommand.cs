@@ -35,7 +35,8 @@ public sealed class ScaleCommand
     {
         var wanted = Words.Required(arguments, _replicas) ?? 0;
         if (wanted < 0) throw new CommandException("The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0");
-        if (arguments.GetValue(_current) < -1) throw new CommandException("The --current-replicas must specify an integer of -1 or greater");
+        if (arguments.GetValue(_current) < -1)
+            throw new CommandException("The --current-replicas must specify an integer of -1 or greater");
         var objects = await ChosenObjects.ResolveAsync(session, _choice.QueryOfSelectorOrAll(arguments), cancellationToken);
         var found = await objects.ReadAsync(ObjectReading.UnlessInFile, cancellationToken).ToListAsync(cancellationToken);
         if (found.Count == 0 && objects.Failures.Count == 0) throw new CommandException("no objects passed to scale");

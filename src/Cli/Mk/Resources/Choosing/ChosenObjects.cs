@@ -36,6 +36,8 @@ internal sealed class ChosenObjects
     private readonly IReadOnlyList<string> _files;
     private readonly IReadOnlyList<ResourceTarget> _named;
     private readonly Selector _ofFiles;
+    private readonly List<Exception> _unreadable = [];
+    private List<(string File, JsonObject Item)>? _manifests;
 
     /// <exception cref="CommandException">The choice is refused; in kubectl's words.</exception>
     public ChosenObjects(ApiSession session, ResourceCatalog catalog, ObjectQuery query)
@@ -65,7 +67,7 @@ internal sealed class ChosenObjects
         new(session, await ResourceCatalog.ReadAsync(session, cancellationToken, query.Moment is null ? null : Moment.DeletedTypeHint),
             query);
 
-    /// <summary>The objects and collections, without asking the server. Files are read as the enumeration goes on.</summary>
+    /// <summary>The objects and collections, without asking the server.</summary>
     public IEnumerable<ResourceTarget> Targets() => _files.Count == 0 ? _named : TargetsOfFiles();
 
     /// <summary>The server's response for each target: an object, a list, or a table.</summary>
@@ -132,8 +134,9 @@ internal sealed class ChosenObjects
 
     private IEnumerable<ResourceTarget> TargetsOfFiles()
     {
-        List<Exception> unreadable = [];
-        foreach (var (file, item) in Manifests.ReadFiles(_files, _query.ValidatesFiles, unreadable.Add))
+        _manifests ??= [.. Manifests.ReadFiles(_files, _query.ValidatesFiles, _unreadable.Add)]; // standard input can be read only once
+        List<Exception> unreadable = [.. _unreadable];
+        foreach (var (file, item) in _manifests)
         {
             if (Catalog.ForManifest(item, file, unreadable.Add) is not { } type) continue;
             var metadata = (item["metadata"] ??= new JsonObject()).AsObject();
@@ -154,7 +157,8 @@ internal sealed class ChosenObjects
 
     private bool IsInNamedNamespace(ResourceType type, string ns, bool reports = true)
     {
-        if (!type.Namespaced || ns == Namespace || !_session.NamespaceIsNamed || _query is { AllNamespaces: true, OverridesNamespace: true })
+        if (!type.Namespaced || ns == Namespace || !_session.NamespaceIsNamed
+            || _query is { AllNamespaces: true, OverridesNamespace: true })
             return true;
         var message = $"the namespace from the provided object \"{ns}\" does not match the namespace \"{Namespace}\". You must pass '--namespace={ns}' to perform this operation.";
         if (reports) Failures.Add(new CommandException(message));

@@ -28,7 +28,8 @@ internal sealed partial record EnvChanges(List<EnvVar> Set, List<string> Removed
             }
             else
             {
-                changes.Removed.Add(word is [.. var removed, '-'] ? removed : throw new CommandException($"unknown environment variable: {word}"));
+                changes.Removed.Add(word is [.. var removed, '-']
+                    ? removed : throw new CommandException($"unknown environment variable: {word}"));
             }
         }
 
@@ -44,7 +45,8 @@ internal sealed partial record EnvChanges(List<EnvVar> Set, List<string> Removed
         { ConfigMapKeyRef: { } map } => $"# {variable.Name} from configmap {map.Name}, key {map.Key}",
         { SecretKeyRef: { } secret } => $"# {variable.Name} from secret {secret.Name}, key {secret.Key}",
         { FieldRef: { } field } => $"# {variable.Name} from field path {field.FieldPath}",
-        { ResourceFieldRef: { } field } => $"# {variable.Name} from resource field {$"{field.ContainerName}/{field.Resource}".TrimStart('/')}",
+        { ResourceFieldRef: { } field } =>
+            $"# {variable.Name} from resource field {$"{field.ContainerName}/{field.Resource}".TrimStart('/')}",
         _ => $"# {variable.Name} from invalid valueFrom",
     };
 

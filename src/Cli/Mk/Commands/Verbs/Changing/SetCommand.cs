@@ -52,7 +52,8 @@ internal sealed class SetCommand(string description, ChosenBy flags = ChosenBy.F
 
     /// <exception cref="CommandException">The object has no pod spec.</exception>
     public static PodSpec SpecOf(ChosenObject chosen) =>
-        ApiJson.FromDocument<PodSpec>(PathOf(chosen.Address).Aggregate((JsonNode?)chosen.Item, (at, name) => at?[name]) ?? new JsonObject());
+        ApiJson.FromDocument<PodSpec>(
+            PathOf(chosen.Address).Aggregate((JsonNode?)chosen.Item, (at, name) => at?[name]) ?? new JsonObject());
 
     public Command Verb(Command command, Func<ApiSession, ParseResult, CancellationToken, Task<int>> act) =>
         Write.Verb(Choice.AddTo(command), act);
@@ -77,7 +78,8 @@ internal sealed class SetCommand(string description, ChosenBy flags = ChosenBy.F
         var (address, item, _) = chosen;
         JsonObject Whole(PodSpec spec)
         {
-            var whole = Enumerable.Reverse(PathOf(address)).Aggregate(ApiJson.ToDocument(spec), (below, name) => new JsonObject { [name] = below });
+            var whole = Enumerable.Reverse(PathOf(address))
+                .Aggregate(ApiJson.ToDocument(spec), (below, name) => new JsonObject { [name] = below });
             whole["metadata"] = new JsonObject { ["resourceVersion"] = item["metadata"]?["resourceVersion"]?.DeepClone() ?? "" };
             return whole;
         }

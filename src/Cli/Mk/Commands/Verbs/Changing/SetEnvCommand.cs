@@ -13,7 +13,8 @@ internal sealed partial class SetEnvCommand
 {
     private readonly SetCommand _set = new("TYPE NAME or TYPE/NAME, then KEY=VALUE to set, KEY- to remove, or - to read standard input");
     private readonly Option<string> _containers = SetCommand.Containers();
-    private readonly Option<string[]> _env = new("--env", "-e") { Description = "a change as a flag; can be repeated", HelpName = "KEY=VALUE" };
+    private readonly Option<string[]> _env =
+        new("--env", "-e") { Description = "a change as a flag; can be repeated", HelpName = "KEY=VALUE" };
     private readonly Option<string?> _from =
         new("--from") { Description = "ConfigMap or Secret whose keys become variables", HelpName = "TYPE/NAME" };
     private readonly Option<string[]> _keys = new("--keys") { Description = "take only these keys of --from" };
@@ -39,7 +40,8 @@ internal sealed partial class SetEnvCommand
         if (arguments.GetValue(_list) && _set.Write.HasFormat(arguments))
             throw new CommandException("--list and --output may not be specified together");
         words.InsertRange(0, arguments.GetValue(_env) ?? []);
-        if (words.Contains("-") && query.Files.Contains("-")) throw new CommandException("standard input cannot be used for multiple arguments");
+        if (words.Contains("-") && query.Files.Contains("-"))
+            throw new CommandException("standard input cannot be used for multiple arguments");
         var changes = EnvChanges.Parse(words, Console.In);
         changes = changes.With(await ReferencesAsync(session, arguments, query, cancellationToken), arguments.GetValue(_prefix));
         return await SetCommand.ForEachAsync(session, query,
@@ -58,7 +60,8 @@ internal sealed partial class SetEnvCommand
         }
 
         if (!arguments.GetValue(_overwrite) && containers.Select(changes.Overwritten).FirstOrDefault(v => v is not null) is { } old)
-            throw new CommandException($"error: {address.InErrors} '{old.Name}' already has a value ({old.Value}), and --overwrite is false");
+            throw new CommandException(
+                $"error: {address.InErrors} '{old.Name}' already has a value ({old.Value}), and --overwrite is false");
         if (!arguments.GetValue(_list))
         {
             await _set.SaveAsync(session, arguments, chosen, SetCommand.With(spec, containers, changes.Apply), "env updated",
@@ -89,7 +92,8 @@ internal sealed partial class SetEnvCommand
         var sources = await ChosenObjects.ResolveAsync(session, query with { Words = [from] }, cancellationToken);
         await foreach (var (address, item, _) in sources.ReadAsync(ObjectReading.Live, cancellationToken))
         {
-            if (address.Type is not { Group: "", Kind: "Secret" or "ConfigMap" }) throw new CommandException("unsupported resource specified in --from");
+            if (address.Type is not { Group: "", Kind: "Secret" or "ConfigMap" })
+                throw new CommandException("unsupported resource specified in --from");
             var all = (item["data"]?.AsObject() ?? []).Select(entry => entry.Key).Order(StringComparer.Ordinal);
             foreach (var key in all.Where(key => keys.Count == 0 || keys.Contains(key)))
             {

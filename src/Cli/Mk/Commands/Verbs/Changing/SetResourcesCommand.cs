@@ -42,7 +42,8 @@ internal sealed class SetResourcesCommand
         return amounts;
     }
 
-    private static IReadOnlyDictionary<string, Quantity>? Merged(IReadOnlyDictionary<string, Quantity>? old, Dictionary<string, Quantity> given) =>
+    private static IReadOnlyDictionary<string, Quantity>? Merged(IReadOnlyDictionary<string, Quantity>? old,
+        Dictionary<string, Quantity> given) =>
         given.Count == 0 ? old : given.Concat(old?.Where(amount => !given.ContainsKey(amount.Key)) ?? []).ToDictionary();
 
     private Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -54,7 +55,8 @@ internal sealed class SetResourcesCommand
         {
             var spec = SetCommand.SpecOf(chosen);
             var containers = SetCommand.Matching(spec, arguments.GetValue(_containers)!);
-            if (containers.Count == 0) throw new CommandException($"error: unable to find container named {arguments.GetValue(_containers)}");
+            if (containers.Count == 0)
+                throw new CommandException($"error: unable to find container named {arguments.GetValue(_containers)}");
             spec = SetCommand.With(spec, containers, container => container with
             {
                 Resources = (container.Resources ?? new()) with

@@ -61,7 +61,8 @@ internal sealed class AccountTokenCommand
         // A file gets no line break, which would become part of the token.
         if (_write.Format(arguments) is not null) await _write.PrintAsync(arguments, Requests, answer, "created");
         else
-            await Console.Out.WriteAsync(ApiJson.FromDocument<TokenRequest>(answer).Status?.Token + (Console.IsOutputRedirected ? "" : "\n"));
+            await Console.Out.WriteAsync(
+                ApiJson.FromDocument<TokenRequest>(answer).Status?.Token + (Console.IsOutputRedirected ? "" : "\n"));
         return 0;
     }
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Cli.Mk.Describing;
 using MiniKube.Cli.Mk.Printing;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Explaining;

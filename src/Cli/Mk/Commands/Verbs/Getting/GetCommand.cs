@@ -122,7 +122,8 @@ public sealed class GetCommand(TimeProvider time)
         if (!arguments.GetValue(_watchOnly)) await printer.ListAsync(list);
         await session.FollowAsync(async limit =>
         {
-            using var stream = await session.StreamAsync(ApiPath.With(fetcher.CollectionPath(target), version, "watch=true"), accept, limit);
+            using var stream =
+                await session.StreamAsync(ApiPath.With(fetcher.CollectionPath(target), version, "watch=true"), accept, limit);
             using var reader = new StreamReader(stream.Body);
             while (await reader.ReadLineAsync(limit) is { } line)
                 await printer.EventAsync(JsonNode.Parse(line, documentOptions: ApiJson.ReadingDocuments)!.AsObject());

@@ -39,7 +39,8 @@ public sealed class RolloutCommand(TimeProvider time)
         choice.AddTo(command);
         return async (session, arguments, cancellation) =>
         {
-            if (choice.Query(arguments) is { Words.Count: 0, Files.Count: 0 }) throw new CommandException("required resource not specified");
+            if (choice.Query(arguments) is { Words.Count: 0, Files.Count: 0 })
+                throw new CommandException("required resource not specified");
             var (objects, count) = (await choice.ResolveAsync(session, arguments, cancellation), 0);
             var exitCode = await objects.ForEachAsync(ObjectReading.Live, chosen =>
             {

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Commands.Verbs.Creating;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Api.Meta.Validation;
@@ -8,7 +7,7 @@ using MiniKube.Machinery.Api.Meta.Validation;
 namespace MiniKube.Cli.Mk.Commands.Verbs.Running;
 
 /// <summary>The flags of <c>mk run</c> that describe the pod.</summary>
-internal sealed partial class PodFlags
+internal sealed class PodFlags
 {
     private static readonly string[] RestartPolicies = ["Always", "OnFailure", "Never"];
     private static readonly string[] PullPolicies = ["Always", "IfNotPresent", "Never"];
@@ -48,7 +47,7 @@ internal sealed partial class PodFlags
         var image = Words.Required(arguments, _image);
         if (words.Before is not [var name, ..]) throw Words.Mistake(arguments, "NAME is required for run");
         if (image.Length == 0) throw new CommandException("--image is required");
-        if (!ImageReference().IsMatch(image)) throw new CommandException($"Invalid image name \"{image}\": invalid reference format");
+        if (!ImageName.IsValid(image)) throw new CommandException($"Invalid image name \"{image}\": invalid reference format");
         if (arguments.GetValue(_tty) && !arguments.GetValue(Stdin))
             throw Words.Mistake(arguments, "-i/--stdin is required for containers with -t/--tty=true");
         var restart = arguments.GetValue(_restart) is [_, ..] policy ? policy : "Always";
@@ -102,14 +101,4 @@ internal sealed partial class PodFlags
             throw new CommandException($"invalid env: {text}");
         return value.Length == 0 ? new JsonObject { ["name"] = name } : new JsonObject { ["name"] = name, ["value"] = value };
     }
-
-    /// <summary>An optional registry, a repository in lower case, an optional tag and an optional digest. The server accepts any text.
-    /// </summary>
-    [GeneratedRegex("""
-        ^ (([a-zA-Z0-9]+ ((\. | -+) [a-zA-Z0-9]+)* | \[ [a-fA-F0-9:]+ \]) (: [0-9]+)? /)?
-        [a-z0-9]+ ((\. | __? | -+ | /) [a-z0-9]+)*
-        (: [a-zA-Z0-9_] [a-zA-Z0-9_.-]{0,127})?
-        (@ [a-zA-Z] [a-zA-Z0-9+._-]* : [a-fA-F0-9]{32,})? \z
-        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
-    private static partial Regex ImageReference();
 }

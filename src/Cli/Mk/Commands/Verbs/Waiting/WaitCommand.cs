@@ -14,7 +14,7 @@ public sealed class WaitCommand(TimeProvider time)
     private readonly ObjectChoice _choice =
         new("TYPE NAME..., TYPE/NAME..., or TYPE with -l or --all", ChosenBy.Anything) { IsRecursive = true };
     private readonly Option<string[]> _goals =
-        new("--for") { Description = "condition to wait for: delete|create|condition=NAME[=VALUE]|jsonpath={PATH}[=VALUE]; can be repeated" };
+        new("--for") { Description = "what to wait for: delete|create|condition=NAME[=VALUE]|jsonpath={PATH}[=VALUE]; can be repeated" };
     private readonly DurationOption _timeout =
         new("--timeout", "length of time to wait before giving up (0s checks once, and a negative time waits forever)", "30s");
 
@@ -31,7 +31,8 @@ public sealed class WaitCommand(TimeProvider time)
         if (goals.Count == 0) throw new CommandException("unrecognized condition: []");
         var timeout = _timeout.Read(arguments);
         // A negative time has no limit here, and zero has no time.
-        using var limit = DurationOption.Limit(timeout < TimeSpan.Zero ? TimeSpan.Zero : timeout == TimeSpan.Zero ? TimeSpan.MinValue : timeout);
+        using var limit =
+            DurationOption.Limit(timeout < TimeSpan.Zero ? TimeSpan.Zero : timeout == TimeSpan.Zero ? TimeSpan.MinValue : timeout);
         var objects = await ChosenObjects.ResolveAsync(session, _choice.QueryOfSelectorOrAll(arguments), cancellationToken);
         if (goals.Contains(WaitGoal.Creation)) await WaitForCreationAsync(objects, limit.Token, cancellationToken);
         var mayBeAbsent = objects.Failures.IgnoresNotFound = goals.Contains(WaitGoal.Deletion);
@@ -46,7 +47,8 @@ public sealed class WaitCommand(TimeProvider time)
                 foreach (var goal in goals)
                 {
                     if (!await ReachesAsync(session, address, item, goal, limit.Token, cancellationToken))
-                        throw timeout == TimeSpan.Zero ? new CommandException($"condition not met for {address.InErrors}") : address.TimedOut();
+                        throw timeout == TimeSpan.Zero
+                            ? new CommandException($"condition not met for {address.InErrors}") : address.TimedOut();
                     await Console.Out.WriteLineAsync($"{address.Display} condition met");
                 }
             });
@@ -57,10 +59,12 @@ public sealed class WaitCommand(TimeProvider time)
 
     /// <summary>An object is also deleted if another one has taken its name, as the next pod of a StatefulSet does.</summary>
     private Task<bool> ReachesAsync(ApiSession session, ObjectAddress address, JsonObject first, WaitGoal goal, CancellationToken limit,
-        CancellationToken cancellationToken) => goal == WaitGoal.Creation ? Task.FromResult(true) : new ObjectWatch(session, time).UntilAsync(
-            address, item => goal.IsMet(goal == WaitGoal.Deletion && !IsSame(item, first) ? null : item), limit, cancellationToken);
+        CancellationToken cancellationToken) =>
+        goal == WaitGoal.Creation ? Task.FromResult(true) : new ObjectWatch(session, time).UntilAsync(address,
+            item => goal.IsMet(goal == WaitGoal.Deletion && !IsSame(item, first) ? null : item), limit, cancellationToken);
 
-    private static bool IsSame(JsonObject? item, JsonObject other) => JsonNode.DeepEquals(item?["metadata"]?["uid"], other["metadata"]?["uid"]);
+    private static bool IsSame(JsonObject? item, JsonObject other) =>
+        JsonNode.DeepEquals(item?["metadata"]?["uid"], other["metadata"]?["uid"]);
 
     /// <summary>Waits until all named objects exist, or a selector has found one. Any other error ends the wait.</summary>
     private async Task WaitForCreationAsync(ChosenObjects objects, CancellationToken limit, CancellationToken cancellationToken)

@@ -47,7 +47,8 @@ internal sealed partial record WaitGoal(Func<JsonObject?, bool> IsMet)
 
         var value = parts.ElementAtOrDefault(1)?.Trim('\'', '"');
         if (value is "")
-            throw new CommandException("jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3");
+            throw new CommandException(
+                "jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3");
         var path = parts[0].Length > 0
             ? RelaxedPath.Parse(parts[0].Trim('\''))
             : throw new CommandException("jsonpath expression cannot be empty");
@@ -64,7 +65,8 @@ internal sealed partial record WaitGoal(Func<JsonObject?, bool> IsMet)
     private static JsonNode? StatusOf(JsonObject item) => Status.Select(item, item).FirstOrDefault();
 
     private static long? Number(JsonNode? parent, string name) =>
-        (parent as JsonObject)?[name] is JsonValue value && value.GetValueKind() == JsonValueKind.Number && value.TryGetValue(out long number)
+        (parent as JsonObject)?[name] is JsonValue value && value.GetValueKind() == JsonValueKind.Number
+            && value.TryGetValue(out long number)
             ? number
             : null;
 

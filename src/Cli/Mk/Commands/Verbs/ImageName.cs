@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
 
-namespace MiniKube.Cli.Mk.Commands.Verbs.Debugging;
+namespace MiniKube.Cli.Mk.Commands.Verbs;
 
-/// <summary>The image names that kubectl accepts. The server accepts any text, and an ephemeral container cannot be corrected.</summary>
+/// <summary>The image names that kubectl accepts: an optional registry, a repository in lower case, an optional tag and an optional
+/// digest. The server accepts any text.</summary>
 internal static partial class ImageName
 {
     public static bool IsValid(string image) => Reference().IsMatch(image);
