@@ -93,12 +93,18 @@ public sealed class ChangingVerbTests : SmallClusterTests
     public async Task Replace_updates_the_whole_object() =>
         Assert.Equal(("configmap/one replaced\n", "PUT configmaps/one"), ((await MkAsync("replace -f DIR", One)).Output, Writes()));
 
-    [Fact]
-    public async Task A_forced_replacement_deletes_nothing_if_a_file_is_broken()
+    [Theory]
+    [InlineData("{kind: [", "1.yaml")]
+    [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: p}, typo: 1}", "unknown field")]
+    public async Task A_forced_replacement_deletes_nothing_if_a_file_is_wrong(string other, string error)
     {
-        var run = await MkAsync("replace --force -f DIR", One, "{kind: [");
-        Assert.Equal((1, ""), (run.ExitCode, Writes()));
-        Assert.Contains("1.yaml", run.Error, StringComparison.Ordinal);
+        Intercept = http => http.Request.Path.Value!.EndsWith("/pods", StringComparison.Ordinal)
+            ? FakeApi.StatusAsync(http, 400, "BadRequest", "unknown field")
+            : null;
+        var run = await MkAsync("replace --force -f DIR", One, other);
+        Assert.Equal(1, run.ExitCode);
+        Assert.All(Changes(), write => Assert.EndsWith("dryRun=All", write.Path, StringComparison.Ordinal));
+        Assert.Contains(error, run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -106,12 +112,14 @@ public sealed class ChangingVerbTests : SmallClusterTests
     {
         Intercept = http => (http.Request.Method, Changes().Count) switch
         {
-            ("GET", 1) => FakeApi.StatusAsync(http, 404, "NotFound", "gone"),
-            ("POST", 2) => FakeApi.StatusAsync(http, 400, "BadRequest", "unknown field"),
+            ("POST", 1) => FakeApi.StatusAsync(http, 409, "AlreadyExists", "the dry run"),
+            ("GET", 2) => FakeApi.StatusAsync(http, 404, "NotFound", "deleted"),
+            ("POST", 3) => FakeApi.StatusAsync(http, 403, "Forbidden", "refused by a policy"),
             _ => null,
         };
-        var run = await MkAsync("replace --force -f DIR", One);
-        Assert.Equal((1, "DELETE configmaps/one, POST default/configmaps, POST default/configmaps"), (run.ExitCode, Writes()));
-        Assert.Contains("log-level", Changes()[^1].Body, StringComparison.Ordinal);
+        Assert.Equal(
+            "Warning: the former configmap/one has been restored\nError from server (Forbidden): refused by a policy\n",
+            (await MkAsync("replace --force -f DIR", One)).Error);
+        Assert.Contains("log-level", Changes()[3].Body, StringComparison.Ordinal);
     }
 }

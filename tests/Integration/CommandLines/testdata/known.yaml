@@ -34,6 +34,16 @@
   kinds: [write]
   remove: '"metadata":\{"resourceVersion":"\d+"\},'
 
+- reason: replace --force first creates each object as a dry run.
+  line: '\breplace\b.*--force|--force.*\breplace\b'
+  kinds: [write]
+  remove: '(?m)^POST \S+ dryRun=All .*\n?'
+- reason: It then deletes nothing if a file or an object is wrong. kubectl leaves the objects deleted.
+  line: '\breplace\b.*--force|--force.*\breplace\b'
+  kubectl: '\[exit code\] 1'
+  mk: '(?s)^(?!.*DELETE ).*\[exit code\] 1'
+  kinds: [write, output, error text]
+
 # Texts
 
 - reason: Both refuse the line themselves, and write nothing. Of several mistakes, each may name another, and mk has its own words where kubectl names a part of Go.

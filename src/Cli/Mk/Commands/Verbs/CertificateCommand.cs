@@ -17,7 +17,7 @@ internal sealed class CertificateCommand(string verb, string decision, TimeProvi
     private readonly WriteFlags _write = new(defaultManager: null) { HasDryRun = false };
     private readonly Option<bool> _force = new("--force") { Description = "update the request even if it has this decision already" };
 
-    public static Command Build(TimeProvider time) => new("certificate", "Modify certificate resources")
+    public static Command Build(TimeProvider time) => new("certificate", "Approve or deny certificate signing requests")
     {
         new CertificateCommand("Approve", "Approved", time).Subcommand(), new CertificateCommand("Deny", "Denied", time).Subcommand(),
     };

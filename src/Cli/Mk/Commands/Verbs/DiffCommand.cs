@@ -29,7 +29,7 @@ public sealed class DiffCommand(TimeProvider time)
     private readonly Option<bool> _everywhere = new("--all-namespaces", "-A") { Description = "compare the objects of all namespaces" };
     private readonly Option<string?> _labels =
         new("--selector", "-l") { Description = "labels that an object must have in its file or at either moment, such as app=web" };
-    private readonly Option<bool> _summary = new("--summary") { Description = "only list the objects that differ" };
+    private readonly Option<bool> _summary = new("--summary") { Description = "with --from, only list the objects that differ" };
     private readonly ManifestDiff _files = new();
     private int _failures;
 

@@ -20,12 +20,13 @@ internal sealed class ReplaceCommand(TimeProvider time)
     private readonly ValidateOption _validate = new();
     private readonly DeleteOptions _deleting = new();
     private readonly Option<string?> _subresource = PatchCommand.Subresource();
-    private readonly Option<bool> _force = new("--force") { Description = "delete the objects, and create them again" };
+    private readonly Option<bool> _force =
+        new("--force") { Description = "delete the objects with what they own, and create them again" };
 
     public static Command Build(TimeProvider time)
     {
         var replace = new ReplaceCommand(time);
-        var command = new Command("replace", "Replace a resource by file name or stdin")
+        var command = new Command("replace", "Replace whole objects with those of files, where apply would merge them")
         {
             replace._force, replace._validate.Option, replace._subresource,
         };
@@ -85,12 +86,14 @@ internal sealed class ReplaceCommand(TimeProvider time)
         }
     }
 
-    /// <summary>Unlike kubectl, which would leave objects deleted, this deletes nothing if a file cannot be read, and restores an object
-    /// whose successor is refused.</summary>
+    /// <summary>Unlike kubectl, which would leave objects deleted, this deletes nothing if a file cannot be read or an object is invalid.
+    /// It restores an object whose successor is refused all the same.</summary>
     private async Task<int> RecreateAsync(ApiSession session, ParseResult arguments, ChosenObjects objects, Deletion deletion,
         CancellationToken cancellationToken)
     {
         var found = await objects.ReadAsync(ObjectReading.None, cancellationToken).ToListAsync(cancellationToken);
+        foreach (var chosen in found)
+            await objects.Failures.TryAsync(() => RequireValidAsync(session, arguments, chosen, cancellationToken));
         if (objects.Failures.Count > 0) return await objects.Failures.ReportAsync();
         if (found.Count == 0) throw new CommandException("no objects passed to replace");
         List<(ChosenObject Chosen, JsonObject? Original)> all = [], deleted = [];
@@ -110,15 +113,35 @@ internal sealed class ReplaceCommand(TimeProvider time)
             await objects.Failures.TryAsync(async () =>
             {
                 await Deletion.WaitAsync(new ObjectWatch(session, time), address, uid: null, limit.Token, cancellationToken);
-                var created = await Deletion.RecreateAsync(LastApplied.Renew(manifest, address.Namespace), original,
-                    item => session.CreateFromManifestAsync($"{address.Type.Path(address.Namespace)}?{Query(arguments)}", item,
-                        cancellationToken));
+                var created = await Deletion.RecreateAsync(LastApplied.Renew(manifest, address.Namespace), original, async item =>
+                {
+                    var made = await session.CreateFromManifestAsync(CreatePath(address, arguments), item, cancellationToken);
+                    if (item == original) await Console.Error.WriteLineAsync($"Warning: the former {address.Display} has been restored");
+                    return made;
+                });
                 await _write.PrintAsync(arguments, address.Type, created, "replaced");
             });
         }
 
         return await objects.Failures.ReportAsync();
     }
+
+    /// <summary>Other refusals of the dry run may be due to the present object, which has the name, the ports and the quota.</summary>
+    private async Task RequireValidAsync(ApiSession session, ParseResult arguments, ChosenObject chosen,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            await session.CreateFromManifestAsync(CreatePath(chosen.Address, arguments) + "&dryRun=All", chosen.Item, cancellationToken);
+        }
+        catch (StatusException e)
+            when (!(e.IsBadRequest || e.IsInvalid) || e.Message.Contains("already allocated", StringComparison.Ordinal))
+        {
+            // The real request decides.
+        }
+    }
+
+    private string CreatePath(ObjectAddress address, ParseResult arguments) => $"{address.Type.Path(address.Namespace)}?{Query(arguments)}";
 
     private async Task DeleteAsync(ApiSession session, ParseResult arguments, ChosenObject chosen, Deletion deletion,
         CancellationToken cancellationToken)

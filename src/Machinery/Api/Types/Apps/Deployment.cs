@@ -62,7 +62,7 @@ public sealed partial record DeploymentSpec : ApiRecord
     [JsonPropertyName("paused"), Field(7, Zero = Zero.Omitted)]
     public bool? Paused { get; init; }
 
-    [Doc("Seconds without progress after which the rollout counts as failed.")]
+    [Doc("Seconds without progress after which the rollout counts as failed; 600 by default. Nothing is rolled back.")]
     [Default("600")]
     [JsonPropertyName("progressDeadlineSeconds"), Field(9)]
     public int? ProgressDeadlineSeconds { get; init; }

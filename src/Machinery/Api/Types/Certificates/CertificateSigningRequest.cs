@@ -31,7 +31,7 @@ public sealed partial record CertificateSigningRequest : ApiRecord, IKubeObject
 [ApiType("io.k8s.api.certificates.v1.CertificateSigningRequestSpec")]
 public sealed partial record CertificateSigningRequestSpec : ApiRecord
 {
-    [Doc("A PKCS #10 certificate signing request in PEM.")]
+    [Doc("A PKCS #10 certificate signing request in PEM. In a manifest, it is encoded in base64 once more.")]
     [JsonPropertyName("request"), Field(1, Required = true)]
     public byte[]? Request { get; init; }
 
@@ -39,19 +39,19 @@ public sealed partial record CertificateSigningRequestSpec : ApiRecord
     [JsonPropertyName("username"), Field(2)]
     public string? Username { get; init; }
 
-    [Doc("The uid of that user. Set by the API server.")]
+    [Doc("The uid of the user who created the request. Set by the API server.")]
     [JsonPropertyName("uid"), Field(3)]
     public string? Uid { get; init; }
 
-    [Doc("The groups of that user. Set by the API server.")]
+    [Doc("The groups of the user who created the request. Set by the API server.")]
     [JsonPropertyName("groups"), Field(4, List = "atomic")]
     public IReadOnlyList<string>? Groups { get; init; }
 
-    [Doc("What the key is to be used for.")]
+    [Doc("What the key is to be used for, such as client auth, server auth or digital signature.")]
     [JsonPropertyName("usages"), Field(5, List = "atomic")]
     public IReadOnlyList<string>? Usages { get; init; }
 
-    [Doc("Further attributes of that user. Set by the API server.")]
+    [Doc("Further attributes of the user who created the request. Set by the API server.")]
     [JsonPropertyName("extra"), Field(6)]
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Extra { get; init; }
 

@@ -63,7 +63,7 @@ public sealed partial record Container : ApiRecord
     [JsonPropertyName("terminationMessagePath"), Field(13)]
     public string? TerminationMessagePath { get; init; }
 
-    [Doc("When the image is pulled. Always for the tag latest, else IfNotPresent.")]
+    [Doc("When the image is pulled. The default is Always for the tag latest or no tag, and otherwise IfNotPresent.")]
     [Enum("Always", "IfNotPresent", "Never")]
     [JsonPropertyName("imagePullPolicy"), Field(14)]
     public string? ImagePullPolicy { get; init; }

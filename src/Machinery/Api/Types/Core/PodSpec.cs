@@ -97,7 +97,7 @@ public sealed partial record PodSpec : ApiRecord
     [JsonPropertyName("automountServiceAccountToken"), Field(21)]
     public bool? AutomountServiceAccountToken { get; init; }
 
-    [Doc("Taints of nodes that the pod tolerates.")]
+    [Doc("Lets the pod be scheduled on, or stay on, nodes whose taints would otherwise keep it away.")]
     [JsonPropertyName("tolerations"), Field(22, List = "atomic")]
     public IReadOnlyList<Toleration>? Tolerations { get; init; }
 

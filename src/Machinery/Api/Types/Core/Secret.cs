@@ -27,7 +27,7 @@ public sealed partial record Secret : ApiRecord, IKubeObject
     [JsonPropertyName("type"), Field(3)]
     public string? Type { get; init; }
 
-    [Doc("Plain values merged into data on write; never shown.")]
+    [Doc("Values as plain text, which a write merges into data. They are read back from there, in base64.")]
     [JsonPropertyName("stringData"), Field(4)]
     public IReadOnlyDictionary<string, string>? StringData { get; init; }
 

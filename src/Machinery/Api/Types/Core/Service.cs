@@ -112,7 +112,7 @@ public sealed partial record ServiceSpec : ApiRecord
     [JsonPropertyName("internalTrafficPolicy"), Field(22, Zero = Zero.Kept)]
     public string? InternalTrafficPolicy { get; init; }
 
-    [Doc("Preference for near endpoints.")]
+    [Doc("Prefers endpoints near the client: PreferSameZone or PreferSameNode.")]
     [JsonPropertyName("trafficDistribution"), Field(23, Zero = Zero.Kept)]
     public string? TrafficDistribution { get; init; }
 }
@@ -168,7 +168,7 @@ public sealed partial record ServicePort : ApiRecord
     [JsonPropertyName("targetPort"), Field(4)]
     public IntOrString? TargetPort { get; init; }
 
-    [Doc("Port on every node, for NodePort and LoadBalancer.")]
+    [Doc("Port on every node, for NodePort and LoadBalancer. Without it, one is chosen, usually from 30000 to 32767.")]
     [JsonPropertyName("nodePort"), Field(5, Zero = Zero.Omitted)]
     public int? NodePort { get; init; }
 

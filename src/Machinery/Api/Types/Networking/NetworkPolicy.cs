@@ -31,11 +31,11 @@ public sealed partial record NetworkPolicySpec : ApiRecord
     [JsonPropertyName("podSelector"), Field(1, Zero = Zero.Implied)]
     public LabelSelector? PodSelector { get; init; }
 
-    [Doc("Traffic let in.")]
+    [Doc("The incoming traffic that is allowed. Without a rule, a policy of the type Ingress allows none.")]
     [JsonPropertyName("ingress"), Field(2, List = "atomic")]
     public IReadOnlyList<NetworkPolicyIngressRule>? Ingress { get; init; }
 
-    [Doc("Traffic let out.")]
+    [Doc("The outgoing traffic that is allowed. Without a rule, a policy of the type Egress allows none.")]
     [JsonPropertyName("egress"), Field(3, List = "atomic")]
     public IReadOnlyList<NetworkPolicyEgressRule>? Egress { get; init; }
 
