@@ -24,6 +24,9 @@ public sealed partial class DocumentTests
         // Nor has the beta version of a definition.
         "src/ControlPlane/ApiServer/Storage/BetaDefinition.cs",
 
+        // kubectl prints `boundObjectRef: null`, which the record leaves out.
+        "src/Cli/Mk/Commands/Verbs/Creating/AccountTokenCommand.cs",
+
         // The package for tests has no records.
         "src/Testing/Library/",
     ];

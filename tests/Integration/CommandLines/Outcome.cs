@@ -56,7 +56,7 @@ internal sealed partial record Outcome(string Writes, int? ExitCode, string Outp
         return this with
         {
             Writes = Hide(Writes, Everywhere),
-            Output = Hide(line.Verb == "get" ? Age().Replace(Output, "AGE ") : WithSortedJson(Output), [.. Everywhere, .. InText]),
+            Output = Hide(line.Verb is "get" or "describe" ? Age().Replace(Output, "AGE ") : WithSortedJson(Output), [.. Everywhere, .. InText]),
             Error = Hide(Error, [.. Everywhere, .. InText]),
         };
     }

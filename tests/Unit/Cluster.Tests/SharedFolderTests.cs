@@ -17,6 +17,8 @@ public sealed class SharedFolderTests : IDisposable
     [InlineData("photos/1.jpg")]
     [InlineData(".profile")]
     [InlineData("backups/mail.tar")]
+    [InlineData("systemd/shop.service")]
+    [InlineData("traces/monday.json")]
     public void A_wipe_keeps_the_files_of_a_folder_that_was_in_use(string earlier)
     {
         Write(earlier);
@@ -24,8 +26,24 @@ public sealed class SharedFolderTests : IDisposable
         Write("later.txt");
 
         _paths.Delete();
-        Assert.Equal(new[] { earlier, "later.txt" }.Order(StringComparer.Ordinal), Directory.GetFiles(_paths.Root, "*",
-            SearchOption.AllDirectories).Select(file => Path.GetRelativePath(_paths.Root, file)).Order(StringComparer.Ordinal));
+        Assert.Equal(new[] { earlier, "later.txt" }.Order(StringComparer.Ordinal), Files());
+    }
+
+    [Theory]
+    [InlineData("backups/mail.tar")]
+    [InlineData("systemd/shop.service")]
+    public void So_does_a_wipe_after_a_reset_and_that_of_the_next_cluster(string earlier)
+    {
+        Write(earlier);
+        CreateCluster();
+        Write("volumes/m1/pvc-1/diary");
+        MachineFolder.Clear(_paths);
+        CreateCluster();
+        MachineFolder.Clear(_paths);
+
+        new KeptData(_paths).Delete();
+        Assert.DoesNotContain("volumes/m1/pvc-1/diary", Files());
+        Assert.Contains(earlier, Files());
     }
 
     [Fact]
@@ -39,6 +57,9 @@ public sealed class SharedFolderTests : IDisposable
         _paths.Delete();
         Assert.False(Directory.Exists(_paths.Root));
     }
+
+    private IEnumerable<string> Files() => Directory.GetFiles(_paths.Root, "*", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(_paths.Root, file)).Where(name => name != "shared-folder").Order(StringComparer.Ordinal);
 
     private void CreateCluster()
     {

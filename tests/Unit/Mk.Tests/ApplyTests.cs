@@ -64,17 +64,44 @@ public sealed class ApplyTests : ApiCommandTests, IDisposable
         await File.WriteAllTextAsync(_manifest, Original.Replace("old", "new", StringComparison.Ordinal));
         ServeConfigMaps(http => (http.Request.Method, Changes().Count) switch
         {
-            ("GET", 0) or ("DELETE", _) or ("POST", 4) => FakeApi.JsonAsync(http, Original),
+            ("GET", 0) or ("DELETE", _) or ("POST", 2 or 5) => FakeApi.JsonAsync(http, Original),
             ("GET", _) => FakeApi.StatusAsync(http, 404, "NotFound", "not found"),
             _ => FakeApi.StatusAsync(http, 422, "Invalid", "denied"),
         });
 
         var applied = await RunAsync("apply", "-f", _manifest, "--force");
 
-        Assert.Equal("PATCH DELETE POST POST", string.Join(' ', Changes().Select(r => r.Method)));
+        Assert.Equal("PATCH POST DELETE POST POST", string.Join(' ', Changes().Select(r => r.Method)));
         Assert.Equal("old", (string?)JsonNode.Parse(Changes()[^1].Body)!["data"]!["a"]);
         Assert.Equal(1, applied.ExitCode);
         Assert.EndsWith("The request is invalid: denied\n", applied.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Force_deletes_nothing_if_the_new_object_is_invalid()
+    {
+        ServeConfigMaps(http => http.Request.Method == "GET"
+            ? FakeApi.JsonAsync(http, """{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "one"}}""")
+            : FakeApi.StatusAsync(http, 422, "Invalid", "denied"));
+
+        Assert.Equal(1, (await RunAsync("apply", "-f", _manifest, "--force")).ExitCode);
+
+        Assert.Equal("PATCH POST PATCH POST", string.Join(' ', Changes().Select(r => r.Method)));
+    }
+
+    [Fact]
+    public async Task A_bad_directive_in_a_list_that_mk_merges_itself_is_an_error()
+    {
+        await File.WriteAllTextAsync(_manifest, """
+            {apiVersion: v1, kind: ConfigMap, metadata: {name: one, ownerReferences: [{uid: a}, {uid: a, $patch: bogus}]}}
+            """);
+        ServeConfigMaps(http => FakeApi.JsonAsync(http,
+            """{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "one", "ownerReferences": [{"uid": "a"}]}}"""));
+
+        var applied = await RunAsync("apply", "-f", _manifest);
+
+        Assert.Equal(1, applied.ExitCode);
+        Assert.Contains("unknown patch type", applied.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -95,6 +95,7 @@ public sealed class ChangingVerbTests : SmallClusterTests
 
     [Theory]
     [InlineData("{kind: [", "1.yaml")]
+    [InlineData(One, "configmap/one twice")]
     [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: p}, typo: 1}", "unknown field")]
     public async Task A_forced_replacement_deletes_nothing_if_a_file_is_wrong(string other, string error)
     {

@@ -75,7 +75,7 @@ public sealed class DescribingTests
               Tolerations:     <none>
 
             """,
-            PodTemplateText.Of(template));
+            Described(template));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class DescribingTests
                 Sources = [new() { ConfigMap = new() { Name = "c" } }, new() { Secret = new() { Name = "s", Optional = true } }],
             },
         };
-        var text = PodTemplateText.Of(new PodTemplateSpec { Spec = new() { PriorityClassName = "high", Volumes = [volume] } });
+        var text = Described(new PodTemplateSpec { Spec = new() { PriorityClassName = "high", Volumes = [volume] } });
         Assert.Matches("ConfigMapName: +c\n +Optional: +false\n +SecretName: +s\n +Optional: +true\n  Priority Class Name: +high\n", text);
     }
 
@@ -109,6 +109,13 @@ public sealed class DescribingTests
                                             zone:DoNotSchedule when max skew 1 is exceeded for selector app=web
               Node-Selectors:               <none>
             """,
-            PodTemplateText.Of(new PodTemplateSpec { Spec = new() { TopologySpreadConstraints = constraints } }), StringComparison.Ordinal);
+            Described(new PodTemplateSpec { Spec = new() { TopologySpreadConstraints = constraints } }), StringComparison.Ordinal);
+    }
+
+    private static string Described(PodTemplateSpec template)
+    {
+        var text = new TabbedText();
+        text.Template(template);
+        return text.ToString();
     }
 }

@@ -9,6 +9,7 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 
@@ -32,7 +33,7 @@ public static class CommandRunner
         }
         catch (Exception e)
             when (e is CommandException or ClusterException or KubeConfigException or IOException or UnauthorizedAccessException
-                or Win32Exception or CryptographicException or WebSocketException)
+                or Win32Exception or CryptographicException or WebSocketException or PatchException)
         {
             return await FailAsync(failure, "error: " + Installation.Hint(e.Message));
         }

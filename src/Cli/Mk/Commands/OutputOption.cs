@@ -49,7 +49,8 @@ public static class OutputOption
         {
             case "json": return PrettyJson.Format(document) + "\n";
             case "yaml": return PrettyJson.Yaml(document);
-            case "name": return string.Concat(Items(document).Select(o => typeOf(o).Named((string?)o["metadata"]?["name"] ?? "") + "\n"));
+            case "name":
+                return string.Concat(Items(document).Select(o => typeOf(o).Named((string?)o["metadata"]?["name"] ?? "<unknown>") + "\n"));
             case "custom-columns" or "custom-columns-file": return Columns(name, argument).Format(Items(document), withHeader);
             case "wide": throw Unknown(format, hasTables: false);
         }

@@ -68,7 +68,7 @@ internal sealed class WriteFlags(string? defaultManager)
         var format = arguments.GetValue(_output);
         if (_printed++ > 0 && format == "yaml") await Console.Out.WriteLineAsync("---");
         await Console.Out.WriteAsync(OutputOption.IsTable(format)
-            ? $"{type.Named((string?)item["metadata"]?["name"] ?? "")} {outcome}\n"
+            ? $"{type.Named((string?)item["metadata"]?["name"] ?? "<unknown>")} {outcome}\n"
             : OutputOption.Format(format!, OutputOption.WithoutManagedFields(format, item), _ => type));
     }
 }

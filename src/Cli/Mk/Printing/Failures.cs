@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Patch;
 
 namespace MiniKube.Cli.Mk.Printing;
 
@@ -48,7 +49,7 @@ public sealed class Failures
         {
             await act();
         }
-        catch (Exception e) when (e is StatusException or CommandException)
+        catch (Exception e) when (e is StatusException or CommandException or PatchException)
         {
             Add(e);
         }

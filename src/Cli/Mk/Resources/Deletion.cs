@@ -28,7 +28,7 @@ internal sealed record Deletion
     /// <summary>Waits until the object is gone, or another one has its name. A user who may delete it but not read it does not wait.
     /// </summary>
     /// <exception cref="CommandException"><paramref name="limit"/> has ended the wait.</exception>
-    public static async Task WaitAsync(ObjectWatch watch, ObjectAddress address, string? uid, CancellationToken limit,
+    internal static async Task WaitAsync(ObjectWatch watch, ObjectAddress address, string? uid, CancellationToken limit,
         CancellationToken cancellationToken)
     {
         try
@@ -42,9 +42,27 @@ internal sealed record Deletion
         }
     }
 
+    /// <summary>Call it before deleting an object in order to create it again, because restoring it does not bring back what it owned.
+    /// Other refusals of the dry run may be due to the present object, which has the name, the ports and the quota.</summary>
+    /// <param name="path">Where the successor will be created, with a query.</param>
+    /// <exception cref="StatusException">The successor is invalid.</exception>
+    public static async Task RequireValidAsync(ApiSession session, string path, JsonObject successor, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await session.CreateFromManifestAsync(path + "&dryRun=All", successor, cancellationToken);
+        }
+        catch (StatusException e)
+            when (!(e.IsBadRequest || e.IsInvalid) || e.Message.Contains("already allocated", StringComparison.Ordinal))
+        {
+            // The real request decides.
+        }
+    }
+
     /// <summary>Creates the successor of a deleted object. If the server refuses it, the original is restored.</summary>
     /// <param name="original">Null if there was none.</param>
-    public static async Task<T> RecreateAsync<T>(JsonObject successor, JsonObject? original, Func<JsonObject, Task<T>> create)
+    public static async Task<T> RecreateAsync<T>(ObjectAddress address, JsonObject successor, JsonObject? original,
+        Func<JsonObject, Task<T>> create)
     {
         try
         {
@@ -63,6 +81,7 @@ internal sealed record Deletion
                     + $"Additionally, an error occurred attempting to restore the original object:\n\n{e.Message}");
             }
 
+            await Console.Error.WriteLineAsync($"Warning: the former {address.Display} has been restored");
             throw;
         }
     }

@@ -11,18 +11,11 @@ public static class Manifests
     /// <summary>What messages call standard input.</summary>
     public const string StandardInput = "STDIN";
 
-    /// <exception cref="CommandException">A file is missing or malformed, or an object has no kind or apiVersion.</exception>
-    public static IReadOnlyList<(string File, JsonObject Object)> Read(IReadOnlyList<string> sources, bool recursive) =>
-        [.. Read(sources, recursive, validates: true, failure => throw failure)];
-
     /// <summary>Goes on as kubectl does: after a malformed document with the next file, and after a bad object with the next object.
     /// </summary>
+    /// <param name="files">The result of <see cref="ManifestSources.Expand"/>.</param>
     /// <param name="validates">Whether an object without a kind counts as a malformed document.</param>
-    /// <exception cref="CommandException">A file is missing. Then nothing is read.</exception>
-    public static IEnumerable<(string File, JsonObject Object)> Read(IReadOnlyList<string> sources, bool recursive, bool validates,
-        Action<CommandException> failed) => ReadFiles(ManifestSources.Expand(sources, recursive), validates, failed);
-
-    /// <summary>The same for the result of <see cref="ManifestSources.Expand"/>.</summary>
+    /// <param name="failed">Gets each problem.</param>
     public static IEnumerable<(string File, JsonObject Object)> ReadFiles(IReadOnlyList<string> files, bool validates,
         Action<CommandException> failed) => files.SelectMany(source => ReadOne(source, validates, failed));
 

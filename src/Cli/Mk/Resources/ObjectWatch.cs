@@ -11,7 +11,7 @@ internal sealed class ObjectWatch(ApiSession session, TimeProvider time)
 
     /// <param name="isDone">Gets null while the object does not exist. It always sees the present state, even after the limit.</param>
     /// <returns>False if <paramref name="limit"/> has ended the wait.</returns>
-    public async Task<bool> UntilAsync(ObjectAddress address, Func<JsonObject?, bool> isDone, CancellationToken limit,
+    internal async Task<bool> UntilAsync(ObjectAddress address, Func<JsonObject?, bool> isDone, CancellationToken limit,
         CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit, cancellationToken);

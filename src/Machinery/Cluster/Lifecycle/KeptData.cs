@@ -84,7 +84,8 @@ public sealed class KeptData(ClusterPaths paths)
     /// <summary>For a folder that <see cref="IsLeftOver"/>. What is on a disk of its own stays.</summary>
     public void Delete()
     {
-        foreach (var path in (string[])[paths.Backups, paths.Volumes, KeyFile]) StateFiles.Remove(path, emptiesMounts: false);
+        foreach (var path in SharedFolder.Deletable(paths, [paths.Backups, paths.Volumes]).Append(KeyFile))
+            StateFiles.Remove(path, emptiesMounts: false);
         foreach (var folder in (string[])[paths.Pki, paths.Root]) StateFiles.RemoveIfEmpty(folder);
     }
 

@@ -65,13 +65,16 @@ public static class MachineFolder
     {
         if (!Directory.Exists(paths.Root)) return false;
         BeginClear(paths);
-        foreach (var path in OfCluster(paths).Concat([Path.Combine(paths.Root, "systemd"), Path.Combine(paths.Root, "restored-revision")]))
+        foreach (var path in OfCluster(paths).Concat(Deletable("systemd", "restored-revision")))
             if (HasFiles(path) || !StateFiles.IsLink(path) || !Directory.Exists(path)) StateFiles.Remove(path);
-        foreach (var name in LastEntries) File.Delete(Path.Combine(paths.Root, name));
+        foreach (var path in Deletable(LastEntries)) File.Delete(path);
         DurableFiles.SyncFolder(paths.Root);
         var nodes = StateFiles.Names(paths.Volumes).Select(name => Path.Combine(paths.Volumes, name));
         foreach (var folder in nodes.Concat([paths.Volumes, paths.Backups, paths.Pki, paths.Root])) StateFiles.RemoveIfEmpty(folder);
         return StateFiles.Names(paths.Volumes).Length > 0;
+
+        string[] Deletable(params string[] names) =>
+            [.. SharedFolder.Deletable(paths, names.Select(name => Path.Combine(paths.Root, name)))];
     }
 
     /// <summary>Whether an entry of a state folder holds only what a new cluster must not find there.</summary>

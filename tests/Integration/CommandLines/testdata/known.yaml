@@ -11,12 +11,12 @@
   kinds: [write, exit code, output, error text]
 - reason: The same, for a choice of objects.
   line: '\btaint\b|poddisruptionbudget.*--selector(= ''| '' '')'
-  mk: '^\[exit code\] 1\n\[error text\] error: (name cannot be provided|selectors and the all flag|.*selector)'
+  mk: '^\[exit code\] 1\n\[error text\] error: (name cannot be provided|selectors and the all flag|there is no need to specify|.*selector)'
   kinds: [write, exit code, output, error text]
 
 - reason: mk refuses a bad value before its first write. kubectl writes, and then fails.
   kubectl: '\[exit code\] 1'
-  mk: '^\[exit code\] 1\n\[error text\] error: (.*value out of range|error parsing jsonpath|unable to match a printer|template format specified|standard input cannot)'
+  mk: '^\[exit code\] 1\n\[error text\] error: (.*value out of range|error parsing jsonpath|unable to match a printer|template format specified|standard input cannot|the patch is empty)'
   kinds: [write, output, error text]
 
 - reason: >-
@@ -34,17 +34,39 @@
   kinds: [write]
   remove: '"metadata":\{"resourceVersion":"\d+"\},'
 
-- reason: replace --force first creates each object as a dry run.
-  line: '\breplace\b.*--force|--force.*\breplace\b'
+- reason: With --force, replace or apply first creates each object as a dry run.
+  line: '\b(replace|apply)\b.*--force|--force.*\b(replace|apply)\b'
   kinds: [write]
   remove: '(?m)^POST \S+ dryRun=All .*\n?'
-- reason: It then deletes nothing if a file or an object is wrong. kubectl leaves the objects deleted.
-  line: '\breplace\b.*--force|--force.*\breplace\b'
+- reason: It then deletes nothing if a file or an object is wrong, or an object is there twice. kubectl leaves the objects deleted.
+  line: '\b(replace|apply)\b.*--force|--force.*\b(replace|apply)\b'
   kubectl: '\[exit code\] 1'
   mk: '(?s)^(?!.*DELETE ).*\[exit code\] 1'
   kinds: [write, output, error text]
 
+- reason: After a conflict, kubectl diff --server-side repeats its dry run and goes on with other objects. Both fail, and neither changes anything.
+  kubectl: 'keeps changing, diffing without lock'
+  mk: '\[exit code\] 2\n\[error text\] Error from server \(Conflict\)'
+  kinds: [write, error text]
+
+- reason: To report an unknown kind, kubectl lists the definitions. If it may not, it skips the other objects of the file too.
+  kubectl: 'failed to check CRD'
+  mk: '\[exit code\] 1'
+  kinds: [write, output, error text]
+
 # Texts
+
+- reason: With -f, get and describe apply a selector to the labels on the server. kubectl takes those of the file, or of a table, which has none.
+  line: '^(?=.*\b(get|describe)\b)(?=.*(^| )(-f|--filename))(?=.*(^| )(-l|--selector))'
+  kinds: [output, error text]
+
+- reason: kubectl hides why the server has refused an autoscaler.
+  kubectl: 'incompatible with autoscaling/v1: empty input'
+  kinds: [error text]
+
+- reason: kubectl prints an absent time as null.
+  kinds: [output]
+  remove: '(?m)^ *"?eventTime"?: null,?\n'
 
 - reason: Both refuse the line themselves, and write nothing. Of several mistakes, each may name another, and mk has its own words where kubectl names a part of Go.
   kubectl: '(?s)^(?!\[write\]|.*\b(Error from server|is invalid: ))\[exit code\] [12]\n'
@@ -59,6 +81,10 @@
   line: '--overrides'
   kinds: [output, error text]
   remove: '(?m)^Warning: unknown field .*\n|(?<=^spec:)( \{\}|\n  containers: null)$|"containers":null'
+
+- reason: kubectl divides by the capacity of a node that has none.
+  kubectl: '\(-9223372036854775808%\)'
+  kinds: [output]
 
 - reason: kubectl prints nothing for the names of events.
   line: '\bevents\b'

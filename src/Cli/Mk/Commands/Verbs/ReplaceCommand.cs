@@ -93,9 +93,15 @@ internal sealed class ReplaceCommand(TimeProvider time)
     {
         var found = await objects.ReadAsync(ObjectReading.None, cancellationToken).ToListAsync(cancellationToken);
         foreach (var chosen in found)
-            await objects.Failures.TryAsync(() => RequireValidAsync(session, arguments, chosen, cancellationToken));
+        {
+            await objects.Failures.TryAsync(() =>
+                Deletion.RequireValidAsync(session, CreatePath(chosen.Address, arguments), chosen.Item, cancellationToken));
+        }
+
         if (objects.Failures.Count > 0) return await objects.Failures.ReportAsync();
         if (found.Count == 0) throw new CommandException("no objects passed to replace");
+        if (found.CountBy(chosen => chosen.Address.Path).FirstOrDefault(same => same.Value > 1).Key is { } twice)
+            throw new CommandException($"the files have {found.First(chosen => chosen.Address.Path == twice).Address.Display} twice");
         List<(ChosenObject Chosen, JsonObject? Original)> all = [], deleted = [];
         foreach (var chosen in found) all.Add((chosen, await ObjectAddress.TryGetAsync(session, chosen.Address, cancellationToken)));
         foreach (var pair in all)
@@ -112,33 +118,15 @@ internal sealed class ReplaceCommand(TimeProvider time)
         {
             await objects.Failures.TryAsync(async () =>
             {
-                await Deletion.WaitAsync(new ObjectWatch(session, time), address, uid: null, limit.Token, cancellationToken);
-                var created = await Deletion.RecreateAsync(LastApplied.Renew(manifest, address.Namespace), original, async item =>
-                {
-                    var made = await session.CreateFromManifestAsync(CreatePath(address, arguments), item, cancellationToken);
-                    if (item == original) await Console.Error.WriteLineAsync($"Warning: the former {address.Display} has been restored");
-                    return made;
-                });
+                var uid = (string?)original?["metadata"]?["uid"];
+                await Deletion.WaitAsync(new ObjectWatch(session, time), address, uid, limit.Token, cancellationToken);
+                var created = await Deletion.RecreateAsync(address, LastApplied.Renew(manifest, address.Namespace), original,
+                    item => session.CreateFromManifestAsync(CreatePath(address, arguments), item, cancellationToken));
                 await _write.PrintAsync(arguments, address.Type, created, "replaced");
             });
         }
 
         return await objects.Failures.ReportAsync();
-    }
-
-    /// <summary>Other refusals of the dry run may be due to the present object, which has the name, the ports and the quota.</summary>
-    private async Task RequireValidAsync(ApiSession session, ParseResult arguments, ChosenObject chosen,
-        CancellationToken cancellationToken)
-    {
-        try
-        {
-            await session.CreateFromManifestAsync(CreatePath(chosen.Address, arguments) + "&dryRun=All", chosen.Item, cancellationToken);
-        }
-        catch (StatusException e)
-            when (!(e.IsBadRequest || e.IsInvalid) || e.Message.Contains("already allocated", StringComparison.Ordinal))
-        {
-            // The real request decides.
-        }
     }
 
     private string CreatePath(ObjectAddress address, ParseResult arguments) => $"{address.Type.Path(address.Namespace)}?{Query(arguments)}";

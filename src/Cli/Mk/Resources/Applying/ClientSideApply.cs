@@ -81,22 +81,22 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
         }
     }
 
-    /// <summary>Deletes the object and creates it from the manifest. If the new object is refused, restores the original.</summary>
+    /// <summary>Deletes the object and creates it from the manifest. An invalid one deletes nothing. If the new object is
+    /// refused for another reason, restores the original.</summary>
     private async Task<AppliedObject> RecreateAsync(JsonObject modified, JsonObject original, ObjectAddress address,
         CancellationToken cancellationToken)
     {
+        await Deletion.RequireValidAsync(session, CreatePath(address), RemoveNulls(modified), cancellationToken);
         var uid = await new Deletion().SendAsync(session, address, cancellationToken);
         await Deletion.WaitAsync(new ObjectWatch(session, TimeProvider.System), address, uid, CancellationToken.None, cancellationToken);
-        return await Deletion.RecreateAsync(RemoveNulls(modified), original, item => CreateAsync(item, address, cancellationToken))
+        return await Deletion.RecreateAsync(address, modified, original, item => CreateAsync(item, address, cancellationToken))
             with { Outcome = "configured" };
     }
 
-    private async Task<AppliedObject> CreateAsync(JsonObject modified, ObjectAddress address, CancellationToken cancellationToken)
-    {
-        var path = $"{address.Type.Path(address.Namespace)}?{Query()}";
-        return new AppliedObject("created",
-            SendsNothing ? modified : await session.CreateFromManifestAsync(path, modified, cancellationToken));
-    }
+    private async Task<AppliedObject> CreateAsync(JsonObject modified, ObjectAddress address, CancellationToken cancellationToken) =>
+        new("created", SendsNothing ? modified : await session.CreateFromManifestAsync(CreatePath(address), modified, cancellationToken));
+
+    private string CreatePath(ObjectAddress address) => $"{address.Type.Path(address.Namespace)}?{Query()}";
 
     private static JsonObject Preview(JsonObject current, JsonObject patch, ObjectAddress address)
     {

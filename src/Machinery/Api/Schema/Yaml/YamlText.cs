@@ -56,7 +56,9 @@ public static partial class YamlText
     private static void WriteString(Emitter emitter, string text)
     {
         // The emitter would copy control characters into a literal block, where they are invalid and can inject escape sequences.
-        ScalarStyle style = text.Any(c => char.IsControl(c) && c is not ('\n' or '\t')) ? ScalarStyle.DoubleQuoted
+        // In other styles than double quotes it also loses tabs, the line breaks of Unicode, and a text that has only line breaks.
+        ScalarStyle style = text.Any(c => (char.IsControl(c) && c != '\n') || c is '\u2028' or '\u2029' or '\uFEFF')
+            || text.AsSpan().TrimStart('\n').IsEmpty ? ScalarStyle.DoubleQuoted
             : text.Contains('\n', StringComparison.Ordinal) ? ScalarStyle.Literal
             : YamlScalars.LooksTyped(text) || TimeOrDate().IsMatch(text) ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
         emitter.Emit(new Scalar(null, null, text, style, isPlainImplicit: true, isQuotedImplicit: true));
