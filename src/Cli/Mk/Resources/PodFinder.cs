@@ -25,7 +25,13 @@ public static class PodFinder
         var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
         var type = catalog.Resolve(parts[0]);
         var owner = await session.GetAsync(type.Path(session.Namespace, parts[1]), cancellationToken);
-        if (SelectorOf(owner, type.Kind).ToString() is not { Length: > 0 } selector) throw new CommandException($"{word} selects no pods");
+        if (SelectorOf(owner, type.Kind).ToString() is not { Length: > 0 } selector)
+        {
+            throw new CommandException(type.Kind == "Service"
+                ? $"{word} selects no pods"
+                : $"cannot find the pods of {word}: selector for {type.Kind} not implemented");
+        }
+
         var list = await session.GetAsync<PodList>($"{pods}?labelSelector={Uri.EscapeDataString(selector)}", cancellationToken);
         List<Pod> found = [.. list.Items.OrderBy(p => p.Metadata?.DeletionTimestamp is not null).ThenByDescending(p => p.IsReady).ThenBy(
             p => p.Condition("Ready")?.LastTransitionTime?.Value ?? DateTimeOffset.MaxValue)];

@@ -36,7 +36,8 @@ public sealed record ConnectionChoice
         if (userFile is null && UserName is not null) throw new KubeConfigException($"auth info \"{userName}\" does not exist");
         if (clusterFile is null && (ClusterName is not null || Cluster.Server is null))
         {
-            throw new KubeConfigException(clusterName.Length > 0 ? $"cluster \"{clusterName}\" does not exist"
+            throw new KubeConfigException(ClusterName is not null ? $"no server found for cluster \"{clusterName}\""
+                : clusterName.Length > 0 ? $"cluster \"{clusterName}\" does not exist"
                 : files.IsMissing ? KubeconfigSet.NoneFound
                 : $"{files.Default.File}: no current-context is set");
         }

@@ -123,7 +123,7 @@ public sealed class ExecPlugin(KubeConfigExec exec, KubeConfigCluster cluster)
         }
         catch (Exception e) when (e is JsonException or DecodeException)
         {
-            throw new KubeConfigException($"decoding stdout: the output of {exec.Command} is not an ExecCredential", e);
+            throw new KubeConfigException($"decoding stdout: json parse error: the output of {exec.Command} is not an ExecCredential", e);
         }
 
         if (response?.ApiVersion is { Length: > 0 } version && version != exec.ApiVersion)

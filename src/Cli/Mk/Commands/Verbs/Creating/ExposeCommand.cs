@@ -113,7 +113,8 @@ internal sealed class ExposeCommand
 
     private static Source Of(IKubeObject owner, LabelSelector? selector, PodTemplateSpec? template) =>
         new(owner, selector?.MatchExpressions is [_, ..] ? null : selector?.MatchLabels, PortsOf(template?.Spec),
-            "couldn't convert expressions to map-based selector format");
+            selector?.MatchExpressions is [_, ..] ? "couldn't convert expressions to map-based selector format"
+                : $"invalid {(owner is Deployment ? "deployment" : "replicaset")}: no selectors, therefore cannot be exposed");
 
     private static List<(int, string?)> PortsOf(PodSpec? spec) =>
         [.. (spec?.Containers ?? []).SelectMany(c => c.Ports ?? []).Select(p => (p.ContainerPortValue, p.Protocol))];

@@ -98,8 +98,9 @@ public sealed class GetCommand(TimeProvider time)
         if (objects.Failures.Count > 0) return;
         if (targets is not [var target])
         {
-            throw new CommandException(targets.DistinctBy(t => t.Type).Count() > 1
-                ? "you may only specify a single resource type"
+            throw new CommandException(query.Files.Count > 0
+                ? $"watch is only supported on individual resources and resource collections - {targets.Count} resources were found"
+                : targets.DistinctBy(t => t.Type).Count() > 1 ? "you may only specify a single resource type"
                 : "you may only watch a single resource or type of resource at a time");
         }
 
