@@ -23,7 +23,7 @@ public sealed class MkLayerTests() : LayerTests("src/Cli/Mk", Layers)
             "Printing", "Parsing", "Needs", "Help", "Images", "Resources", "StoreAccess", "Describing", "Traces", "Doctor", "Drills",
             "Mysteries", "Exploring",
         ]),
-        ("Kinds", ["StoreAccess", "Doctor", "Mysteries", "Commands"]),
+        ("Kinds", ["Needs", "StoreAccess", "Doctor", "Mysteries", "Commands"]),
     ];
 }
 

@@ -68,6 +68,9 @@ public sealed class HandoverTests : IDisposable
         Script("kubectl", "echo \"$@\"");
         Script("kubectl-view_secret", "");
         Assert.Equal((0, "view-secret web\n"), await RunAsync("view-secret", "web"));
+        Script("kubectl-create-shop", "");
+        Assert.Equal((0, "create shop\n"), await RunAsync("create", "shop"));
+        Assert.Equal((0, "getn --kuberc=aliases\n"), await RunAsync("getn", "--kuberc=aliases"));
     }
 
     [Theory]

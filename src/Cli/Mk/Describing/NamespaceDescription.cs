@@ -1,5 +1,5 @@
-using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 using ResourceList = System.Collections.Generic.IReadOnlyDictionary<string, MiniKube.Machinery.Api.Quantities.Quantity>;
 

@@ -37,7 +37,7 @@
 - reason: With --force, replace or apply first creates each object as a dry run.
   line: '\b(replace|apply)\b.*--force|--force.*\b(replace|apply)\b'
   kinds: [write]
-  remove: '(?m)^POST \S+ dryRun=All .*\n?'
+  remove: '(?m)^POST \S+ dryRun .*\n?'
 - reason: It then deletes nothing if a file or an object is wrong, or an object is there twice. kubectl leaves the objects deleted.
   line: '\b(replace|apply)\b.*--force|--force.*\b(replace|apply)\b'
   kubectl: '\[exit code\] 1'
@@ -97,3 +97,32 @@
   before: 34
   kinds: [write, output]
   remove: '(?m)^preferences: \{\}\n|"preferences":\{\},|^ *"?creationTimestamp"?: null,?\n|\\?"creationTimestamp\\?":null,?|(?<= deleted) from \S+ namespace'
+
+- reason: An older kubectl creates autoscalers in v1.
+  before: 36
+  line: '\bautoscale\b'
+  kubectl: 'autoscaling/v1'
+  kinds: [write, output]
+
+- reason: Its debug has the profile legacy by default, which adds no capability and keeps no label.
+  before: 36
+  line: '^(?!.*--profile).*\bdebug\b'
+  kinds: [write, output]
+
+- reason: It describes the events of several objects too.
+  before: 36
+  line: '\bdescribe\b'
+  kinds: [output]
+  remove: '(?m)^Events:.*\n(  .*\n)*|\n'
+
+- reason: It sends an empty patch for an object whose labels do not change.
+  before: 36
+  line: '\blabel\b'
+  kinds: [write]
+  remove: '(?m)^PATCH .* \{\}$|\n'
+
+- reason: Its scale prints the object as it was.
+  before: 36
+  line: '\bscale\b'
+  kinds: [output]
+  remove: '(?m)^ *"?replicas"?: \d+,?\n'

@@ -32,11 +32,14 @@ internal static class Kubectl
     /// <summary>Null if kubectl is not installed, or is only a link to mk.</summary>
     public static string? Find() => OnPath("kubectl").FirstOrDefault(file => !IsThisProgram(file));
 
-    /// <summary>kubectl runs the program <c>kubectl-NAME</c> for a command that it does not have.</summary>
+    /// <summary>For a command that it does not have, or a subcommand of <c>create</c>, kubectl runs the program <c>kubectl-NAME</c>. A
+    /// command may also be an alias in the file of <c>--kuberc</c>.</summary>
     private static string? Plugin(RootCommand root, IReadOnlyList<string> words)
     {
-        if (words is not [[not '-', ..] name, ..] || name == "help" || CommandLine.Subcommand(root, name) is not null) return null;
-        var file = "kubectl";
+        var (parent, file) = words is ["create", ..] ? (CommandLine.Subcommand(root, "create")!, "kubectl-create") : (root, "kubectl");
+        if (parent != root) words = [.. words.Skip(1)];
+        if (words is not [[not '-', ..] name, ..] || name == "help" || CommandLine.Subcommand(parent, name) is not null) return null;
+        if (words.TakeWhile(word => word != "--").Any(word => word.Split('=')[0] == "--kuberc")) return "the aliases of --kuberc";
         foreach (var word in words.TakeWhile(w => !w.StartsWith('-') && !w.Contains('/')))
         {
             file += "-" + word.Replace('-', '_');

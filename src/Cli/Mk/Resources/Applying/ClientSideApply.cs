@@ -89,8 +89,8 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
         await Deletion.RequireValidAsync(session, CreatePath(address), RemoveNulls(modified), cancellationToken);
         var uid = await new Deletion().SendAsync(session, address, cancellationToken);
         await Deletion.WaitAsync(new ObjectWatch(session, TimeProvider.System), address, uid, CancellationToken.None, cancellationToken);
-        return await Deletion.RecreateAsync(address, modified, original, item => CreateAsync(item, address, cancellationToken))
-            with { Outcome = "configured" };
+        var created = await Deletion.RecreateAsync(address, modified, original, item => CreateAsync(item, address, cancellationToken));
+        return created with { Outcome = "configured" };
     }
 
     private async Task<AppliedObject> CreateAsync(JsonObject modified, ObjectAddress address, CancellationToken cancellationToken) =>
