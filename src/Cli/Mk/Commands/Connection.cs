@@ -102,7 +102,8 @@ public sealed class Connection
             ClusterName = Given(_clusterName),
             UserName = Given(_userName),
             IsInputTaken = result.CommandResult.Children.OfType<OptionResult>().Where(flag => flag.Option.Name == "--filename")
-                .SelectMany(flag => flag.Tokens).Any(token => token.Value.Split(',').Contains("-")),
+                .SelectMany(flag => flag.Tokens).Any(token => token.Value.Split(',').Contains("-"))
+                || (result.CommandResult.Command.Name == "env" && result.Tokens.Any(token => token.Value == "-")),
             Cluster = new KubeConfigCluster
             {
                 Server = Given(_server),
