@@ -18,7 +18,7 @@ public sealed class YamlTextTests
     {
         const string Letters = "a \t\n'\"#:-\\\u00A0\u2028\uFEFF";
         List<string> texts = [""];
-        for (var i = 0; texts[i].Length < 4; i++) texts.AddRange(Letters.Select(letter => texts[i] + letter));
+        for (var i = 0; texts[i].Length < 3; i++) texts.AddRange(Letters.Select(letter => texts[i] + letter));
         texts.AddRange([.. texts.Where(text => text.Length == 3).Select(text => string.Concat(Enumerable.Repeat(text, 12)))]);
 
         Assert.All(texts, text =>

@@ -22,7 +22,8 @@ public static partial class YamlText
         Write(emitter, document.RootElement);
         emitter.Emit(new DocumentEnd(isImplicit: true));
         emitter.Emit(new StreamEnd());
-        return text.ToString();
+        // Every tab is between double quotes. The emitter does not escape it, so it would be lost where a line is folded.
+        return text.ToString().Replace("\t", @"\t", StringComparison.Ordinal);
     }
 
     private static void Write(Emitter emitter, JsonElement value)
