@@ -16,11 +16,11 @@ public sealed class ObjectOrder : IComparer<JsonNode?>
     /// <exception cref="CommandException">The path is malformed.</exception>
     public static ObjectOrder By(string path) => new("{" + RelaxedPath.Bare(path) + "}", RelaxedPath.Parse(path));
 
-    /// <exception cref="CommandException">No item has such a value.</exception>
+    /// <exception cref="CommandException">There are several items, and none has such a value.</exception>
     public IEnumerable<T> Sort<T>(IReadOnlyList<T> items, Func<T, JsonNode> of)
     {
         var keyed = items.Select(i => (Item: i, Key: _path.Select(of(i), of(i)).FirstOrDefault())).ToList();
-        if (keyed.Count > 0 && keyed.TrueForAll(k => k.Key is null))
+        if (keyed.Count > 1 && keyed.TrueForAll(k => k.Key is null))
             throw new CommandException($"couldn't find any field with path \"{_text}\" in the list of objects");
         return keyed.OrderBy(k => k.Key, this).Select(k => k.Item);
     }

@@ -6,8 +6,8 @@
 
 # Writes and exit codes
 
-- reason: mk refuses a word or a blank selector that kubectl ignores, and a name of a node beside a selector.
-  mk: '^\[exit code\] \d\n\[error text\] error: (unrecognized command or argument|Unexpected args|must contain only|invalid (auth-provider-arg|exec-env) format)'
+- reason: mk refuses a word or an empty value that kubectl ignores, and a name of a node beside a selector.
+  mk: '^\[exit code\] \d\n\[error text\] error: (unrecognized command or argument|[Uu]nexpected arg|must contain only|invalid env|must specify one of -f|a kubeconfig has no resource name|standard input cannot|unknown command|invalid (auth-provider-arg|exec-env) format)'
   kinds: [write, exit code, output, error text]
 - reason: The same, for a choice of objects.
   line: '\btaint\b|poddisruptionbudget.*--selector(= ''| '' '')'
@@ -16,7 +16,7 @@
 
 - reason: mk refuses a bad value before its first write. kubectl writes, and then fails.
   kubectl: '\[exit code\] 1'
-  mk: '^\[exit code\] 1\n\[error text\] error: (.*value out of range|error parsing jsonpath|unable to match a printer|template format specified|standard input cannot|the patch is empty)'
+  mk: '^\[exit code\] 1\n\[error text\] error: (.*value out of range|error parsing jsonpath|unable to match a printer|template format specified|the patch is empty|unable to parse)'
   kinds: [write, output, error text]
 
 - reason: >-
@@ -28,6 +28,43 @@
 - reason: The same, where kubectl's result does not show it.
   line: '--from-env-file.*--from-(file|literal)|--from-(file|literal).*--from-env-file|\brun\b.*1 A=b|1 A=b.*\brun\b|shop:a,shop:b|--resource[= ](pods,( |$)|deployments\.v1)|can-i.* get pods .*p1|--merge=(false|0)|whoami.*(-o|--output)( ''''|=( |$))|(-o|--output)( ''''|=) auth whoami'
   kinds: [write, exit code, output, error text]
+
+- reason: >-
+    mk also accepts taint with node/NAME or with only a selector, a request timeout with a fraction, a number out of range that a later flag replaces,
+    and --sort-by for one object or for those of a file.
+  kubectl: 'resource type "node/|must be specified as <resource> <name>|Invalid timeout value|value out of range|couldn''t find any field'
+  mk: '^\[write\]|^\[exit code\] 0'
+  kinds: [write, exit code, output, error text]
+
+- reason: kubectl stores an empty path in a kubeconfig as ".".
+  kubectl: 'kubeconfig gains .*"(certificate-authority|client-certificate|client-key)":"\."'
+  kinds: [write]
+
+- reason: For taint, mk takes a blank selector for an empty one, and changes only the named nodes.
+  line: '\btaint\b.*(-l|--selector)(= ?| '')? '''
+  kubectl: 'no name was specified'
+  kinds: [write, exit code, output, error text]
+
+- reason: With -f, kubectl's get and edit read the whole object in spite of --subresource.
+  line: '^(?=.*\b(get|edit)\b)(?=.*--subresource)(?=.*(^| )(-f|--filename))'
+  mk: 'could not find the requested resource'
+  kinds: [write, exit code, output, error text]
+
+- reason: mk does not check the namespace of an object in a file that the selector excludes.
+  line: '^(?=.*(^| )(-f|--filename))(?=.*(^| )(-l|--selector))'
+  kubectl: '^\[exit code\] 1\n\[error text\] error: the namespace from the provided object'
+  mk: '^\[exit code\] 0'
+  kinds: [exit code, error text]
+
+- reason: For a manifest, mk leaves it to the server to refuse a namespace with a slash.
+  kubectl: 'invalid namespace "a/b"'
+  mk: '\[exit code\] 1'
+  kinds: [write, error text]
+
+- reason: kubectl adds the variables of a ConfigMap or a Secret in a random order, and mk in sorted order.
+  line: '^(?=.*\bset env\b)(?=.*--from)'
+  kinds: [write, output]
+  remove: '(?<=\b(P_)?)[ABab]\b'
 
 - reason: A patch of taints replaces them all, so mk names the node's version. kubectl can drop a taint that was just added.
   line: '\btaint\b'
@@ -66,7 +103,7 @@
 
 - reason: kubectl prints an absent time as null.
   kinds: [output]
-  remove: '(?m)^ *"?eventTime"?: null,?\n'
+  remove: '(?m)^ *eventTime: null\n|"eventTime":null,'
 
 - reason: Both refuse the line themselves, and write nothing. Of several mistakes, each may name another, and mk has its own words where kubectl names a part of Go.
   kubectl: '(?s)^(?!\[write\]|.*\b(Error from server|is invalid: ))\[exit code\] [12]\n'

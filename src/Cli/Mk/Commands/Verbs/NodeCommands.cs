@@ -74,7 +74,7 @@ internal sealed class NodeCommands
         var query = _choice.Query(arguments);
         if (query.Words.Count == 0 && !_choice.HasLabelFlag(arguments))
             throw Words.Mistake(arguments, $"USAGE: {arguments.CommandResult.Command.Name} NODE [flags]");
-        if (!query.HasSelector) return query.OfType("nodes");
+        if (!query.HasSelector && !(query.HasBlankLabels && query.Words.Count > 0)) return query.OfType("nodes");
         return query.Words.Count == 0
             ? query with { Words = ["nodes"] }
             : throw Words.Mistake(arguments, "cannot specify both a node name and a --selector option");

@@ -16,7 +16,14 @@ internal sealed record ObjectQuery
     /// <summary>Whether a document without a kind ends the reading of its file, as for <c>apply</c> and <c>create</c>.</summary>
     public bool ValidatesFiles { get; init; }
 
-    public string Labels { get => field ?? ""; init => field = value.Trim(); }
+    public string Labels
+    {
+        get => field ?? "";
+        init => (field, HasBlankLabels) = (value.Trim(), value.Length > 0 && string.IsNullOrWhiteSpace(value));
+    }
+
+    /// <summary>Whether the label selector has only spaces. It then chooses nothing, like an empty one.</summary>
+    public bool HasBlankLabels { get; private init; }
 
     public string Fields { get => field ?? ""; init => field = value.Trim(); }
 
