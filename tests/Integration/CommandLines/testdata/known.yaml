@@ -7,7 +7,7 @@
 # Writes and exit codes
 
 - reason: mk refuses a word or an empty value that kubectl ignores, and a name of a node beside a selector.
-  mk: '^\[exit code\] \d\n\[error text\] error: (unrecognized command or argument|[Uu]nexpected arg|must contain only|invalid env|must specify one of -f|a kubeconfig has no resource name|standard input cannot|unknown command|invalid (auth-provider-arg|exec-env) format)'
+  mk: '^\[exit code\] \d\n\[error text\] (See .*\n)?error: (unrecognized command or argument|[Uu]nexpected arg|must contain only|invalid env|must specify one of -f|a kubeconfig has no resource name|standard input cannot|unknown command|invalid (auth-provider-arg|exec-env) format)'
   kinds: [write, exit code, output, error text]
 - reason: The same, for a choice of objects.
   line: '\btaint\b|poddisruptionbudget.*--selector(= ''| '' '')'
