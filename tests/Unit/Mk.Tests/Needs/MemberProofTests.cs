@@ -1,8 +1,10 @@
+using System.Diagnostics;
 using System.Text.Json;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Mk.Tests.Needs;
@@ -30,6 +32,17 @@ public sealed class MemberProofTests : IDisposable
     [InlineData("store backups create --backup-url s3://bucket/m1")]
     public void A_machine_that_may_be_a_copy_does_not_act_as_the_member(string line) => Assert.Contains("may be a copy of m1",
         Assert.Throws<CommandException>(() => MemberProof.Require(Parse(line))).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task The_program_asks_for_the_proof_before_it_removes_a_member()
+    {
+        string[] words = ["store", "members", "remove", "store-m1", "--state", _paths.Root];
+        using var process = Process.Start(new ProcessStartInfo(TestedPrograms.PathOf("mk"), words) { RedirectStandardError = true })!;
+
+        Assert.Contains("may be a copy of m1", await process.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        await process.WaitForExitAsync();
+        Assert.Equal(1, process.ExitCode);
+    }
 
     [Theory]
     [InlineData("reset")]
