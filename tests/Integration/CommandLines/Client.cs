@@ -35,11 +35,12 @@ internal abstract class Client(HttpClient server) : IAsyncDisposable
     public async Task<Outcome> RunAsync(Line line, CancellationToken cancellationToken)
     {
         _proxy.BeginLine();
+        File.Delete(Home["kubeconfig.lock"]); // a killed kubectl can leave it
         await File.WriteAllTextAsync(Home["kubeconfig"], _kubeconfig, CancellationToken.None);
         var (code, output, error) = await ExecuteAsync(line.Words, cancellationToken);
         List<string> writes = [.. _proxy.Writes.Select(w => w.ToString())];
         string saved = await File.ReadAllTextAsync(Home["kubeconfig"], CancellationToken.None);
-        List<string> edits = saved == _kubeconfig ? [] : Edits(Entries(_kubeconfig), Entries(saved));
+        List<string> edits = code is null || saved == _kubeconfig ? [] : Edits(Entries(_kubeconfig), Entries(saved));
         return new Outcome(Anonymous(string.Join('\n', [.. writes, .. edits])), code, Anonymous(output), Anonymous(error))
         {
             HasWritten = edits.Count > 0 || _proxy.Writes.Any(w => w is { IsQuestion: false, IsDryRun: false }),

@@ -82,7 +82,9 @@ internal sealed partial class Comparison(Client kubectl, Client mk, int minor, i
             string[] different = [.. Outcome.Kinds.Where(kind => theirs[kind] != ours[kind])];
             string? kind = different.FirstOrDefault(kind => !KnownDifference.Explain(_known, kind, line, theirs, ours));
             int shortestLimit = line.Text.Contains("--timeout", StringComparison.Ordinal) ? timeouts[attempt] : 5;
-            if (kind is null || attempt == timeouts.Length - 1 || Stopwatch.GetElapsedTime(start).TotalSeconds < shortestLimit)
+            // A request of a kubectl that was killed in the line before can arrive late, so each difference is confirmed once.
+            bool isConfirmed = attempt > 0 && Stopwatch.GetElapsedTime(start).TotalSeconds < shortestLimit;
+            if (kind is null || attempt == timeouts.Length - 1 || isConfirmed)
                 return new Verdict(line, theirs, ours, kind, IsKnown: kind is null && different.Length > 0);
         }
     }
