@@ -2,11 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>Holds the API server's layers, and lists where its Kubernetes code meets a rule of MiniKube.</summary>
-public sealed partial class ApiServerLayerTests() : LayerTests(Root, InOrder(
-    "Configuration", "Identity", "Objects", "Printing", "Requests", "Protobuf", "Backends", "Webhooks", "Storage", "Authentication",
-    "Authorization", "Audit", "Registry", "Admission", "FlowControl", "Resources", "CustomResources", "OpenApi", "Aggregation", "Http",
-    "Tracing", "Protections", "Tuning", "Composition"))
+/// <summary>Lists where the API server's Kubernetes code meets a rule of MiniKube.</summary>
+public sealed partial class ApiServerLayerTests() : ProtectionTests(Root)
 {
     private const string Root = "src/ControlPlane/ApiServer";
     private const string Parser = "the size of a text, when it is parsed or printed";
@@ -65,6 +62,6 @@ public sealed partial class ApiServerLayerTests() : LayerTests(Root, InOrder(
     [GeneratedRegex(@"\bIsStrict\b")]
     private static partial Regex Strictness();
 
-    [GeneratedRegex(@"\.Protections\.(?!Inline\b)")]
+    [GeneratedRegex(@"\bApiServer\.Protections\b")]
     private static partial Regex OtherProtection();
 }

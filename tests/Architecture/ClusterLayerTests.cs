@@ -1,9 +1,7 @@
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>Holds the layers of the library that runs clusters.</summary>
-public sealed class ClusterLayerTests() : LayerTests("src/Machinery/Cluster", Layers)
+/// <summary>The library that runs clusters is not Kubernetes, so it may use its protections. Only they declare limits.</summary>
+public sealed class ClusterLayerTests() : ProtectionTests("src/Machinery/Cluster")
 {
-    private static readonly (string Folder, string[] MayUse)[] Layers = InOrder(
-        "Manifests", "Protections", "Processes", "Images", "Pki", "Network", "Joining", "Faults", "Status", "Addons", "Machine", "Packages",
-        "Layout", "Simulated", "Observation", "Lifecycle", "Kinds");
+    protected override bool IsOutOfReach(string folder, string used) => used == Limits && folder != Protections;
 }

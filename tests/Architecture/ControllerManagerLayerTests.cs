@@ -13,7 +13,7 @@ public sealed class ControllerManagerLayerTests() : LayerTests("src/ControlPlane
     /// <summary>The protections that all controllers share reach them only through <c>IControllerPolicy</c>.</summary>
     [Fact]
     public void Only_composition_names_the_shared_protections() => Assert.Equal(
-        ["ControllerContext.cs", "ControllerFlags.cs", "CreationBackoff.Obsolete.cs"],
+        ["ControllerContext.cs", "ControllerFlags.cs"],
         Repository.SourceFiles()
             .Where(file => IsControllerCode(Repository.Relative(file)) && NamesSharedProtection(File.ReadAllText(file)))
             .Select(Path.GetFileName).Order(StringComparer.Ordinal));

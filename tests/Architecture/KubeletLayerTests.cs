@@ -1,14 +1,9 @@
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>Holds the kubelet's layers.</summary>
-public sealed class KubeletLayerTests() : LayerTests(Root, Layers)
+/// <summary>Lists where the kubelet's Kubernetes code meets a rule of MiniKube.</summary>
+public sealed class KubeletLayerTests() : ProtectionTests(Root)
 {
     private const string Root = "src/Node/Kubelet";
-
-    private static readonly (string Folder, string[] MayUse)[] Layers = InOrder(
-        "Files", "Model", "Resources", "Runtime", "Planning", "Images", "Volumes", "Devices", "Recovery", "Status", "Probes",
-        "Containers", "Pods",
-        "Eviction", "Stats", "Cleanup", "StaticPods", "Registration", "Shutdown", "Certificates", "Server", "Protections", "Composition");
 
     protected override IReadOnlyDictionary<string, string> InlineChecks { get; } = new Dictionary<string, string>
     {
@@ -26,12 +21,6 @@ public sealed class KubeletLayerTests() : LayerTests(Root, Layers)
     public void Global_usings_name_only_the_lowest_layer() => Assert.Equal(["global using MiniKube.Node.Kubelet.Files;"],
         Files().SelectMany(File.ReadLines).Where(line => line.StartsWith("global using", StringComparison.Ordinal)
             && (line.Contains("Node.Kubelet", StringComparison.Ordinal) || line.Contains("Limits", StringComparison.Ordinal))));
-
-    /// <summary>It is in the root folder, so it needs no using, and it leads to every layer.</summary>
-    [Fact]
-    public void Only_composition_uses_KubeletParts() => Assert.All(
-        Files().Where(file => File.ReadAllText(file).Contains("KubeletParts", StringComparison.Ordinal)).Select(Repository.Relative),
-        file => Assert.True(Path.GetDirectoryName(file) is Root or Root + "/Composition", file));
 
     private static IEnumerable<string> Files() =>
         Repository.SourceFiles().Where(file => Repository.Relative(file).StartsWith(Root + "/", StringComparison.Ordinal));

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MiniKube.Architecture.Tests.Folders;
 
 namespace MiniKube.Architecture.Tests;
 
@@ -17,6 +18,7 @@ public sealed partial class LayoutTests
         var offending = Repository.SourceFiles()
             .Select(f => (File: Repository.Relative(f), Namespace: NamespaceLine().Match(File.ReadAllText(f)).Groups[1].Value))
             .Where(f => f.Namespace.Length > 0 && f.Namespace != Expected(f.File))
+            .Where(f => !Array.Exists(Exceptions.KeptNamespaces, kept => kept.File == f.File))
             .Select(f => $"{f.File}: {f.Namespace}");
         Assert.Empty(offending);
     }

@@ -7,13 +7,14 @@ public sealed class ProxyLayerTests() : LayerTests("src/Node/Proxy", Layers)
     [
         ("Commands", []),
         ("Services", []),
+        ("Conntrack", ["Commands", "Services"]),
         ("Policies", ["Services"]),
         ("PodNetwork", ["Commands", "Services"]),
         ("Iptables", ["Commands", "Services", "PodNetwork"]),
         ("Nftables", ["Commands", "Services"]),
         ("LoadBalancers", ["Commands", "Services", "PodNetwork"]),
         ("Repairs", ["Commands", "PodNetwork", "Iptables"]),
-        ("Protections", ["Commands", "Services", "Policies", "Nftables"]),
+        ("Protections", ["Commands", "Services", "Conntrack", "Policies", "Nftables"]),
     ];
 
     protected override IReadOnlyDictionary<string, string> InlineChecks { get; } = new Dictionary<string, string>

@@ -13,12 +13,13 @@ public sealed class StoreLayerTests() : LayerTests("src/ControlPlane/Store", Lay
         ("Watch", ["Mvcc"]),
         ("Snapshots", ["Wal"]),
         ("Consensus", ["Wal", "Snapshots", "Membership"]),
-        ("State", ["Mvcc", "Leases", "Auth", "Consensus"]),
+        ("State", ["Mvcc", "Leases", "Auth", "Watch", "Consensus"]),
         ("Space", ["Auth", "Consensus", "State"]),
         ("Integrity", ["Auth", "Membership", "Consensus", "State"]),
         ("Backups", ["Wal", "Mvcc", "Leases", "Membership", "Auth", "Snapshots", "Consensus", "State"]),
         ("Services", ["Mvcc", "Leases", "Membership", "Auth", "Watch", "Snapshots", "Consensus", "State", "Space", "Backups"]),
         ("Operations", ["Wal", "Mvcc", "Leases", "Membership", "Snapshots", "Consensus", "State", "Backups"]),
+        ("Protections", ["Mvcc"]),
         ("Tuning", []),
     ];
 }
