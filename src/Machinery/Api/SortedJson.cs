@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Cel.Values;
 
 namespace MiniKube.Machinery.Api;
 

@@ -2,8 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster;
@@ -77,7 +77,7 @@ public sealed record ClusterSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Disabled { get; init; }
 
-    /// <summary>The user's flags, by the name of a <see cref="Component"/>. Each machine has its own. Null for none.</summary>
+    /// <summary>The user's flags, by the name of a <see cref="Layout.Component"/>. Each machine has its own. Null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? ComponentFlags { get; init; }
 
@@ -199,7 +199,5 @@ public sealed record ClusterSpec
 
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ClusterSpec))]
-[JsonSerializable(typeof(Processes.ProcessRecord))]
-[JsonSerializable(typeof(Faults.Fault[]))]
 [JsonSerializable(typeof(Dictionary<string, string>))]
 internal sealed partial class ClusterJson : JsonSerializerContext;

@@ -1,3 +1,8 @@
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Processes;
+
 namespace MiniKube.Machinery.Cluster;
 
 /// <summary>One way to run a cluster. It has no state, and there is one instance of each: see <see cref="ClusterKinds"/>. All that

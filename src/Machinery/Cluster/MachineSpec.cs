@@ -1,8 +1,4 @@
-using System.Net;
 using System.Text.Json.Serialization;
-using MiniKube.Machinery.Api.Meta.Validation;
-using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Machinery.Cluster;
 
@@ -71,31 +67,6 @@ public sealed record MachineSpec
     /// <summary>The name of its store member, and of that process.</summary>
     [JsonIgnore]
     public string StoreName => $"store-{Name}";
-
-    /// <exception cref="ClusterException">A value is not valid.</exception>
-    internal void Validate(ClusterSpec cluster)
-    {
-        if (NameRules.Dns1123Subdomain(Name) is not null || Name.Length > 63 || IPAddress.TryParse(Name, out _))
-            throw new ClusterException($"\"{Name}\" cannot be the name of a node; choose one with --name, of at most 63 lower-case "
-                + "letters, digits, '-' and '.', that is not a number or an address");
-        if (Pki.PkiPlan.ApiNames.Contains(Name) || (!IsControlPlane && TlsSans.Contains(Name)))
-            throw new ClusterException($"\"{Name}\" is a name of the API servers; choose another for this machine with --name");
-        var address = ClusterRanges.ParseHost("--address", Address);
-        if (PodNetwork is not ("auto" or "vxlan" or "none"))
-            throw new ClusterException($"--pod-network must be auto, vxlan or none, not \"{PodNetwork}\"");
-        if (TlsSans.FirstOrDefault(name => !IsCertificateName(name)) is { } wrong)
-            throw new ClusterException($"--tls-san must be a DNS name in lower case or an IP address, without a port, not \"{wrong}\"");
-        if (ClusterRanges.Of(cluster).FirstOrDefault(r => IPNetwork.Parse(r.Get(cluster)).Contains(address)) is { } range)
-            throw new ClusterException($"the address of this machine, {Address}, is in the cluster's {range.Flag} {range.Get(cluster)}");
-        if (LoadBalancerPool.FirstOrDefault(pool => ClusterRanges.Of(cluster)
-            .Any(r => ClusterRanges.Overlap(IPNetwork.Parse(r.Get(cluster)), IPNetwork.Parse(pool)))) is { } overlap)
-            throw new ClusterException($"{AddressPools.Flag} {overlap} overlaps the network of pods or of Services");
-        MachineApiAddress.Validate(this, cluster);
-    }
-
-    private static bool IsCertificateName(string name) => IPAddress.TryParse(name, out var address)
-        ? string.Equals(address.ToString(), name, StringComparison.Ordinal)
-        : NameRules.Dns1123Subdomain(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) is null;
 }
 
 /// <summary>The scheduled backups of the store.</summary>

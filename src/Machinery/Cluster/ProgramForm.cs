@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Runtime.InteropServices;
-using MiniKube.Machinery.Cluster.Addons;
 
 namespace MiniKube.Machinery.Cluster;
 
@@ -46,10 +45,6 @@ public abstract class ProgramForm
 
     /// <summary>Adds what hints cannot tell from <see cref="Folder"/>.</summary>
     internal virtual Invocation Describe(Invocation invocation) => invocation;
-
-    /// <param name="programs">The paths of programs in one folder.</param>
-    /// <exception cref="ClusterException">One is missing, or pods could not read what they mount.</exception>
-    internal abstract PodPrograms ForPods(IReadOnlyList<string> programs);
 }
 
 /// <summary>The form of a source tree, of the .NET tool and of <c>./mk package --quick</c>.</summary>
@@ -62,9 +57,6 @@ internal sealed class AssemblyForm : ProgramForm
         Path.Combine(Folder, "mk.commit") is var file && File.Exists(file) ? File.ReadAllText(file).Trim() : "";
 
     public override string DotnetRoot => Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
-
-    internal override PodPrograms ForPods(IReadOnlyList<string> programs) =>
-        PodPrograms.OfAssemblies(programs, DotnetRoot, RuntimeEnvironment.GetRuntimeDirectory());
 }
 
 /// <summary>One executable, which runs the program that it is named after. In a package it has a link for each beside it. Without
@@ -123,9 +115,6 @@ internal sealed class NativeForm : ProgramForm
         var isPackage = !_isAlone && Path.GetFileName(Folder) == "lib";
         return isPackage ? invocation : invocation with { Known = (_executable, examples) };
     }
-
-    internal override PodPrograms ForPods(IReadOnlyList<string> programs) =>
-        PodPrograms.OfExecutable(programs, Provide(Path.Combine(Path.GetDirectoryName(programs[0])!, FileName)), NativeBuild);
 
     private static IEnumerable<(string Name, Stream Content)> EmbeddedFiles()
     {

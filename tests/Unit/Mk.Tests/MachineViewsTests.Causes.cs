@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;

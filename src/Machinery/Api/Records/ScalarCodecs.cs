@@ -18,8 +18,8 @@ internal static class ScalarCodecs
     [
         new StringCodec(),
         new Scalar<bool>(JsonMetadataServices.BooleanConverter, value => JsonValue.Create(value)),
-        new Scalar<int>(JsonMetadataServices.Int32Converter, value => DecodeScalars.Integer(value)),
-        new Scalar<long>(JsonMetadataServices.Int64Converter, DecodeScalars.Integer),
+        new Scalar<int>(JsonMetadataServices.Int32Converter, value => IntegerNodes.Of(value)),
+        new Scalar<long>(JsonMetadataServices.Int64Converter, IntegerNodes.Of),
         new Scalar<double>(JsonMetadataServices.DoubleConverter),
         new Scalar<byte[]>(JsonMetadataServices.ByteArrayConverter!),
         new Scalar<Quantity>(new QuantityJsonConverter(), value => value.ToString()),

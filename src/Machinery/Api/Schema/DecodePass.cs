@@ -46,7 +46,7 @@ internal ref struct DecodePass
                 _reader.TokenType is JsonTokenType.True or JsonTokenType.False
                     ? JsonValue.Create(_reader.GetBoolean())
                     : throw Mismatch(schema, owner),
-            SchemaType.Integer => IsInteger(schema) ? DecodeScalars.Integer(ref _reader) : throw Mismatch(schema, owner),
+            SchemaType.Integer => IsInteger(schema) ? IntegerNodes.Of(ref _reader) : throw Mismatch(schema, owner),
             SchemaType.Number => _reader.TokenType == JsonTokenType.Number ? JsonNode.Parse(ref _reader) : throw Mismatch(schema, owner),
             SchemaType.IntOrString => ReadIntOrString(),
             SchemaType.Any => ReadAny(),
@@ -183,7 +183,7 @@ internal ref struct DecodePass
     private JsonNode? ReadIntOrString() => _reader.TokenType switch
     {
         JsonTokenType.String => JsonValue.Create(_reader.GetString()),
-        JsonTokenType.Number when _reader.TryGetInt32(out _) => DecodeScalars.Integer(ref _reader),
+        JsonTokenType.Number when _reader.TryGetInt32(out _) => IntegerNodes.Of(ref _reader),
         _ => throw new DecodeException($"json: cannot unmarshal {Found()} into Go value of type int32"),
     };
 

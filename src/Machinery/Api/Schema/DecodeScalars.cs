@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -12,21 +11,6 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <summary>Scalars with a form of their own: each is checked and rewritten as it is stored.</summary>
 internal static class DecodeScalars
 {
-    // A number read by itself takes 300 bytes, and a body can hold a million of them. Most numbers are small: those share one document.
-    private static readonly JsonElement[] SmallIntegers = [.. JsonElement.Parse($"[{string.Join(',', Enumerable.Range(0, 1000))}]")
-        .EnumerateArray()];
-
-    /// <summary>A number that is known to be an integer.</summary>
-    public static JsonNode? Integer(ref Utf8JsonReader reader) =>
-        reader.ValueSpan.Length <= 3 && reader.TryGetInt32(out var value) && value >= 0
-            ? JsonValue.Create(SmallIntegers[value])
-            : JsonNode.Parse(ref reader);
-
-    /// <summary>Unlike a node that is created from a number, it can be read as any numeric type.</summary>
-    public static JsonNode? Integer(long value) => value >= 0 && value < SmallIntegers.Length
-        ? JsonValue.Create(SmallIntegers[value])
-        : JsonNode.Parse(value.ToString(CultureInfo.InvariantCulture));
-
     public static JsonNode? Read(ref Utf8JsonReader reader, SchemaType type) => type switch
     {
         SchemaType.Quantity => Quantity(ref reader),

@@ -53,7 +53,7 @@ public static class JsonTree
             JsonTokenType.StartObject => ToObject(ref reader, repeated, ref left),
             JsonTokenType.StartArray => ToArray(ref reader, repeated, ref left),
             JsonTokenType.String => JsonValue.Create(reader.GetString()),
-            JsonTokenType.Number => reader.TryGetInt64(out _) ? DecodeScalars.Integer(ref reader) : Number(ref reader),
+            JsonTokenType.Number => reader.TryGetInt64(out _) ? IntegerNodes.Of(ref reader) : Number(ref reader),
             JsonTokenType.Null => null,
             _ => JsonValue.Create(reader.GetBoolean()),
         };

@@ -29,7 +29,7 @@ public sealed class ClusterFaults
         try
         {
             return !File.Exists(RecordFile) ? []
-                : [.. JsonSerializer.Deserialize(File.ReadAllText(RecordFile), ClusterJson.Default.FaultArray)!.Where(StillLasts)];
+                : [.. JsonSerializer.Deserialize(File.ReadAllText(RecordFile), FaultJson.Default.FaultArray)!.Where(StillLasts)];
         }
         catch (FileNotFoundException)
         {
@@ -188,7 +188,7 @@ public sealed class ClusterFaults
             var boot = Provider.Boot;
             Fault[] dated = [.. faults.Select(f => f with { Since = f.Since ?? _time.GetUtcNow(), Boot = boot })];
             // Other programs may read it at any time.
-            PemFiles.WritePublic(RecordFile, JsonSerializer.Serialize(dated, ClusterJson.Default.FaultArray) + "\n");
+            PemFiles.WritePublic(RecordFile, JsonSerializer.Serialize(dated, FaultJson.Default.FaultArray) + "\n");
         }
     }
 

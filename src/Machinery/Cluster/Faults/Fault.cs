@@ -52,3 +52,7 @@ public sealed record Fault(FaultKind Kind, string Target, string? From = null)
         _ => $"cut off from {(name == Target ? From : Target)}",
     };
 }
+
+[JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(Fault[]))]
+internal sealed partial class FaultJson : JsonSerializerContext;

@@ -89,7 +89,7 @@ public sealed record ClusterRecord(ClusterSettings Settings, IReadOnlyList<Contr
         [
             .. data.Where(item => item.Key.StartsWith(MachinePrefix, StringComparison.Ordinal)).OrderBy(i => i.Key, StringComparer.Ordinal)
                 .Select(item => new ControlPlaneMachine(item.Key[MachinePrefix.Length..],
-                    Network.ClusterRanges.ParseHost($"ConfigMap {Namespace}/{Name}", item.Value).ToString())),
+                    ClusterRanges.ParseHost($"ConfigMap {Namespace}/{Name}", item.Value).ToString())),
         ];
         try
         {

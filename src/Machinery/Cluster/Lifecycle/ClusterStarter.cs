@@ -2,7 +2,6 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Tls;

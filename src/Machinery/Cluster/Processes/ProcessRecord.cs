@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Processes;
@@ -36,7 +37,7 @@ public sealed record ProcessRecord
         if (RegularFiles.ReadEnd(file) is not { } json) return null;
         try
         {
-            return JsonSerializer.Deserialize(json, ClusterJson.Default.ProcessRecord);
+            return JsonSerializer.Deserialize(json, ProcessRecordJson.Default.ProcessRecord);
         }
         catch (JsonException)
         {
@@ -47,7 +48,7 @@ public sealed record ProcessRecord
     internal void Save(string file)
     {
         var temporary = file + ".tmp";
-        var json = JsonSerializer.Serialize(this, ClusterJson.Default.ProcessRecord) + "\n";
+        var json = JsonSerializer.Serialize(this, ProcessRecordJson.Default.ProcessRecord) + "\n";
         try
         {
             File.WriteAllText(temporary, json);
@@ -61,3 +62,7 @@ public sealed record ProcessRecord
         }
     }
 }
+
+[JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(ProcessRecord))]
+internal sealed partial class ProcessRecordJson : JsonSerializerContext;

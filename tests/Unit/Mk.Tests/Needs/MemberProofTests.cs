@@ -6,6 +6,7 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Mk.Tests.Needs;
 

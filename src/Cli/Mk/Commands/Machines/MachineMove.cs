@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 

@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Api.Cel.Values;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

@@ -1,4 +1,8 @@
+using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Kubeadm;
 

@@ -1,3 +1,8 @@
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Processes;
+
 namespace MiniKube.Machinery.Cluster.Kinds.Local;
 
 /// <summary>Every component is a process of this machine, and every node is a set of namespaces.</summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Local;

@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -1,3 +1,8 @@
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Processes;
+
 namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 
 /// <summary>One of several machines. It is one node, and perhaps a part of the control plane.</summary>

@@ -1,7 +1,6 @@
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Kinds.Local;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Machine;

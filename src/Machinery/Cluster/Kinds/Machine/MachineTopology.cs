@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Cluster.Kinds.Local;
-using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -1,3 +1,8 @@
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Processes;
+
 namespace MiniKube.Machinery.Cluster.Kinds.Simulated;
 
 /// <summary>One unprivileged process contains the control plane and simulates the nodes.</summary>

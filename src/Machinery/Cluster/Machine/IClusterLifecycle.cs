@@ -1,6 +1,4 @@
-using MiniKube.Machinery.Cluster.Machine;
-
-namespace MiniKube.Machinery.Cluster;
+namespace MiniKube.Machinery.Cluster.Machine;
 
 /// <summary>How a kind of cluster is fitted to this machine, started and stopped.</summary>
 internal interface IClusterLifecycle

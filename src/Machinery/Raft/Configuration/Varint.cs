@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Raft.Log;
+namespace MiniKube.Machinery.Raft.Configuration;
 
 /// <summary>Variable-length integers in the format of Protocol Buffers.</summary>
 internal static class Varint

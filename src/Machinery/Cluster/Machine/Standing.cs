@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Cluster;
+namespace MiniKube.Machinery.Cluster.Machine;
 
 /// <summary>What a machine can prove about being the member that its state folder describes.</summary>
 public enum Standing

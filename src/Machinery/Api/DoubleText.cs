@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace MiniKube.Machinery.Api.Cel.Values;
+namespace MiniKube.Machinery.Api;
 
 /// <summary>Doubles as Go prints them: with the fewest digits that read back as the same number.</summary>
 internal static partial class DoubleText

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Meta;
+
 namespace MiniKube.Machinery.Api.Rules;
 
 /// <summary>Finds time zones by the names that users write.</summary>

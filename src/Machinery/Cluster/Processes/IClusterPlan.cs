@@ -1,6 +1,4 @@
-using MiniKube.Machinery.Cluster.Processes;
-
-namespace MiniKube.Machinery.Cluster;
+namespace MiniKube.Machinery.Cluster.Processes;
 
 /// <summary>What runs for one spec, and with which flags and files. It changes nothing.</summary>
 internal interface IClusterPlan

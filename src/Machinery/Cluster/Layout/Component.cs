@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Cluster.Processes;
 
-namespace MiniKube.Machinery.Cluster;
+namespace MiniKube.Machinery.Cluster.Layout;
 
 /// <summary>A program to which the user can pass flags.</summary>
 /// <param name="Name">That of the original, as in the options of k3s.</param>

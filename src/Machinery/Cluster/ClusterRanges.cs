@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 
-namespace MiniKube.Machinery.Cluster.Network;
+namespace MiniKube.Machinery.Cluster;
 
 /// <summary>One of the three IPv4 networks of a cluster.</summary>
 /// <param name="Of">Whose addresses it has, for messages.</param>

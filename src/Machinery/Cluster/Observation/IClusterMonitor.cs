@@ -1,8 +1,7 @@
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Status;
 
-namespace MiniKube.Machinery.Cluster;
+namespace MiniKube.Machinery.Cluster.Observation;
 
 /// <summary>Where the state of a running cluster is read from. It changes nothing.</summary>
 internal interface IClusterMonitor

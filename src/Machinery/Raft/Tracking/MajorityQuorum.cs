@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Raft.Quorum;
+namespace MiniKube.Machinery.Raft.Tracking;
 
 /// <summary>The state of a vote.</summary>
 internal enum VoteResult

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace MiniKube.Machinery.Api.Rules;
+namespace MiniKube.Machinery.Api.Meta;
 
 /// <summary>Windows has its own names for time zones. .NET maps those of the time zone database to them only if it may use cultures, which
 /// would change how texts are compared. This asks the ICU library of the system directly.</summary>

@@ -1,6 +1,4 @@
-using MiniKube.Machinery.Cluster.Faults;
-
-namespace MiniKube.Machinery.Cluster;
+namespace MiniKube.Machinery.Cluster.Faults;
 
 /// <summary>The part of <see cref="ClusterFaults"/> that depends on what connects the nodes.</summary>
 internal interface IFaultProvider
