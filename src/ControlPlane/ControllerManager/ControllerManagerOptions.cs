@@ -1,7 +1,3 @@
-using System.Net;
-using MiniKube.ControlPlane.ControllerManager.Controllers;
-using MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;
 
@@ -76,28 +72,4 @@ public sealed record ControllerManagerOptions
     [Flag("use-service-account-credentials",
         "Accepted for compatibility; all controllers use the identity of the controller manager, each with a user agent of its own.")]
     public bool UseServiceAccountCredentials { get; init; }
-
-    /// <exception cref="FormatException">The cluster CIDR is invalid.</exception>
-    /// <exception cref="ArgumentException">A mask size does not fit it.</exception>
-    public IReadOnlyList<CidrAllocator> NodeCidrAllocators() => [.. IpFamily.ParseNetworks(ClusterCidr)
-        .Zip([NodeCidrMaskSizeIPv4 ?? NodeCidrMaskSize, NodeCidrMaskSizeIPv6], NodeCidrAllocator)];
-
-    /// <summary>The first error in the options, or null.</summary>
-    public string? Validate()
-    {
-        if (AllocateNodeCidrs && IpFamily.ValidateCidrs(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
-        if (AllocateNodeCidrs && ServiceClusterIpRange.Length > 0 && IpFamily.ValidateCidrs(ServiceClusterIpRange) is { } problem)
-            return $"--service-cluster-ip-range: {problem}";
-        if (RootCaFile.Length > 0 && !File.Exists(RootCaFile)) return $"--root-ca-file: {RootCaFile} does not exist";
-        if (MaxEndpointsPerSlice is < 1 or > 1000) return "--max-endpoints-per-slice must be between 1 and 1000";
-        if (Signing.Validate() is { } error) return error;
-        return Process.Validate([.. ControllerTable.For(this).Select(c => c.Name)]);
-    }
-
-    private CidrAllocator NodeCidrAllocator(IPNetwork network, int maskSize)
-    {
-        var allocator = new CidrAllocator(network, maskSize);
-        foreach (var services in ServiceClusterIpRange.Split(',')) allocator.Reserve(services);
-        return allocator;
-    }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.ControlPlane.Store.Operations;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Portability;

@@ -6,9 +6,6 @@ namespace MiniKube.ControlPlane.Store;
 /// <summary>The options of a member, with etcd's flag names and defaults as far as they are supported.</summary>
 public sealed record StoreOptions
 {
-    /// <summary>The upper limit for requests. It is well below the maximum size of a message between members.</summary>
-    private const int LargestRequest = Consensus.Peers.GrpcPeers.MaxMessageBytes / 2;
-
     private static readonly TimeSpan DefaultProgressInterval = TimeSpan.FromMinutes(10);
 
     [Flag("name", "Human-readable name for this member.")]
@@ -122,7 +119,7 @@ public sealed record StoreOptions
 
     [Flag("peer-protocol",
         "Versions of the peer protocol to use, such as 1 or 1-2; restrict them before a downgrade, or to keep older members out.")]
-    public string PeerProtocol { get; init; } = Consensus.Peers.ProtocolRange.Release.ToString();
+    public string PeerProtocol { get; init; } = ProtocolRange.Release.ToString();
 
     [Flag("metrics", "Level of detail for exported metrics: basic, or extensive to include histograms.")]
     public string Metrics { get; init; } = "basic";
@@ -178,73 +175,10 @@ public sealed record StoreOptions
     /// <summary>Where clients can reach this member.</summary>
     public string[] ClientUrls => AdvertiseClientUrls.Length > 0 ? AdvertiseClientUrls : ListenClientUrls;
 
-    /// <summary>The first error, as a message for the operator; null if there is none.</summary>
-    public string? Validate()
-    {
-        if (InitialClusterState is not ("new" or "existing")) return $"unexpected --initial-cluster-state {InitialClusterState}";
-        if (ValidateNumbers() is { } number) return number;
-        if (Auth.Tokens.TokenOptions.Parse(AuthToken).Wrong is { } wrong) return wrong;
-        if (Metrics is not ("basic" or "extensive")) return $"--metrics must be basic or extensive, not {Metrics}";
-        if (ControlPlane.Store.FeatureGates.Parse(FeatureGates).Wrong is { } gate) return gate;
-        if (Consensus.Peers.ProtocolRange.Parse(PeerProtocol) is null)
-            return $"--peer-protocol {PeerProtocol} is not within {Consensus.Peers.ProtocolRange.Release}";
-        if (AutoCompactionMode is not ("periodic" or "revision")) return $"unsupported compaction mode {AutoCompactionMode}";
-        if (Services.AutoCompaction.Retention(AutoCompactionRetention, AutoCompactionMode == "revision") is null)
-            return $"--auto-compaction-retention {AutoCompactionRetention} is not valid in the mode {AutoCompactionMode}";
-        if (BackupInterval < TimeSpan.FromSeconds(1)) return "--backup-interval must be at least a second";
-        if (Backups.BackupRetention.Parse(BackupRetention) is null)
-            return $"--backup-retention {BackupRetention} is neither a count nor a duration";
-        if (ValidateBackupCopies() is { } copies) return copies;
-        foreach (var url in ListenClientUrls.Concat(ListenPeerUrls).Concat(ListenMetricsUrls))
-        {
-            if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https"))
-                return $"URL scheme must be http or https: {url}";
-            if (uri is { Host: not "localhost", HostNameType: not (UriHostNameType.IPv4 or UriHostNameType.IPv6) })
-                return $"expected IP in URL for binding ({url})";
-        }
-
-        return ValidateTls("", ListenClientUrls, CertFile, KeyFile, ClientCertAuth, TrustedCaFile)
-            ?? ValidateTls("", ListenMetricsUrls, CertFile, KeyFile, checksClients: false, TrustedCaFile)
-            ?? ValidateTls("peer-", ListenPeerUrls, PeerCertFile, PeerKeyFile, PeerClientCertAuth, PeerTrustedCaFile);
-    }
-
     /// <summary>The HTTP URLs on which a configured client CA has no effect.</summary>
     public IEnumerable<string> UnprotectedUrls() =>
         (TrustedCaFile.Length > 0 ? ListenClientUrls : []).Concat(PeerTrustedCaFile.Length > 0 ? ListenPeerUrls : [])
             .Where(url => !IsHttps(url));
 
-    private string? ValidateNumbers() => this switch
-    {
-        { HeartbeatInterval: <= 0 } => "--heartbeat-interval must be positive",
-        _ when ElectionTimeout < 5L * HeartbeatInterval => "--election-timeout should be at least as 5 times as --heartbeat-interval",
-        { SnapshotCount: < 0 } => "--snapshot-count must not be negative",
-        { DiskReserveBytes: < 0 } => "--disk-reserve-bytes must not be negative",
-        { MaxTxnOps: <= 0 } => "--max-txn-ops must be positive",
-        { MaxRequestBytes: <= 0 or > LargestRequest } => $"--max-request-bytes must be from 1 to {LargestRequest}",
-        { AuthTokenTtl: <= 0 } => "--auth-token-ttl must be positive",
-        { BcryptCost: < 4 or > 31 } => "--bcrypt-cost must be from 4 to 31",
-        _ => null,
-    };
-
-    private string? ValidateBackupCopies() => this switch
-    {
-        { BackupDir: "", BackupS3Url: not "" } => "--backup-s3-url needs --backup-dir",
-        { BackupDir: "", BackupAttachment: not "" } => "--backup-attachment needs --backup-dir",
-        _ when (BackupS3Url.Length == 0) != (BackupS3Config.Length == 0) => "--backup-s3-url and --backup-s3-config must be set together",
-        { BackupS3Url: not "" } when Backups.S3.BucketAddress.Parse(BackupS3Url) is null =>
-            $"--backup-s3-url {Backups.S3.BucketAddress.Expected}",
-        _ => null,
-    };
-
-    private static bool IsHttps(string url) => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
-
-    private static string? ValidateTls(string prefix, string[] urls, string certificate, string key, bool checksClients, string authority)
-    {
-        var pair = $"--{prefix}cert-file and --{prefix}key-file";
-        if ((certificate.Length == 0) != (key.Length == 0)) return $"{pair} must be set together";
-        if (certificate.Length == 0 && urls.FirstOrDefault(IsHttps) is { } url) return $"{pair} must be set for {url}";
-        if (!checksClients) return null;
-        if (authority.Length == 0) return $"--{prefix}client-cert-auth needs --{prefix}trusted-ca-file";
-        return urls.Any(IsHttps) ? null : $"--{prefix}client-cert-auth needs an https URL to listen on";
-    }
+    internal static bool IsHttps(string url) => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 }

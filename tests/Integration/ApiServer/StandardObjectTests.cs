@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;

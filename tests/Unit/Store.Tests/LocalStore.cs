@@ -1,6 +1,7 @@
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.Store;
+using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.ControlPlane.Store.Leases;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.State;

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store;
+using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Store.Tests.Consensus;
 

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Store;
+using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Store.Tests.Consensus;
 

@@ -9,6 +9,7 @@ using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Hosting.Streams;
@@ -24,6 +25,7 @@ public static class ServerServices
         Func<IPAddress, bool> allows = options.Protections ? RemoteAddress.IsRemote : _ => true;
         var services = new ServiceCollection();
         services.AddSingleton(options);
+        services.AddSingleton<IValidationOptions>(options);
         services.AddSingleton(time);
         services.AddSingleton(lifetime);
         services.AddSingleton<IObjectReader>(storage.Reader);

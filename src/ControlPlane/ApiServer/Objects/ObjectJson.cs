@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store.Backups.S3;
 using MiniKube.ControlPlane.Store.Consensus;
+using MiniKube.ControlPlane.Store.State;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.Store.Backups;

@@ -23,7 +23,7 @@ public interface IHashedState
 internal interface IPeerComparison
 {
     /// <summary>Versions of the peer protocol this member speaks.</summary>
-    Peers.ProtocolRange Protocol { get; }
+    ProtocolRange Protocol { get; }
 
     /// <summary>
     /// The highest protocol version that every member speaks. A member not heard from since this one started counts as the oldest.

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.CloudControllerManager;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.Scheduler;

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;

@@ -1,4 +1,3 @@
-using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Tls;

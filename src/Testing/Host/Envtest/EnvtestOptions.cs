@@ -1,7 +1,7 @@
 using System.Net;
-using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Testing.Host.Clusters;
 

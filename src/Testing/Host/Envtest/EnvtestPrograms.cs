@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
-using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Testing.Host.Clusters;

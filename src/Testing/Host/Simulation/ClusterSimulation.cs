@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeTtl;
 using MiniKube.Machinery.Api.Rules;

@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Audit;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.ControlPlane.ApiServer.Requests.Protections;
 
 namespace MiniKube.ApiServer.Tests.Admission;
 

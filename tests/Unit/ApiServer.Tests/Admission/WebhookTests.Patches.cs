@@ -3,9 +3,10 @@ using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Audit;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.ControlPlane.ApiServer.Protections.Users;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Requests.Protections;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Admission;

@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
 using MiniKube.Machinery.Hosting.Options;
 

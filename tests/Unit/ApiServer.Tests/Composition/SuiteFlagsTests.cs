@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Resources;

@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.ControllerManager;
-using MiniKube.ControlPlane.ControllerManager.Controllers;
+using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Errors;

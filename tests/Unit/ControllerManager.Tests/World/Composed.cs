@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.ControllerManager;
-using MiniKube.ControlPlane.ControllerManager.Controllers;
+using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControlPlane.ControllerManager.Protections.Monitoring;
 using MiniKube.Machinery.Controllers;
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
-using MiniKube.ControlPlane.ControllerManager.Controllers;
+using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;

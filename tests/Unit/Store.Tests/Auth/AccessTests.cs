@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.Store;
 using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Auth.Tokens;
+using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Leases;
 using MiniKube.ControlPlane.Store.Mvcc;

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.Store;
 using MiniKube.ControlPlane.Store.Backups;
 using MiniKube.ControlPlane.Store.Backups.S3;
+using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.ControlPlane.Store.Leases;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.Operations;

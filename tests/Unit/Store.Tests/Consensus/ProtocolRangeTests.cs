@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.Store.Consensus.Peers;
+using MiniKube.ControlPlane.Store;
 
 namespace MiniKube.Store.Tests.Consensus;
 

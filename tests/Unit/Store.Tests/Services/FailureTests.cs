@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.ControlPlane.Store.Consensus;
 
 namespace MiniKube.Store.Tests.Services;

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Store;
+using MiniKube.ControlPlane.Store.Composition;
 
 namespace MiniKube.Store.Tests.Services;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Security;
+using MiniKube.ControlPlane.ApiServer.Backends.Protections;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -19,7 +19,7 @@ public sealed class KubeletClient : IDisposable
     private const int DefaultPort = 10250;
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
-    public KubeletClient(ApiServerOptions options, TimeProvider time, Func<IPAddress, bool> allows) =>
+    public KubeletClient(IKubeletClientOptions options, TimeProvider time, Func<IPAddress, bool> allows) =>
         Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), TimeSpan.FromSeconds(5), new InputTurns()));
 
     /// <summary>Requests must name the node in their Host header, against which the certificate is verified.</summary>
@@ -46,7 +46,7 @@ public sealed class KubeletClient : IDisposable
 
     private static string? Address(NodeStatus? status, string type) => status?.Addresses?.FirstOrDefault(a => a.Type == type)?.Address;
 
-    private static SslClientAuthenticationOptions Tls(ApiServerOptions options, TimeProvider time)
+    private static SslClientAuthenticationOptions Tls(IKubeletClientOptions options, TimeProvider time)
     {
         ReloadingCertificate? own = options.KubeletClientCertificate.Length == 0
             ? null

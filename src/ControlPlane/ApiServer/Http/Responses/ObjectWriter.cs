@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.ControlPlane.ApiServer.Printing;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Resources.Protections;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -11,7 +12,7 @@ namespace MiniKube.ControlPlane.ApiServer.Protections.Admission;
 /// example.</summary>
 internal static class HiddenWrites
 {
-    public const string Annotation = "mk.dev/hide-system-writes-from-webhooks";
+    public const string Annotation = NamespaceAnnotations.HideSystemWrites;
 
     /// <summary>Other writes of components, such as creating a pod, are made on behalf of users and stay visible.</summary>
     public static bool Contains(AdmissionAttributes a, RequestNamespace space) =>

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Connections;
 

@@ -3,9 +3,10 @@ using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Requests.Protections;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Limits;
 

@@ -1,8 +1,8 @@
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Resources.Protections;
 using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Limits;
 
@@ -21,20 +21,16 @@ internal static class NamespaceSizeLimit
         InKubernetes = "The annotation is ignored.",
     };
 
-    public const string Annotation = "mk.dev/max-object-size";
-    public const string Rule = "must be a quantity between 16Ki and 2Mi";
+    public const string Annotation = NamespaceAnnotations.MaxObjectSize;
 
     /// <summary>1 MiB in base64.</summary>
     private const int DataBytes = 1024 * 1024 * 4 / 3;
 
-    /// <returns>Null if the text breaks the <see cref="Rule"/>.</returns>
-    public static int? Parse(string text) =>
-        Quantity.TryParse(text, out var size) && size.Value is >= 16 * 1024 and <= 2 * 1024 * 1024 ? (int)size.Value : null;
-
     /// <returns>Null if the namespace does not limit this write.</returns>
     public static WriterLimits? For(RequestContext c, ApiObject obj, ApiObject? old)
     {
-        if (c.AdmittedNamespace?.Metadata?.Annotations?.GetValueOrDefault(Annotation) is not { } text || Parse(text) is not { } bytes)
+        if (c.AdmittedNamespace?.Metadata?.Annotations?.GetValueOrDefault(Annotation) is not { } text
+            || NamespaceAnnotations.ParseSize(text) is not { } bytes)
             return null;
         bool isComponent = Callers.IsComponent(c.User);
         bool isExempt = c.Subresource is "binding" or "eviction"

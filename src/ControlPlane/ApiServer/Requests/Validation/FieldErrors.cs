@@ -13,7 +13,7 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
 
     /// <summary>The value of <c>--allow-privileged</c>, for the rules of pod specs.</summary>
     public bool AllowPrivileged =>
-        request?.Services.GetService(typeof(ApiServerOptions)) is not ApiServerOptions { AllowPrivileged: false };
+        request?.Services.GetService(typeof(IValidationOptions)) is not IValidationOptions { AllowPrivileged: false };
 
     /// <summary>Whether the object is refused whatever is stored. Only then may later checks be skipped.</summary>
     public bool IsRefused => Exists(e => !e.OnlyIfNew);

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Protections.Inline;
+using MiniKube.ControlPlane.ApiServer.Backends.Protections;
 
 namespace MiniKube.ApiServer.Tests.Protections.Inline;
 

@@ -19,9 +19,8 @@ using MiniKube.ControlPlane.Store.Watch;
 using MiniKube.Machinery.Grpc.Server;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Loops;
-using MiniKube.Machinery.Hosting.Metrics;
 
-namespace MiniKube.ControlPlane.Store;
+namespace MiniKube.ControlPlane.Store.Composition;
 
 /// <summary>
 /// The part of a member that serves clients: its ports, services and background work, on top of consensus and the state machine.
@@ -168,6 +167,3 @@ internal sealed class StoreServer : IAsyncDisposable
         void Route(ServerServiceDefinition service) => app.MapGrpcService(UntypedMethods.Of(service));
     }
 }
-
-/// <summary>The parts of a member that the server builds on.</summary>
-internal sealed record StoreParts(IConsensus Consensus, StoreStateMachine State, WatchHub Watches, MetricRegistry Metrics);

@@ -1,14 +1,12 @@
 using System.Collections.Immutable;
 using Grpc.Core;
-using MiniKube.ControlPlane.Store.Consensus;
-using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Raft.V1;
 
-namespace MiniKube.ControlPlane.Store;
+namespace MiniKube.ControlPlane.Store.Consensus;
 
 /// <summary>
 /// The identity of a member: from its folder if it has run before, from its flags in a new cluster, or from the other members if it joins

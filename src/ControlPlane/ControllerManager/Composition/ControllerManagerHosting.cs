@@ -1,11 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.ControlPlane.ControllerManager.Controllers;
 using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
-namespace MiniKube.ControlPlane.ControllerManager;
+namespace MiniKube.ControlPlane.ControllerManager.Composition;
 
 /// <summary>Adds the controller manager to a host.</summary>
 public static class ControllerManagerHosting

@@ -1,7 +1,7 @@
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.ControlPlane.Store;
+namespace MiniKube.ControlPlane.Store.Protections;
 
 /// <summary>The limits that etcd does not have. They are not counted, and errors keep etcd's words, which clients compare.</summary>
 internal static class LimitsBeyondEtcd

@@ -11,7 +11,7 @@ using MiniKube.ControlPlane.ControllerManager.Protections.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Protections.Monitoring;
 using MiniKube.Machinery.Controllers;
 
-namespace MiniKube.ControlPlane.ControllerManager;
+namespace MiniKube.ControlPlane.ControllerManager.Composition;
 
 /// <summary>Creates the controllers that have a protection of their own, with or without it. What all controllers share is in
 /// <see cref="ControllerFlags.Policy"/>.</summary>

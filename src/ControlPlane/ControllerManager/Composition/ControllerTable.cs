@@ -26,7 +26,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.TtlAfterFinished;
 using MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
 using MiniKube.Machinery.Controllers;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers;
+namespace MiniKube.ControlPlane.ControllerManager.Composition;
 
 /// <summary>The controllers of the controller manager, one line each.</summary>
 public static class ControllerTable

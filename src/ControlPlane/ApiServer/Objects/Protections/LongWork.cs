@@ -1,8 +1,7 @@
 using System.Runtime.ExceptionServices;
-using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+namespace MiniKube.ControlPlane.ApiServer.Objects.Protections;
 
 /// <summary>A kind of work that can take long in a small request, which has one seat and no spare thread. Such requests take turns, and
 /// the pool gets threads for those that wait, so that other requests and the responses of the store do not time out.</summary>

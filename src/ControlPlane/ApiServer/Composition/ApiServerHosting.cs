@@ -1,9 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.Machinery.Hosting.Tracing;
 
-namespace MiniKube.ControlPlane.ApiServer;
+namespace MiniKube.ControlPlane.ApiServer.Composition;
 
 /// <summary>Adds the API server to a host.</summary>
 public static class ApiServerHosting

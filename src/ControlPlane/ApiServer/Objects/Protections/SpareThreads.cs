@@ -1,4 +1,4 @@
-namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+namespace MiniKube.ControlPlane.ApiServer.Objects.Protections;
 
 /// <summary>Adds a thread to the pool for each large request. The pool has one thread per processor and never interrupts its work, so a few
 /// requests that compute for long would make all others wait, also the responses of the store, until those time out.</summary>

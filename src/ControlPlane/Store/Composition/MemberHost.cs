@@ -12,7 +12,7 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Tls;
 
-namespace MiniKube.ControlPlane.Store;
+namespace MiniKube.ControlPlane.Store.Composition;
 
 /// <summary>
 /// Runs a whole member: its state, consensus with its peers, and the client side, until it is stopped or its disk or state fails.

@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
-using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+namespace MiniKube.ControlPlane.ApiServer.Requests.Protections;
 
 /// <summary>Limits what reads send to the conversion webhook of a resource at the same time.</summary>
 internal static class ConversionTurns

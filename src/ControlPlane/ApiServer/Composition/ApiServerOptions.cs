@@ -5,17 +5,19 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Backends.Kubelets;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
-namespace MiniKube.ControlPlane.ApiServer;
+namespace MiniKube.ControlPlane.ApiServer.Composition;
 
 /// <summary>The flags of <c>mk-apiserver</c>, with the names of kube-apiserver.</summary>
-public sealed record ApiServerOptions
+public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOptions
 {
     private static readonly Lazy<string> HostAddress = new(() => DefaultRoute.SourceAddress(AddressFamily.InterNetwork) ?? "127.0.0.1");
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using MiniKube.Raft.V1;
 
-namespace MiniKube.ControlPlane.Store.Consensus.Peers;
+namespace MiniKube.ControlPlane.Store;
 
 /// <summary>
 /// The versions of the peer protocol that a member supports. Two members use the highest common one, so that a cluster can be upgraded one

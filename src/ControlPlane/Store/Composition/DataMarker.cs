@@ -2,7 +2,7 @@ using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 
-namespace MiniKube.ControlPlane.Store;
+namespace MiniKube.ControlPlane.Store.Composition;
 
 /// <summary>Keeps a member whose folder was deleted, or whose disk is not mounted, from starting as if it were new. The first member of a
 /// cluster would found a second, empty one, and any other would have forgotten its votes.</summary>

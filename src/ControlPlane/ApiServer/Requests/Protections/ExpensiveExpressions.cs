@@ -1,7 +1,7 @@
-using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.Machinery.Api.Cel;
 
-namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+namespace MiniKube.ControlPlane.ApiServer.Requests.Protections;
 
 /// <summary>Rules and policies count as <see cref="LongWork"/> once their cost reaches <see cref="HighCost"/>.</summary>
 internal static class ExpensiveExpressions

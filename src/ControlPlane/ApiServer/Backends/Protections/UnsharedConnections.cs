@@ -1,10 +1,9 @@
 using System.Net;
 using System.Net.Security;
-using MiniKube.ControlPlane.ApiServer.Backends;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
-namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+namespace MiniKube.ControlPlane.ApiServer.Backends.Protections;
 
 /// <summary>Sends requests to addresses that users and nodes choose. A connection ends with its request, so the limit on the requests of a
 /// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>

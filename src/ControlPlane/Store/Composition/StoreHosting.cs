@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
-namespace MiniKube.ControlPlane.Store;
+namespace MiniKube.ControlPlane.Store.Composition;
 
 /// <summary>Adds a member of the store to a host.</summary>
 public static class StoreHosting

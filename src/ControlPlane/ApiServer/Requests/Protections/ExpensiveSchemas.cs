@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.ControlPlane.ApiServer.Protections.Inline;
+namespace MiniKube.ControlPlane.ApiServer.Requests.Protections;
 
 /// <summary>Defaults can make an object a hundred times as large, and a schema can have thousands of checks for each value. Both count
 /// as <see cref="LongWork"/> after <see cref="ManySteps"/>.</summary>
