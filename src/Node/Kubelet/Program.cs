@@ -3,6 +3,8 @@ using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Logging;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Portability;
+using MiniKube.Node.Kubelet.Composition;
+using MiniKube.Node.Kubelet.Configuration;
 
 namespace MiniKube.Node.Kubelet;
 

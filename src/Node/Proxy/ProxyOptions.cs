@@ -3,13 +3,15 @@ using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
-using MiniKube.Node.Proxy.Protections;
 
 namespace MiniKube.Node.Proxy;
 
 /// <summary>How the proxy of one node runs. Flags carry kube-proxy's names.</summary>
 public sealed record ProxyOptions
 {
+    internal const int DefaultNamespaceLimit = 50_000;
+    internal const int DefaultDnsRate = 5000;
+
     [Flag("kubeconfig", "Path to the kubeconfig file of the API server's client.")]
     public string Kubeconfig { get; init; } = "";
 
@@ -64,12 +66,12 @@ public sealed record ProxyOptions
     [Flag("namespace-size-limit",
         "The size of the Services of one namespace, beyond which its largest ones get no rules. Each port counts 5 for each of its "
         + "addresses, and 1 for each endpoint (4 with session affinity).")]
-    public int NamespaceSizeLimit { get; init; } = Services.ServiceTable.DefaultNamespaceLimit;
+    public int NamespaceSizeLimit { get; init; } = DefaultNamespaceLimit;
 
     [Flag("namespace-dns-rate",
         "The DNS packets per second that the pods of one namespace can send from this node. The limits for bytes and TCP connections "
         + "grow with it.")]
-    public int NamespaceDnsRate { get; init; } = NamespaceLimits.DefaultDnsRate;
+    public int NamespaceDnsRate { get; init; } = DefaultDnsRate;
 
     [Flag("cleanup", "Remove all rules and routes of the proxy, and end.")]
     public bool Cleanup { get; init; }

@@ -12,7 +12,8 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Tls;
-using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Composition;
+using MiniKube.Node.Kubelet.Configuration;
 using Runtime.V1;
 
 namespace MiniKube.Integration.Tests.Node;

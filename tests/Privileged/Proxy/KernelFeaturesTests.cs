@@ -9,6 +9,7 @@ using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;

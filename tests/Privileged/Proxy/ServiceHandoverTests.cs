@@ -1,5 +1,5 @@
-using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.PodNetwork;
 
 namespace MiniKube.Proxy.Tests;

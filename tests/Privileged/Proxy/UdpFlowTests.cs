@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Registration;
 

@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Registration;
 

@@ -1,4 +1,4 @@
-using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Configuration;
 
 namespace MiniKube.Kubelet.Tests;
 

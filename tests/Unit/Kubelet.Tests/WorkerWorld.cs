@@ -5,6 +5,7 @@ using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Probes;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 
 namespace MiniKube.Kubelet.Tests;
 

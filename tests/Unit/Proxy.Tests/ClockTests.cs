@@ -6,6 +6,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.LoadBalancers;
 
 namespace MiniKube.Proxy.Tests;

@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Node.Proxy;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.Services;
 

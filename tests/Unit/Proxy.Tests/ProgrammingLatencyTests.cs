@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Hosting.Metrics;
-using MiniKube.Node.Proxy;
+using MiniKube.Node.Proxy.Composition;
 
 namespace MiniKube.Proxy.Tests;
 

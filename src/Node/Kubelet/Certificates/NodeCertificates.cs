@@ -3,6 +3,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Node.Kubelet.Configuration;
 
 namespace MiniKube.Node.Kubelet.Certificates;
 

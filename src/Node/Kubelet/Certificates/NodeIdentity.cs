@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Node.Kubelet.Configuration;
 
 namespace MiniKube.Node.Kubelet.Certificates;
 

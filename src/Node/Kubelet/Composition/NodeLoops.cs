@@ -2,6 +2,7 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Certificates;
 using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;

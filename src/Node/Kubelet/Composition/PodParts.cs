@@ -20,6 +20,7 @@ using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.Expansion;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 using MiniKube.Node.Kubelet.Volumes.State;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 using MiniKube.Node.Kubelet.Volumes.Types.Projected;

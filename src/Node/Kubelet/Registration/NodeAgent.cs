@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Runtime;
 

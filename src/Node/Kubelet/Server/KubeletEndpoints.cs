@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
 

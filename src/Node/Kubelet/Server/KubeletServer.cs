@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Node.Kubelet.Configuration;
 
 namespace MiniKube.Node.Kubelet.Server;
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 

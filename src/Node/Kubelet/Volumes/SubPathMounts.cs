@@ -1,6 +1,6 @@
 using System.Globalization;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 

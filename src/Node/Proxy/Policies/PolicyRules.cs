@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Networking;
-using MiniKube.Node.Proxy.Protections;
+using MiniKube.Node.Proxy.Policies.Protections;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.Policies;

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Services;
+using MiniKube.Node.Proxy.Services.Protections;
 
 namespace MiniKube.Node.Proxy.Protections;
 

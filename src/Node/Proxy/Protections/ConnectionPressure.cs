@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Conntrack;
 using MiniKube.Node.Proxy.Policies;
 
 namespace MiniKube.Node.Proxy.Protections;

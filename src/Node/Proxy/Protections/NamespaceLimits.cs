@@ -9,8 +9,6 @@ namespace MiniKube.Node.Proxy.Protections;
 /// chain of its namespace. Dropped packets are counted under the name <c>kind/namespace</c>. Pure.</summary>
 public static class NamespaceLimits
 {
-    public const int DefaultDnsRate = 5000;
-
     private const int BytesPerQuery = 200;
 
     private static readonly Limit Fragments = new("fragments-per-namespace", 30_000, "fragments per second")
@@ -27,7 +25,7 @@ public static class NamespaceLimits
         InKubernetes = "No limit.",
     };
 
-    private static readonly Limit Dns = new("dns-traffic-per-namespace", DefaultDnsRate, "packets per second")
+    private static readonly Limit Dns = new("dns-traffic-per-namespace", ProxyOptions.DefaultDnsRate, "packets per second")
     {
         Amount = "5,000 packets, 1 MB and 500 TCP connections per second, or as set by --namespace-dns-rate",
         Rule = "The DNS traffic of a namespace on one node, to port 53 of any pod. The rest is dropped, and the proxy logs the "

@@ -24,7 +24,7 @@ public static class PodPacketRules
     };
 
     public static NftTable Build(IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods,
-        int dnsRate = NamespaceLimits.DefaultDnsRate)
+        int dnsRate = ProxyOptions.DefaultDnsRate)
     {
         var table = new NftTable(Table);
         NamespaceLimits.AddTo(table, podNetworks, pods, dnsRate);

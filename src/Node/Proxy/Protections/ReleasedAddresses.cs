@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Conntrack;
 using MiniKube.Node.Proxy.Policies;
 
 namespace MiniKube.Node.Proxy.Protections;
@@ -10,6 +11,10 @@ namespace MiniKube.Node.Proxy.Protections;
 /// the address would inherit them. Most pods of other nodes have no flows here, so their addresses are looked up together first.</summary>
 public sealed class ReleasedAddresses(string nodeName, ICommandRunner commands, TimeProvider time, ILogger log)
 {
+    /// <summary>Changes of pods on other nodes wait so many times as long as the last write took. In a large cluster, there is always one.
+    /// </summary>
+    internal const int PauseFactor = 4;
+
     private const int MaxWaiting = 10_000;
 
     private static readonly string Search = typeof(ReleasedAddresses).Assembly.ReadText("find-flows.sh");
@@ -53,7 +58,7 @@ public sealed class ReleasedAddresses(string nodeName, ICommandRunner commands, 
         lock (_gate) (addresses, _waiting) = (_waiting, []);
         var started = time.GetTimestamp();
         _flows.Add(addresses is null ? [.. AllFlowsOf("udp"), .. AllFlowsOf("sctp")] : await FindAsync(addresses, cancellationToken));
-        lock (_gate) _pause = time.GetElapsedTime(started) * PolicyLoop.PauseFactor;
+        lock (_gate) _pause = time.GetElapsedTime(started) * PauseFactor;
     }
 
     /// <summary>If the search fails, each address is assumed to have flows.</summary>

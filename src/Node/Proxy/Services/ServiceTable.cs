@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
-using MiniKube.Node.Proxy.Protections;
+using MiniKube.Node.Proxy.Services.Protections;
 
 namespace MiniKube.Node.Proxy.Services;
 
@@ -16,9 +16,8 @@ namespace MiniKube.Node.Proxy.Services;
 /// <param name="namespaceLimit">The size of the Services of a namespace together; see <see cref="PortSize"/>. Every write takes time for
 /// all rules that the kernel has, so the largest Services of a namespace that exceeds it are left out.</param>
 public sealed class ServiceTable(IpFamily family, string nodeName, string? zone = null,
-    int namespaceLimit = ServiceTable.DefaultNamespaceLimit)
+    int namespaceLimit = ProxyOptions.DefaultNamespaceLimit)
 {
-    public const int DefaultNamespaceLimit = 50_000;
     private const string ServiceNameLabel = "kubernetes.io/service-name";
     private const int DefaultAffinitySeconds = 10800;
 

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Proxy;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
 using static MiniKube.Proxy.Tests.PodNetwork.TwoSubnets;

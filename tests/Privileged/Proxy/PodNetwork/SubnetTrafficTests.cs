@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Node.Proxy;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;

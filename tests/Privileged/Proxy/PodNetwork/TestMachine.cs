@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;

@@ -12,6 +12,7 @@ using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Certificates;
+using MiniKube.Node.Kubelet.Configuration;
 
 namespace MiniKube.Kubelet.Tests.Certificates;
 

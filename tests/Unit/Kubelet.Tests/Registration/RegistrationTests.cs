@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;

@@ -1,4 +1,4 @@
-using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Registration;
 using static MiniKube.Kubelet.Tests.Samples;
 

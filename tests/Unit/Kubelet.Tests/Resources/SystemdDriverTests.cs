@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Kubelet.Tests.Resources;

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Server;
 using MiniKube.Node.Kubelet.Stats;
 

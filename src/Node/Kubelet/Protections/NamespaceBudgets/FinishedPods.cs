@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Limits;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 
 namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 

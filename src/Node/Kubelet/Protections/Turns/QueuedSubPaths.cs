@@ -1,5 +1,5 @@
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 
 namespace MiniKube.Node.Kubelet.Protections.Turns;
 

@@ -6,8 +6,8 @@ using Grpc.Net.Client;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Cleanup;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
 using Names = Containerd.Images.V1;
 

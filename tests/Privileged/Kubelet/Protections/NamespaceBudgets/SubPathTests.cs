@@ -3,8 +3,8 @@ using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Protections;
 using Cri = Runtime.V1;
 
 namespace MiniKube.Kubelet.Tests.Protections.NamespaceBudgets;

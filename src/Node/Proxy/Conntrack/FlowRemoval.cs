@@ -3,7 +3,7 @@ using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Services;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Conntrack;
 
 /// <summary>Runs <c>conntrack -D</c> in the background. Deleting the conntrack entries of 1,000 node ports takes many seconds,
 /// and must not delay rule updates or the deletion of entries for removed endpoints.</summary>

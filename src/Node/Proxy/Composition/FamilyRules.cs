@@ -8,7 +8,7 @@ using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>Writes the rules of one address family. Service rules use iptables or nftables, depending on the mode. Pod network rules
 /// always use iptables. Rules that the other mode left behind are removed. Not thread-safe.</summary>

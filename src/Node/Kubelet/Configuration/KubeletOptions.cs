@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Configuration;
 
 /// <summary>The command line. Options that a KubeletConfiguration file can also set are null unless they are given.</summary>
 public sealed record KubeletOptions

@@ -19,7 +19,7 @@ using MiniKube.Node.Proxy.Policies;
 using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Repairs;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>The proxy as a process: client, informers, health and metrics ports around <see cref="ProxyLoop"/>.</summary>
 internal static class ProxyProcess

@@ -1,6 +1,4 @@
-using MiniKube.Node.Proxy.Services;
-
-namespace MiniKube.Node.Proxy.Protections;
+namespace MiniKube.Node.Proxy.Services.Protections;
 
 /// <summary>What the rules of a Service port cost the kernel, counted in endpoints.</summary>
 public static class PortSize

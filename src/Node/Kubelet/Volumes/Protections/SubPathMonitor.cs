@@ -2,9 +2,8 @@ using System.Text;
 using System.Threading.Channels;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Model;
-using MiniKube.Node.Kubelet.Volumes;
 
-namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+namespace MiniKube.Node.Kubelet.Volumes.Protections;
 
 /// <summary>Limits how much of the node's mount table is taken by subPaths. The table is read for every container start and lists their
 /// current paths, so a pod can make it arbitrarily large by moving a mounted folder into a deep one. Reading it then blocks all mounts,

@@ -6,7 +6,7 @@ using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Configuration;
 
 /// <summary>The settings in force: flags over file over defaults, checked. Immutable.</summary>
 public sealed record KubeletSettings

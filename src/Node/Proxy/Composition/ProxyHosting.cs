@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>Adds the proxy to a host.</summary>
 public static class ProxyHosting

@@ -2,7 +2,7 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Hosting.Metrics;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>The proxy's metrics, under kube-proxy's names.</summary>
 public sealed class ProxyMetrics(MetricRegistry registry)

@@ -8,7 +8,7 @@ using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.Nftables;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>The metric of the connections that this node has sent to each endpoint. The kernel counts them, because only the first packet
 /// of a connection passes the table <c>nat</c>. The counters are read when somebody asks for metrics.</summary>

@@ -2,7 +2,7 @@ using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Resources;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Configuration;
 
 /// <summary>Reads the flags with a syntax of their own. Pure.</summary>
 public static class NodeFlags

@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Hosting.Metrics;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>Measures the time from the change of a pod or a Service, as its EndpointSlice states it, until the rules are written.</summary>
 internal sealed class ProgrammingLatency(MetricRegistry registry, TimeProvider time)

@@ -3,7 +3,7 @@ using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 using YamlDotNet.RepresentationModel;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Configuration;
 
 /// <summary>A KubeletConfiguration file. Each field is honoured, or refused by name.</summary>
 public sealed partial class KubeletConfiguration

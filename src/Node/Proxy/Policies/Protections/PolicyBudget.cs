@@ -1,7 +1,6 @@
 using MiniKube.Machinery.Limits;
-using MiniKube.Node.Proxy.Policies;
 
-namespace MiniKube.Node.Proxy.Protections;
+namespace MiniKube.Node.Proxy.Policies.Protections;
 
 /// <summary>Limits the work for the policies of one namespace, because the pods of all namespaces wait for it. Work may lead to no rule,
 /// as with selectors that match nothing and policies that turn out too large. Once a limit is exceeded, everything is refused.</summary>

@@ -10,10 +10,11 @@ using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
+using MiniKube.Node.Proxy.Policies.Protections;
 using MiniKube.Node.Proxy.Protections;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>Writes the rules of network policies, apart from those of Services: neither waits for the other. Pods and namespaces are
 /// watched from the first policy on, so that a cluster without policies does not pay for them.</summary>
@@ -22,9 +23,6 @@ public sealed class PolicyLoop : IDisposable
     private const string Rules = "policies";
     private const string Check = "check";
 
-    /// <summary>Changes of pods on other nodes wait so many times as long as the last write took. In a large cluster, there is always one.
-    /// </summary>
-    internal const int PauseFactor = 4;
     private readonly ProxyOptions _options;
     private readonly InformerFactory _informers;
     private readonly Dictionary<IpFamily, IptablesSync> _iptables;
@@ -164,7 +162,7 @@ public sealed class PolicyLoop : IDisposable
         _tooLarge = tooLarge;
         LastSynced = _time.GetUtcNow();
         var took = _time.GetElapsedTime(started);
-        _pause = took * PauseFactor;
+        _pause = took * ReleasedAddresses.PauseFactor;
         if (changed > 0) _log.PoliciesSynced(changed, policies.Count, took.TotalMilliseconds);
     }
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Resources;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Configuration;
 
 public sealed partial class KubeletConfiguration
 {

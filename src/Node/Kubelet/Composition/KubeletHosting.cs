@@ -4,10 +4,11 @@ using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Node.Kubelet.Certificates;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Resources;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Composition;
 
 /// <summary>Adds the kubelet to a host.</summary>
 public static class KubeletHosting

@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+namespace MiniKube.Node.Kubelet.Volumes.Protections;
 
 /// <summary>The limits on the ConfigMaps, and on the Secrets, that the kubelet caches for a namespace.</summary>
 public static class ObjectLimits

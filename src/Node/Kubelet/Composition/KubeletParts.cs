@@ -4,7 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Certificates;
-using MiniKube.Node.Kubelet.Composition;
+using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
@@ -13,7 +13,7 @@ using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes.Types.Image;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Composition;
 
 /// <summary>What a kubelet stands on: the machine, the API server and the runtime. Made first, used by all its loops.</summary>
 public sealed class KubeletParts : IAsyncDisposable

@@ -1,14 +1,12 @@
-using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Certificates;
-using MiniKube.Node.Kubelet.Composition;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Shutdown;
 
-namespace MiniKube.Node.Kubelet;
+namespace MiniKube.Node.Kubelet.Composition;
 
 /// <summary>Joins the loops of a kubelet and runs them until cancelled. The pods it started go on without it.</summary>
 public sealed class KubeletProcess : IAsyncDisposable

@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Limits;
 
-namespace MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
+namespace MiniKube.Node.Kubelet.Volumes.Protections;
 
 /// <summary>Half of what other namespaces use counts toward a namespace's limit. So all namespaces together use at most twice the
 /// limit. For example, if the first one uses the whole limit, the second gets half of it, and the third a quarter.</summary>

@@ -11,6 +11,7 @@ using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Tracing;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Conntrack;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
@@ -18,7 +19,7 @@ using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
-namespace MiniKube.Node.Proxy;
+namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>Turns changes of Services, EndpointSlices and Nodes into writes of rules and routes. Many changes in a short time
 /// cost one write. When it ends, rules and routes stay, so that traffic goes on.</summary>
