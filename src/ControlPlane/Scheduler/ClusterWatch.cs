@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Logging;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;

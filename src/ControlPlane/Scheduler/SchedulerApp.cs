@@ -6,10 +6,14 @@ using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.ControlPlane.Scheduler.Devices;
 using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Logging;
+using MiniKube.ControlPlane.Scheduler.Metrics;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Preemption;
+using MiniKube.ControlPlane.Scheduler.Profiles;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.ControlPlane.Scheduler.Storage;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
@@ -43,7 +47,7 @@ public static class SchedulerApp
             Burst = options.Burst,
             WriteRight = elector is null ? null : () => elector.WriteRight,
         });
-        var informers = new InformerFactory(client, logs, time, NeededFields.ReaderFor(configuration));
+        var informers = new InformerFactory(client, logs, time, ReaderFor(configuration));
         using var extenders = configuration.Extenders.Count > 0 ? new ExtenderChain(configuration.Extenders, log) : null;
         var metrics = new SchedulerMetrics(new MetricRegistry());
         var recorder = new EventRecorder(client, ProfileConfiguration.DefaultName, null, time, log);
@@ -89,7 +93,7 @@ public static class SchedulerApp
         };
         metrics.Watch(queue);
         new ClusterWatch(parts.Cache, queue, pod => ProfileOf(pod) is not null, log).Attach(informers.For<Node>(),
-            informers.For<Pod, PodInfo>(NeededFields.PodsFor(configuration)));
+            informers.For<Pod, PodInfo>(PodsFor(configuration)));
         await using var health = await HealthPort.StartAsync(options, informers, elector, metrics.Registry, logs, cancellationToken);
         Task Lead(CancellationToken leading) =>
             LeadAsync(parts, recorder, status, new DeviceWatch(client, devices, fence, queue, time, log), leading);
@@ -126,6 +130,14 @@ public static class SchedulerApp
             await new SchedulingLoop(parts).RunAsync(stop);
         }
     }
+
+    /// <summary>An extender may read any field, so with one, only the managed fields are left out.</summary>
+    private static ObjectReader ReaderFor(SchedulerConfiguration configuration) =>
+        configuration.Extenders.Count == 0 ? NeededFields.Reader : ObjectReader.Default;
+
+    /// <summary>Pods that have a node are only kept whole if an extender gets them as victims.</summary>
+    private static Func<Pod, PodInfo> PodsFor(SchedulerConfiguration configuration) =>
+        configuration.Extenders.Any(e => e is { PreemptVerb: not null, NodeCacheCapable: false }) ? PodInfo.Whole : PodInfo.Of;
 
     private static KubeClient Connect(SchedulerOptions options, KubeClientOptions client) =>
         options.Kubeconfig is { Length: > 0 } path ? KubeClient.FromKubeConfig(path, client) : KubeClient.InCluster(client);

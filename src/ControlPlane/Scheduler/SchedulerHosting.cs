@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler;

@@ -1,8 +1,8 @@
-using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
+using MiniKube.ControlPlane.Scheduler.Profiles;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Options;
 

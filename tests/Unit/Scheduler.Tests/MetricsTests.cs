@@ -1,5 +1,5 @@
-using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Metrics;
 
 namespace MiniKube.Scheduler.Tests;
 

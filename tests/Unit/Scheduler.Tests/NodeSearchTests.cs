@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
-using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Scheduler.Tests;

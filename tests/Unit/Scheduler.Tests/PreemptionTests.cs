@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
-using MiniKube.ControlPlane.Scheduler.Preemption;
+using MiniKube.ControlPlane.Scheduler.Plugins.Preemption;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.Scheduler.Configuration;
+using MiniKube.ControlPlane.Scheduler.Plugins.Preemption;
 using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;

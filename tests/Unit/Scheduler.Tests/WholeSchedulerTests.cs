@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.Scheduler;
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Options;

@@ -6,8 +6,10 @@ using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Metrics;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Preemption;
+using MiniKube.ControlPlane.Scheduler.Profiles;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Meta;
@@ -159,7 +161,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
     {
         Queue.Dispose();
         _slots.Dispose();
-        Profile.Extenders?.Dispose();
+        (Profile.Extenders as IDisposable)?.Dispose();
     }
 
     public PluginContext Context() => new()

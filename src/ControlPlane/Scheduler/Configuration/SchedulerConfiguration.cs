@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 
 namespace MiniKube.ControlPlane.Scheduler.Configuration;
@@ -24,7 +25,7 @@ public sealed record SchedulerConfiguration
 /// <summary>A profile: the default plugins without the disabled ones and with the enabled ones.</summary>
 public sealed record ProfileConfiguration
 {
-    public const string DefaultName = "default-scheduler";
+    public const string DefaultName = Profile.DefaultName;
 
     public string SchedulerName { get; init; } = DefaultName;
 

@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
-using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler.Cycle;

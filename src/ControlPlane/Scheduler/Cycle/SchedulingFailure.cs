@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
-using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.ControlPlane.Scheduler.Logging;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.Scheduler.Cycle;

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Logging;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Tracing;

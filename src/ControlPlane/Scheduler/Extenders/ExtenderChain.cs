@@ -1,12 +1,13 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Logging;
 using MiniKube.ControlPlane.Scheduler.Preemption;
 
 namespace MiniKube.ControlPlane.Scheduler.Extenders;
 
 /// <summary>Calls the extenders that are interested in a pod, the ignorable ones last, and decides what their failures mean.</summary>
-public sealed class ExtenderChain(IEnumerable<ExtenderConfiguration> configurations, ILogger log) : IDisposable
+public sealed class ExtenderChain(IEnumerable<ExtenderConfiguration> configurations, ILogger log) : IExtenders, IDisposable
 {
     /// <summary>Stands for a plugin in rejections. It has no hints, so any change of the cluster returns the pod to the queue.</summary>
     private const string PluginName = "Extender";
@@ -18,9 +19,7 @@ public sealed class ExtenderChain(IEnumerable<ExtenderConfiguration> configurati
         foreach (var extender in _extenders) extender.Dispose();
     }
 
-    /// <summary>Moves the nodes that an extender rejects from the list to the diagnosis.</summary>
-    /// <returns>The error of an extender that is not ignorable, or null.</returns>
-    internal async Task<PluginStatus?> FilterAsync(PodInfo pod, List<NodeInfo> nodes, FilterDiagnosis diagnosis,
+    public async Task<PluginStatus?> FilterAsync(PodInfo pod, List<NodeInfo> nodes, FilterDiagnosis diagnosis,
         CancellationToken cancellationToken)
     {
         foreach (var extender in For(pod, c => c.FilterVerb).TakeWhile(_ => nodes.Count > 0))
@@ -40,8 +39,7 @@ public sealed class ExtenderChain(IEnumerable<ExtenderConfiguration> configurati
         return null;
     }
 
-    /// <summary>Asks all extenders at the same time. One that fails gives no points, even if it is not ignorable.</summary>
-    internal Task<(string Extender, long[] Points)[]> PrioritizeAsync(PodInfo pod, IReadOnlyList<NodeInfo> nodes,
+    public Task<(string Extender, long[] Points)[]> PrioritizeAsync(PodInfo pod, IReadOnlyList<NodeInfo> nodes,
         CancellationToken cancellationToken) => Task.WhenAll(For(pod, c => c.PrioritizeVerb).Select(async extender =>
         {
             try
@@ -74,8 +72,7 @@ public sealed class ExtenderChain(IEnumerable<ExtenderConfiguration> configurati
         return (candidates, null);
     }
 
-    /// <returns><see cref="PluginStatus.Skip"/> if the plugins have to bind the pod.</returns>
-    internal async Task<PluginStatus> BindAsync(PodInfo pod, string node, CancellationToken cancellationToken)
+    public async Task<PluginStatus> BindAsync(PodInfo pod, string node, CancellationToken cancellationToken)
     {
         if (For(pod, c => c.BindVerb).FirstOrDefault() is not { } binder) return PluginStatus.Skip;
         try

@@ -1,5 +1,3 @@
-using MiniKube.ControlPlane.Scheduler.Queue;
-
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>Runs a profile's filters on one node.</summary>

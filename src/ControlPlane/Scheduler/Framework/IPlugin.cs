@@ -1,5 +1,3 @@
-using MiniKube.ControlPlane.Scheduler.Queue;
-
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>A scheduling policy. It implements the interfaces of its extension points. Each profile has one instance. Filter and Score are

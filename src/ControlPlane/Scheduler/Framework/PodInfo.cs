@@ -28,7 +28,7 @@ public sealed class PodInfo : IKubeObject
         (Metadata, Spec, Status) = (pod.Metadata ?? new ObjectMeta(), pod.Spec ?? NoSpec, pod.Status ?? NoStatus);
         Key = pod.Key;
         NodeName = string.IsNullOrEmpty(Spec.NodeName) ? null : Spec.NodeName;
-        SchedulerName = Spec.SchedulerName ?? Configuration.ProfileConfiguration.DefaultName;
+        SchedulerName = Spec.SchedulerName ?? Profile.DefaultName;
         Priority = Spec.Priority ?? 0;
         Owner = pod.ControllerRef is { Kind: "ReplicaSet" or "StatefulSet" or "ReplicationController" } owner
             ? $"{pod.Namespace}/{owner.Uid}"

@@ -1,10 +1,10 @@
-using MiniKube.ControlPlane.Scheduler.Extenders;
-
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>The plugins for one scheduler name by extension point, in the order in which they run.</summary>
 public sealed record Profile(string SchedulerName)
 {
+    public const string DefaultName = "default-scheduler";
+
     public required IQueueSortPlugin QueueSort { get; init; }
 
     public IReadOnlyList<IPreEnqueuePlugin> PreEnqueue { get; init; } = [];
@@ -30,7 +30,7 @@ public sealed record Profile(string SchedulerName)
     public IReadOnlyList<IPostBindPlugin> PostBind { get; init; } = [];
 
     /// <summary>Null if the scheduler has none.</summary>
-    public ExtenderChain? Extenders { get; init; }
+    public IExtenders? Extenders { get; init; }
 
     /// <summary>The percentage of nodes that are enough to choose from. Null for that of the scheduler.</summary>
     public int? PercentageOfNodesToScore { get; init; }

@@ -3,7 +3,6 @@ using MiniKube.ControlPlane.Scheduler.Devices;
 using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Preemption;
-using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.Events;

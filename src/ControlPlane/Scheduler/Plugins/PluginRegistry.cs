@@ -2,9 +2,9 @@ using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
 using MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
+using MiniKube.ControlPlane.Scheduler.Plugins.Preemption;
 using MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 using MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
-using MiniKube.ControlPlane.Scheduler.Preemption;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 

@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
-using MiniKube.ControlPlane.Scheduler.Queue;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 

@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Logging;
+using MiniKube.ControlPlane.Scheduler.Metrics;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.Scheduler.Queue;

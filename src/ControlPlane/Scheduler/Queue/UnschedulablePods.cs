@@ -1,4 +1,5 @@
 using System.Collections;
+using MiniKube.ControlPlane.Scheduler.Framework;
 
 namespace MiniKube.ControlPlane.Scheduler.Queue;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.Scheduler;
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Schema.Yaml;

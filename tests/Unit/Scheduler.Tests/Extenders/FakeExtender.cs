@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using MiniKube.ControlPlane.Scheduler.Configuration;
+using MiniKube.ControlPlane.Scheduler.Profiles;
 
 namespace MiniKube.Scheduler.Tests.Extenders;
 

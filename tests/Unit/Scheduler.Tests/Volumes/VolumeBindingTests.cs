@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
-using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;

@@ -1,8 +1,8 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
-using MiniKube.ControlPlane.Scheduler.Plugins;
+using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.Machinery.Api.Meta;
 
-namespace MiniKube.ControlPlane.Scheduler.Preemption;
+namespace MiniKube.ControlPlane.Scheduler.Plugins.Preemption;
 
 /// <summary>Evicts pods of lower priority from the node where that does the least harm.</summary>
 public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin

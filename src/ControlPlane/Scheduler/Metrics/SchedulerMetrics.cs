@@ -2,7 +2,7 @@ using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Hosting.Metrics;
 
-namespace MiniKube.ControlPlane.Scheduler;
+namespace MiniKube.ControlPlane.Scheduler.Metrics;
 
 /// <summary>The metrics of the scheduler. They have kube-scheduler's names.</summary>
 public sealed class SchedulerMetrics

@@ -1,6 +1,4 @@
-using MiniKube.ControlPlane.Scheduler.Framework;
-
-namespace MiniKube.ControlPlane.Scheduler.Queue;
+namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>Pods for which others are being evicted from a node. Pods of lower priority cannot use the freed resources.</summary>
 /// <param name="onWithdrawn">Called when a pod no longer holds its resources on a node, without the lock of this class.</param>

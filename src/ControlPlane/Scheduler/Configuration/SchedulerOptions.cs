@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
-namespace MiniKube.ControlPlane.Scheduler;
+namespace MiniKube.ControlPlane.Scheduler.Configuration;
 
 /// <summary>The scheduler's flags.</summary>
 public sealed record SchedulerOptions

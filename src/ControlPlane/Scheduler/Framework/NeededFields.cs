@@ -1,10 +1,8 @@
-using MiniKube.ControlPlane.Scheduler.Configuration;
-using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.ControlPlane.Scheduler;
+namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>
 /// The scheduler reads every pod and node of the cluster, without the parts that no plugin needs. A plugin that needs one of them removes
@@ -20,12 +18,4 @@ public static class NeededFields
         typeof(ProjectedVolumeSource), typeof(DownwardAPIVolumeSource), typeof(PersistentVolumeClaimTemplate),
         typeof(NodeAddress), typeof(NodeSystemInfo),
         typeof(HostAlias), typeof(PodDNSConfig), typeof(ContainerState), typeof(PodIP), typeof(HostIP));
-
-    /// <summary>An extender may read any field, so with one, only the managed fields are left out.</summary>
-    public static ObjectReader ReaderFor(SchedulerConfiguration configuration) =>
-        configuration.Extenders.Count == 0 ? Reader : ObjectReader.Default;
-
-    /// <summary>Pods that have a node are only kept whole if an extender gets them as victims.</summary>
-    public static Func<Pod, PodInfo> PodsFor(SchedulerConfiguration configuration) =>
-        configuration.Extenders.Any(e => e is { PreemptVerb: not null, NodeCacheCapable: false }) ? PodInfo.Whole : PodInfo.Of;
 }

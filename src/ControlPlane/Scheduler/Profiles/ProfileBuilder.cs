@@ -1,8 +1,9 @@
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.Machinery.Hosting.Options;
 
-namespace MiniKube.ControlPlane.Scheduler.Configuration;
+namespace MiniKube.ControlPlane.Scheduler.Profiles;
 
 /// <summary>Creates the plugins of a profile and assigns them to their extension points.</summary>
 public static class ProfileBuilder

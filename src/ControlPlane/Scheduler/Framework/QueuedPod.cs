@@ -1,7 +1,6 @@
-using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Tracing;
 
-namespace MiniKube.ControlPlane.Scheduler.Queue;
+namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>The parts of the queue.</summary>
 public enum QueuePlace

@@ -3,7 +3,7 @@ using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Hosting.Metrics;
 
-namespace MiniKube.ControlPlane.Scheduler;
+namespace MiniKube.ControlPlane.Scheduler.Metrics;
 
 /// <summary>The requests and limits of all pods that have not ended, for <c>/metrics/resources</c>.</summary>
 public static class PodResourceMetrics

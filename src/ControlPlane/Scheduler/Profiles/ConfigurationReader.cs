@@ -1,10 +1,11 @@
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Hosting.Options;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace MiniKube.ControlPlane.Scheduler.Configuration;
+namespace MiniKube.ControlPlane.Scheduler.Profiles;
 
 /// <summary>Reads a KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1. Unsupported fields are refused by name.</summary>
 public static class ConfigurationReader

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.ControlPlane.Scheduler;
+namespace MiniKube.ControlPlane.Scheduler.Logging;
 
 internal static partial class SchedulerLog
 {

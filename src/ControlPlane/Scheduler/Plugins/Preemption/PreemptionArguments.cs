@@ -1,7 +1,7 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.Machinery.Hosting.Options;
 
-namespace MiniKube.ControlPlane.Scheduler.Preemption;
+namespace MiniKube.ControlPlane.Scheduler.Plugins.Preemption;
 
 /// <summary>How many candidates are enough to choose from: a percentage of the nodes, but at least the absolute number.</summary>
 public sealed record PreemptionArguments(int Percentage, int Absolute)
