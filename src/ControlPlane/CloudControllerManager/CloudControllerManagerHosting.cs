@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;

@@ -1,4 +1,3 @@
-using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;

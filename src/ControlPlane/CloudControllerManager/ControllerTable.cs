@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.CloudControllerManager.Controllers.LoadBalancers;
 using MiniKube.ControlPlane.CloudControllerManager.Controllers.Nodes;
 using MiniKube.ControlPlane.CloudControllerManager.Controllers.Routes;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Controllers;
 
 namespace MiniKube.ControlPlane.CloudControllerManager;
@@ -19,10 +20,17 @@ public static class ControllerTable
 
     public static IReadOnlyList<ControllerEntry> For(CloudControllerManagerOptions options, ICloudProvider cloud) =>
     [
-        new(LoadBalancers, c => cloud.LoadBalancers(c) is { } balancers ? new ServiceController(c, balancers, options)
+        new(LoadBalancers, c => cloud.LoadBalancers(c) is { } balancers
+            ? new ServiceController(c, balancers, options.ConcurrentServiceSyncs)
             : cloud.HasLoadBalancersOnNodes ? new NodeAddressController(c) : null),
-        new(Nodes, c => cloud.Instances is { } instances ? new CloudNodeController(c, instances, options) : null),
-        new(NodeLifecycle, c => cloud.Instances is { } instances ? new CloudNodeLifecycleController(c, instances, options) : null),
-        new(Routes, c => cloud.Routes is { } routes ? RouteController.Create(c, routes, options) : null),
+        new(Nodes, c => cloud.Instances is { } instances
+            ? new CloudNodeController(c, instances, options.NodeStatusUpdateFrequency)
+            : null),
+        new(NodeLifecycle, c => cloud.Instances is { } instances
+            ? new CloudNodeLifecycleController(c, instances, options.NodeMonitorPeriod)
+            : null),
+        new(Routes, c => cloud.Routes is { } routes && options.ConfigureCloudRoutes && options.ClusterCidr.Length > 0
+            ? new RouteController(c, routes, IpFamily.ParseNetworks(options.ClusterCidr), options.RouteReconciliationPeriod)
+            : null),
     ];
 }

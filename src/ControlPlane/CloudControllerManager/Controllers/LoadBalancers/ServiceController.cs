@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using MiniKube.ControlPlane.CloudControllerManager.Logging;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -30,11 +31,10 @@ public sealed class ServiceController : KeyedController
     /// be safe for concurrent use.</summary>
     private readonly SemaphoreSlim _cloudCalls;
 
-    public ServiceController(ControllerContext context, ILoadBalancers balancers, CloudControllerManagerOptions options)
-        : base(context, "service-controller",
-            options.ConcurrentServiceSyncs > 1 ? options.ConcurrentServiceSyncs : ReconcileLoop.OnePerGroup)
+    public ServiceController(ControllerContext context, ILoadBalancers balancers, int concurrentSyncs)
+        : base(context, "service-controller", concurrentSyncs > 1 ? concurrentSyncs : ReconcileLoop.OnePerGroup)
     {
-        _cloudCalls = new SemaphoreSlim(options.ConcurrentServiceSyncs);
+        _cloudCalls = new SemaphoreSlim(concurrentSyncs);
         (_balancers, _writer) = (balancers, new ServiceWriter(Client));
         var (services, nodes) = (Watch<Service>(), Watch<Node>());
         (_services, _nodes) = (services.Lister, nodes.Lister);

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.CloudControllerManager.Logging;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -17,10 +18,10 @@ public sealed class CloudNodeController : KeyedController
     private readonly TimeSpan _period;
     private readonly ILister<Node> _nodes;
 
-    public CloudNodeController(ControllerContext context, IInstances instances, CloudControllerManagerOptions options)
+    public CloudNodeController(ControllerContext context, IInstances instances, TimeSpan period)
         : base(context, "cloud-node-controller")
     {
-        (_instances, _period) = (instances, options.NodeStatusUpdateFrequency);
+        (_instances, _period) = (instances, period);
         var nodes = Watch<Node>();
         _nodes = nodes.Lister;
         nodes.AddHandler(n => Queue.Add(n.Name), (_, n) => { if (NodePlan.HasTaint(n, Taints.CloudUninitialized)) Queue.Add(n.Name); });

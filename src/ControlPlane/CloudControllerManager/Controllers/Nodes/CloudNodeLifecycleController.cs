@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.CloudControllerManager.Logging;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -17,10 +18,10 @@ public sealed class CloudNodeLifecycleController : KeyedController
     private readonly TimeSpan _period;
     private readonly ILister<Node> _nodes;
 
-    public CloudNodeLifecycleController(ControllerContext context, IInstances instances, CloudControllerManagerOptions options)
+    public CloudNodeLifecycleController(ControllerContext context, IInstances instances, TimeSpan period)
         : base(context, "cloud-node-lifecycle-controller")
     {
-        (_instances, _period) = (instances, options.NodeMonitorPeriod);
+        (_instances, _period) = (instances, period);
         var nodes = Watch<Node>();
         _nodes = nodes.Lister;
         nodes.AddHandler(n => Queue.Add(n.Name),

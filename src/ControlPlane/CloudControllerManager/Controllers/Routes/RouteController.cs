@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.CloudControllerManager.Logging;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
@@ -23,7 +24,7 @@ public sealed class RouteController : KeyedController
     private readonly TimeSpan _period;
     private readonly ILister<Node> _nodes;
 
-    private RouteController(ControllerContext context, IRoutes routes, IReadOnlyList<IPNetwork> clusterCidrs, TimeSpan period)
+    public RouteController(ControllerContext context, IRoutes routes, IReadOnlyList<IPNetwork> clusterCidrs, TimeSpan period)
         : base(context, "route-controller", workers: 1)
     {
         (_routes, _clusterCidrs, _period) = (routes, clusterCidrs, period);
@@ -31,12 +32,6 @@ public sealed class RouteController : KeyedController
         _nodes = nodes.Lister;
         nodes.AddHandler(_ => Queue.Add(All), (before, now) => { if (IsChanged(before, now)) Queue.Add(All); }, _ => Queue.Add(All));
     }
-
-    /// <summary>Null if routes are switched off, or the cluster CIDR is not known.</summary>
-    public static RouteController? Create(ControllerContext context, IRoutes routes, CloudControllerManagerOptions options) =>
-        options.ConfigureCloudRoutes && options.ClusterCidr.Length > 0
-            ? new RouteController(context, routes, IpFamily.ParseNetworks(options.ClusterCidr), options.RouteReconciliationPeriod)
-            : null;
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {

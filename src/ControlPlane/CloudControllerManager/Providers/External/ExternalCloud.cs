@@ -2,6 +2,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
 using MiniKube.Cloud.V1;
+using MiniKube.ControlPlane.CloudControllerManager.Logging;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Grpc.Client;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.ControlPlane.CloudControllerManager;
+namespace MiniKube.ControlPlane.CloudControllerManager.Logging;
 
 internal static partial class CloudControllerManagerLog
 {

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.ControlPlane.CloudControllerManager.Providers.External;
 using MiniKube.ControlPlane.CloudControllerManager.Providers.Local;
 
-namespace MiniKube.ControlPlane.CloudControllerManager.Providers;
+namespace MiniKube.ControlPlane.CloudControllerManager;
 
 /// <summary>The providers that <c>--cloud-provider</c> can name.</summary>
 public static class CloudProviders
