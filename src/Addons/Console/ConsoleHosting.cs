@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.Addons.Console.Configuration;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 

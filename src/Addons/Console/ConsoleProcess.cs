@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Console.Commands;
+using MiniKube.Addons.Console.Configuration;
 using MiniKube.Addons.Console.Serving;
 using MiniKube.Addons.Console.Traffic;
 using MiniKube.Addons.Console.Watching;

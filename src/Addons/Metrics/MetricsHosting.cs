@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.Addons.Metrics.Configuration;
 using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Addons.Metrics;

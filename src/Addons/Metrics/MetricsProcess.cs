@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Metrics.Configuration;
+using MiniKube.Addons.Metrics.Logging;
 using MiniKube.Addons.Metrics.Protections;
 using MiniKube.Addons.Metrics.Scraping;
 using MiniKube.Addons.Metrics.Serving;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using MiniKube.Addons.Metrics.Configuration;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Portability;

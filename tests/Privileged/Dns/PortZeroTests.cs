@@ -4,7 +4,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Addons.Dns;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;

@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Addons.Console;
 using MiniKube.Addons.Console.Commands;
+using MiniKube.Addons.Console.Configuration;
 using MiniKube.Addons.Console.Watching;
 
 namespace MiniKube.Console.Tests;

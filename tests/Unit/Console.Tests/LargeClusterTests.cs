@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.Addons.Console;
 using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Addons.Console;
 using MiniKube.Addons.Console.Commands;
+using MiniKube.Addons.Console.Configuration;
 using MiniKube.Addons.Console.Watching;
 
 namespace MiniKube.Console.Tests;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MiniKube.Addons.Console;
 using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Api.Types.Core;
 

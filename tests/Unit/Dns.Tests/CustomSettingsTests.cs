@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.Addons.Dns;
 using MiniKube.Addons.Dns.Custom;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Serving;

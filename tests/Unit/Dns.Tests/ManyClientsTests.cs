@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Addons.Dns;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;

@@ -5,6 +5,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Console.Configuration;
+using MiniKube.Addons.Console.Logging;
 using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -97,7 +99,7 @@ internal sealed partial class DrillCommands(ConsoleOptions options, OpenPages pa
     private void Show(DrillView drill)
     {
         _drill = drill;
-        pages.Show("drill", JsonSerializer.Serialize(drill, ConsoleJson.Default.DrillView));
+        pages.Show("drill", JsonSerializer.Serialize(drill, CommandJson.Default.DrillView));
     }
 
     /// <param name="follow">Gets the process, and null before it is disposed.</param>

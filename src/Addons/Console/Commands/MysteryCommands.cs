@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Console.Configuration;
+using MiniKube.Addons.Console.Logging;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Addons.Console.Commands;

@@ -2,6 +2,8 @@ using System.Collections.Frozen;
 using System.ComponentModel;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Console.Configuration;
+using MiniKube.Addons.Console.Logging;
 using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Hosting.Files;
 

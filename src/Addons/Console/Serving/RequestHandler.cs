@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Console.Commands;
+using MiniKube.Addons.Console.Logging;
 using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Hosting.Health;
 
@@ -97,7 +98,7 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
     {
         var query = http.Request.Query;
         var result = await commands.TraceAsync($"{query["namespace"]}", $"{query["pod"]}", query["all"] == "true", http.RequestAborted);
-        await http.Response.WriteAsJsonAsync(result, ConsoleJson.Default.CommandResult, cancellationToken: http.RequestAborted);
+        await http.Response.WriteAsJsonAsync(result, CommandJson.Default.CommandResult, cancellationToken: http.RequestAborted);
     }
 
     private async Task RunAsync(HttpContext http)
@@ -106,7 +107,7 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
         CommandRequest? command;
         try
         {
-            command = await JsonSerializer.DeserializeAsync(http.Request.Body, ConsoleJson.Default.CommandRequest, http.RequestAborted);
+            command = await JsonSerializer.DeserializeAsync(http.Request.Body, CommandJson.Default.CommandRequest, http.RequestAborted);
         }
         catch (JsonException)
         {
@@ -115,7 +116,7 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
 
         var result = command is null ? null : await commands.RunAsync(command, http.Connection.RemoteIpAddress?.ToString() ?? "");
         if (result is null) await WriteAsync(http.Response, StatusCodes.Status400BadRequest, "There is no such command or process");
-        else await http.Response.WriteAsJsonAsync(result, ConsoleJson.Default.CommandResult, cancellationToken: http.RequestAborted);
+        else await http.Response.WriteAsJsonAsync(result, CommandJson.Default.CommandResult, cancellationToken: http.RequestAborted);
     }
 
     private async Task ListDrillsAsync(HttpContext http)

@@ -73,7 +73,7 @@ internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPage
     {
         _latest[name] = outcome;
         pages.Show("clients",
-            JsonSerializer.Serialize(new Dictionary<string, Outcome>(_latest), ConsoleJson.Default.DictionaryStringOutcome));
+            JsonSerializer.Serialize(new Dictionary<string, Outcome>(_latest), TrafficJson.Default.DictionaryStringOutcome));
         if (record.Add(outcome) is { } entry) pages.Append([JsonSerializer.Serialize(entry, ConsoleJson.Default.TimelineEntry)]);
     }
 

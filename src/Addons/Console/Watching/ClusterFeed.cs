@@ -3,6 +3,8 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Console.Configuration;
+using MiniKube.Addons.Console.Logging;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Addons.Console.Watching;

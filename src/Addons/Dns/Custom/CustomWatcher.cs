@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Logging;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Logging;
 using MiniKube.Addons.Dns.Wire;
 
 namespace MiniKube.Addons.Dns.Forwarding;

@@ -1,3 +1,4 @@
+using MiniKube.Addons.Dns.Logging;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.Addons.Dns.Protections;

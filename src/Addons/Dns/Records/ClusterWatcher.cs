@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Logging;
 using MiniKube.Addons.Dns.Protections;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Dns.Custom;
 using MiniKube.Addons.Dns.Forwarding;
+using MiniKube.Addons.Dns.Logging;
 using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Wire;
 using MiniKube.Machinery.Limits;

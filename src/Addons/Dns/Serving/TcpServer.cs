@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Logging;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Limits;
 

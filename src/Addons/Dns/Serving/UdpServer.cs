@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Logging;
 using MiniKube.Addons.Dns.Protections;
 
 namespace MiniKube.Addons.Dns.Serving;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using MiniKube.Addons.Metrics.Scraping;
 using MiniKube.Machinery.Api.Types.Metrics;
 using MiniKube.Machinery.Limits;
 
@@ -21,10 +20,9 @@ internal sealed class ResponseBody(IEnumerable<ReadOnlyMemory<byte>> parts)
 
     private static readonly byte[] Comma = [.. ","u8];
 
-    public static ResponseBody One(string kind, EncodedMetrics metrics) => new([Start(kind), metrics.Json.AsMemory(1)]);
+    public static ResponseBody One(string kind, byte[] json) => new([Start(kind), json.AsMemory(1)]);
 
-    public static ResponseBody List(string kind, IEnumerable<EncodedMetrics> items) =>
-        new(ListParts(kind, [.. items.OrderBy(m => m.Namespace, StringComparer.Ordinal).ThenBy(m => m.Name, StringComparer.Ordinal)]));
+    public static ResponseBody List(string kind, IEnumerable<byte[]> items) => new(ListParts(kind, [.. items]));
 
     public async Task WriteAsync(HttpContext http, int code)
     {
@@ -51,14 +49,14 @@ internal sealed class ResponseBody(IEnumerable<ReadOnlyMemory<byte>> parts)
     private static byte[] Start(string kind) =>
         Encoding.UTF8.GetBytes($$"""{"kind":"{{kind}}","apiVersion":"{{NodeMetrics.ApiVersion}}",""");
 
-    private static IEnumerable<ReadOnlyMemory<byte>> ListParts(string kind, EncodedMetrics[] items)
+    private static IEnumerable<ReadOnlyMemory<byte>> ListParts(string kind, byte[][] items)
     {
         yield return Start(kind);
         yield return "\"metadata\":{},\"items\":["u8.ToArray();
         foreach (var (index, item) in items.Index())
         {
             if (index > 0) yield return Comma;
-            yield return item.Json;
+            yield return item;
         }
 
         yield return "]}"u8.ToArray();

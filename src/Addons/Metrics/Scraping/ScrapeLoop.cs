@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Metrics.Configuration;
+using MiniKube.Addons.Metrics.Logging;
 using MiniKube.Addons.Metrics.Protections;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;

@@ -55,10 +55,10 @@ internal sealed class MetricsApi(UsageStore usage, ObjectNames names, FrontProxy
         return path[(Root.Length + 1)..].Split('/') switch
         {
             ["nodes"] => await ListAsync<Node>(usage.Nodes(), null, selection, cancellationToken),
-            ["nodes", var name] => ResponseBody.One(nameof(NodeMetrics), Find(usage.Nodes(), "nodes", name)),
+            ["nodes", var name] => ResponseBody.One(nameof(NodeMetrics), Find(usage.Nodes(), "nodes", name).Json),
             ["pods"] => await ListAsync<Pod>(usage.Pods(null), null, selection, cancellationToken),
             ["namespaces", var ns, "pods"] => await ListAsync<Pod>(usage.Pods(ns), ns, selection, cancellationToken),
-            ["namespaces", var ns, "pods", var name] => ResponseBody.One(nameof(PodMetrics), Find(usage.Pods(ns), "pods", name)),
+            ["namespaces", var ns, "pods", var name] => ResponseBody.One(nameof(PodMetrics), Find(usage.Pods(ns), "pods", name).Json),
             _ => throw ApiErrors.PathNotFound(),
         };
     }
@@ -73,7 +73,8 @@ internal sealed class MetricsApi(UsageStore usage, ObjectNames names, FrontProxy
             metrics = metrics.Where(m => selected.Contains((m.Namespace, m.Name)));
         }
 
-        return ResponseBody.List($"{typeof(T).Name}MetricsList", metrics);
+        var sorted = metrics.OrderBy(m => m.Namespace, StringComparer.Ordinal).ThenBy(m => m.Name, StringComparer.Ordinal);
+        return ResponseBody.List($"{typeof(T).Name}MetricsList", sorted.Select(m => m.Json));
     }
 
     private static EncodedMetrics Find(IEnumerable<EncodedMetrics> metrics, string resource, string name) =>

@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Hosting.Options;
 
-namespace MiniKube.Addons.Metrics;
+namespace MiniKube.Addons.Metrics.Configuration;
 
 /// <summary>The flags of <c>mk-metrics</c>.</summary>
 public sealed record MetricsOptions

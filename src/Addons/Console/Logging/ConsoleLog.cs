@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.Addons.Console;
+namespace MiniKube.Addons.Console.Logging;
 
 internal static partial class ConsoleLog
 {

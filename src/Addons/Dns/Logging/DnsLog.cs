@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Dns.Wire;
 
-namespace MiniKube.Addons.Dns;
+namespace MiniKube.Addons.Dns.Logging;
 
 internal static partial class DnsLog
 {

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.Addons.Metrics;
+namespace MiniKube.Addons.Metrics.Logging;
 
 internal static partial class MetricsLog
 {

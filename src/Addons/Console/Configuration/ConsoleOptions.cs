@@ -1,7 +1,7 @@
 using System.Net;
 using MiniKube.Machinery.Hosting.Options;
 
-namespace MiniKube.Addons.Console;
+namespace MiniKube.Addons.Console.Configuration;
 
 /// <summary>The flags of <c>mk-console</c>.</summary>
 public sealed record ConsoleOptions

@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Gateway.Routing;
 
-namespace MiniKube.Addons.Gateway;
+namespace MiniKube.Addons.Gateway.Serving;
 
 internal static partial class GatewayLog
 {

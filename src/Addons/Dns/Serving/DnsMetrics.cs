@@ -3,7 +3,7 @@ using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Wire;
 using MiniKube.Machinery.Hosting.Metrics;
 
-namespace MiniKube.Addons.Dns;
+namespace MiniKube.Addons.Dns.Serving;
 
 /// <summary>The metrics of CoreDNS, so that its dashboards and alerts work.</summary>
 public sealed class DnsMetrics

@@ -1,0 +1,10 @@
+using System.Text.Json.Serialization;
+
+namespace MiniKube.Addons.Console.Watching;
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(LogPart))]
+[JsonSerializable(typeof(NodeCards))]
+[JsonSerializable(typeof(ObjectsView))]
+[JsonSerializable(typeof(TimelineEntry))]
+internal sealed partial class ConsoleJson : JsonSerializerContext;
