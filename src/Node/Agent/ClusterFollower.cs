@@ -7,6 +7,7 @@ using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent;
 

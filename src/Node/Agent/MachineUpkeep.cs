@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Portability;
+using MiniKube.Node.Simulator.Configuration;
 
 namespace MiniKube.Node.Simulator;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Running;
 
 namespace MiniKube.Node.Simulator;

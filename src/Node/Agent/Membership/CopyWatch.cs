@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent.Membership;
 

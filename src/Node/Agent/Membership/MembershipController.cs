@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Node.Agent.Logging;
 using NodeObject = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Node.Agent.Membership;

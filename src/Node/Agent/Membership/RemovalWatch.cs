@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent.Membership;
 

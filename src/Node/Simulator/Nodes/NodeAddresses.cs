@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Node.Simulator.Configuration;
 
 namespace MiniKube.Node.Simulator.Nodes;
 

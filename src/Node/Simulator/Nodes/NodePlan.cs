@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Devices;
 using MiniKube.Node.Simulator.Pods;
 

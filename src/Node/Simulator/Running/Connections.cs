@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Pods;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Node.Simulator.Configuration;
 
 namespace MiniKube.Node.Simulator.Running;
 

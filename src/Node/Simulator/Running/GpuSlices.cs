@@ -5,6 +5,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Devices;
 
 namespace MiniKube.Node.Simulator.Running;

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Nodes;
 
 namespace MiniKube.Node.Simulator.Running;

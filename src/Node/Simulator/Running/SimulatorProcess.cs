@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Storage;
 
 namespace MiniKube.Node.Simulator.Running;

@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Nodes;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 

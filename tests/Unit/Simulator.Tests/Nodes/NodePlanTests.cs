@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Nodes;
 
 namespace MiniKube.Simulator.Tests.Nodes;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Devices;
 
-namespace MiniKube.Node.Simulator;
+namespace MiniKube.Node.Simulator.Running;
 
 /// <summary>What the host of a simulator can ask and change while it runs. Safe for concurrent use.</summary>
 public sealed class SimulatorControl

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.Node.Agent;
+namespace MiniKube.Node.Agent.Logging;
 
 internal static partial class AgentLog
 {

@@ -2,7 +2,7 @@ using System.Net;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Hosting.Options;
 
-namespace MiniKube.Node.Simulator;
+namespace MiniKube.Node.Simulator.Configuration;
 
 /// <summary>The flags of <c>mk-simulator</c>.</summary>
 public sealed record SimulatorOptions

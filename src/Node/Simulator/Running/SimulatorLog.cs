@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.Node.Simulator;
+namespace MiniKube.Node.Simulator.Running;
 
 internal static partial class SimulatorLog
 {
