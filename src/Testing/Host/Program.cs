@@ -11,12 +11,18 @@ public static class Program
 {
     public static Task<int> Main(string[] args)
     {
-        if (args is ["sandbox", var folder]) return Task.FromResult(SandboxCommand.Run(folder));
-        if (args is ["sandbox", "--try", var scratch]) return Task.FromResult(SandboxCommand.Try(scratch));
-        if (args is ["sandbox", "--guard", var own, .. var words]) return Task.FromResult(GuardCommand.Run(own, words));
+        if (args is ["sandbox", .. var words]) return Task.FromResult(RunSandbox(words) ?? Usage.Print(isAsked: false));
         SystemAuthorities.Defer();
         return RunAsync(args);
     }
+
+    private static int? RunSandbox(string[] args) => args switch
+    {
+        [var folder] => SandboxCommand.Run(folder),
+        ["--try", var scratch] => SandboxCommand.Try(scratch),
+        ["--guard", var own, .. var words] => GuardCommand.Run(own, words),
+        _ => null,
+    };
 
     private static async Task<int> RunAsync(string[] args) => args switch
     {

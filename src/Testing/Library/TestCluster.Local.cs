@@ -1,4 +1,5 @@
 using MiniKube.Testing.Local;
+using MiniKube.Testing.Waiting;
 
 namespace MiniKube.Testing;
 
@@ -11,7 +12,10 @@ public sealed partial class TestCluster
     public async Task<RunningProgram> RunLocalAsync(LocalProgram program, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(program);
-        var pod = await LocalPod.OpenAsync(this, program, cancellationToken).ConfigureAwait(false);
+        var pod = await OpenPodAsync(program, cancellationToken).ConfigureAwait(false);
         return await RunningProgram.StartAsync(pod, Options.WaitTimeout, cancellationToken).ConfigureAwait(false);
     }
+
+    internal Task<LocalPod> OpenPodAsync(LocalProgram program, CancellationToken cancellationToken) =>
+        LocalPod.OpenAsync(Api, program, new PodSettings { MaxWait = Options.WaitTimeout.OrInfinite() }, cancellationToken);
 }

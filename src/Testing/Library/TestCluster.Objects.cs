@@ -9,7 +9,7 @@ namespace MiniKube.Testing;
 public sealed partial class TestCluster
 {
     /// <summary>Stands for all namespaces in <see cref="ListAsync"/> and <see cref="WaitForListAsync"/>.</summary>
-    public const string AllNamespaces = "*";
+    public const string AllNamespaces = Selection.AllNamespaces;
 
     /// <summary>Returns an object.</summary>
     /// <param name="name">The type and the name, as for kubectl: <c>deployment/web</c>, <c>deploy/web</c> or, to choose a version,

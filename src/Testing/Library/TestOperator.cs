@@ -68,7 +68,7 @@ public sealed class TestOperator
 
         async Task<Launcher> OpenPodAsync()
         {
-            var pod = await LocalPod.OpenAsync(cluster, Program!, cancellationToken).ConfigureAwait(false);
+            var pod = await cluster.OpenPodAsync(Program!, cancellationToken).ConfigureAwait(false);
             return new(pod.User, pod.RunAsync, pod);
         }
     }

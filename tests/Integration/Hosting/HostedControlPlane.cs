@@ -8,6 +8,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControlPlane.Scheduler;
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Store;
 using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.Integration.Tests.Parts;

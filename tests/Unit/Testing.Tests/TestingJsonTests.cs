@@ -6,6 +6,7 @@ using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Clusters;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Observation;
+using MiniKube.Testing.Host.Serving;
 
 namespace MiniKube.Testing.Tests;
 
@@ -14,7 +15,7 @@ public sealed class TestingJsonTests
     [Fact]
     public async Task Absent_members_keep_their_defaults()
     {
-        Assert.Equivalent(new ClusterSettings(), await ReadAsync<ClusterSettings>("{}"), strict: true);
+        Assert.Equivalent(new ClusterSettings(), await ReadAsync<ClusterSettings>("{}", ControlServer.Json), strict: true);
         Assert.Equivalent(new RestRequest(), await ReadAsync<RestRequest>("{}"), strict: true);
         Assert.Equivalent(new StateRequest(), await ReadAsync<StateRequest>("{}"), strict: true);
     }
@@ -32,10 +33,10 @@ public sealed class TestingJsonTests
     {
         var spec = await ReadAsync<FaultSpec>("""{"kind":"lag","user":"u","atWrite":2,"name":null}""");
         Assert.Equal("""{"id":"1","fault":{"kind":"lag","user":"u","atWrite":2},"state":"waiting","fired":0,"withheld":0}""",
-            JsonSerializer.Serialize(new(Id: "1", spec, default, 0, 0), TestingJson.Of<Host.Faults.FaultReport>()));
+            JsonSerializer.Serialize(new(Id: "1", spec, default, 0, 0), ClusterParts.Json.Of<Host.Faults.FaultReport>()));
     }
 
-    private static Task<T> ReadAsync<T>(string body)
-        where T : class =>
-        TestingApi.ReadAsync<T>(new DefaultHttpContext { Request = { Body = new MemoryStream(Encoding.UTF8.GetBytes(body)) } });
+    private static Task<T> ReadAsync<T>(string body, TestingJson? json = null)
+        where T : class => (json ?? ClusterParts.Json)
+        .ReadAsync<T>(new DefaultHttpContext { Request = { Body = new MemoryStream(Encoding.UTF8.GetBytes(body)) } });
 }

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Composition;
@@ -8,14 +6,17 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Testing.Host.Api;
 
-/// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON, and its type must be one of
-/// <see cref="RouteBodies"/>. Throw a <see cref="StatusException"/> to refuse. The result of a handler that streams is ignored.</summary>
+internal sealed record ItemList<T>(IEnumerable<T> Items);
+
+/// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON, and its type must be known to
+/// <see cref="TestingApi.Json"/>. Throw a <see cref="StatusException"/> to refuse. The result of a handler that streams is ignored.
+/// </summary>
 /// <param name="rest">What follows the route in the path: <c>7</c> in <c>/testing/faults/7</c>, or empty.</param>
 internal delegate Task<object> TestingHandler(Exchange exchange, string rest);
 
 /// <summary>What the host adds to the API server of one cluster: routes below <c>/testing/</c>, and stages in the way of every request.
 /// The routes are authorized like other paths that are not resources, so by default only administrators can use them.</summary>
-internal sealed class TestingApi(ServerParts server)
+internal sealed class TestingApi(ServerParts server, TestingJson json)
 {
     private const string Prefix = "/testing/";
     private const string PathStage = "health, discovery and other paths";
@@ -24,6 +25,8 @@ internal sealed class TestingApi(ServerParts server)
     private readonly List<(string Before, Stage Stage)> _stages = [];
 
     public ServerParts Server => server;
+
+    public TestingJson Json => json;
 
     /// <param name="route">The first segment after <c>/testing/</c>.</param>
     public void Map(string method, string route, TestingHandler handler) => _routes.Add((method, route), handler);
@@ -38,21 +41,6 @@ internal sealed class TestingApi(ServerParts server)
         if (added.Select(a => a.Before).Except(stages.Select(s => s.Name), StringComparer.Ordinal).FirstOrDefault() is { } unknown)
             throw new InvalidOperationException($"the API server has no stage \"{unknown}\"");
         return [.. stages.SelectMany(stage => added.Where(a => a.Before == stage.Name).Select(a => a.Stage).Append(stage))];
-    }
-
-    /// <exception cref="StatusException">400, if the body is not a <typeparamref name="T"/> or has a member that it lacks.</exception>
-    public static async Task<T> ReadAsync<T>(HttpContext http)
-        where T : class
-    {
-        try
-        {
-            return await JsonSerializer.DeserializeAsync(http.Request.Body, TestingJson.Of<T>(), http.RequestAborted)
-                ?? throw ApiErrors.BadRequest("the body must be a JSON object");
-        }
-        catch (JsonException e)
-        {
-            throw ApiErrors.BadRequest(TestingJson.Explain(e), e);
-        }
     }
 
     private Task AnswerAsync(Exchange exchange, Handler next) =>
@@ -70,6 +58,6 @@ internal sealed class TestingApi(ServerParts server)
             throw _routes.Keys.Any(key => key.Route == segments[0]) ? ApiErrors.MethodNotAllowed() : ApiErrors.PathNotFound();
         if (http.Request.Query.ContainsKey("dryRun")) throw ApiErrors.BadRequest($"dryRun is not supported below {Prefix}");
         var result = await handler(exchange, segments.ElementAtOrDefault(1) ?? "");
-        if (!http.Response.HasStarted) await TestingJson.WriteAsync(http, result);
+        if (!http.Response.HasStarted) await json.WriteAsync(http, result);
     }
 }

@@ -3,30 +3,54 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
-using MiniKube.Testing.Host.Faults;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Testing.Host.Api;
 
 /// <summary>The JSON of the host's own routes: members and enums in camel case, no nulls, and unknown members are refused.</summary>
-internal static partial class TestingJson
+/// <param name="bodies">The types of all requests and responses. A member of a request that has a default needs <c>set</c>: the generated
+/// reader overwrites an <c>init</c> member even if it is absent.</param>
+internal sealed partial class TestingJson(IJsonTypeInfoResolver bodies)
 {
-    private static readonly JsonSerializerOptions Options = new()
+    private readonly JsonSerializerOptions _options = new()
     {
-        TypeInfoResolver = RouteBodies.Default,
+        TypeInfoResolver = bodies,
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
         MaxDepth = 1000,
-        Converters = { new JsonStringEnumConverter<FaultState>(JsonNamingPolicy.CamelCase, allowIntegerValues: false) },
     };
 
-    public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
-
-    public static async Task WriteAsync(HttpContext http, object result)
+    /// <summary>Adds an enum that occurs in the bodies. Call it before the first use.</summary>
+    public TestingJson WithEnum<T>()
+        where T : struct, Enum
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(result, Options.GetTypeInfo(result.GetType()));
+        _options.Converters.Add(new JsonStringEnumConverter<T>(JsonNamingPolicy.CamelCase, allowIntegerValues: false));
+        return this;
+    }
+
+    public JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)_options.GetTypeInfo(typeof(T));
+
+    /// <exception cref="StatusException">400, if the body is not a <typeparamref name="T"/> or has a member that it lacks.</exception>
+    public async Task<T> ReadAsync<T>(HttpContext http)
+        where T : class
+    {
+        try
+        {
+            return await JsonSerializer.DeserializeAsync(http.Request.Body, Of<T>(), http.RequestAborted)
+                ?? throw ApiErrors.BadRequest("the body must be a JSON object");
+        }
+        catch (JsonException e)
+        {
+            throw ApiErrors.BadRequest(Explain(e), e);
+        }
+    }
+
+    public async Task WriteAsync(HttpContext http, object result)
+    {
+        var body = JsonSerializer.SerializeToUtf8Bytes(result, _options.GetTypeInfo(result.GetType()));
         (http.Response.ContentType, http.Response.ContentLength) = ("application/json", body.Length);
         await http.Response.Body.WriteAsync(body, http.RequestAborted);
     }

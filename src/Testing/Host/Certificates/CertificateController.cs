@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Host.Logging;
 
 namespace MiniKube.Testing.Host.Certificates;
 

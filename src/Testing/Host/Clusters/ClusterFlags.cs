@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.CloudControllerManager;
 using MiniKube.ControlPlane.ControllerManager;
-using MiniKube.ControlPlane.Scheduler;
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Store;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
@@ -48,7 +48,7 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     public ApiServerOptions ApiServer() => ForTests(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),
         [
             "--bind-address=127.0.0.1", $"--secure-port={ports.Api}", $"--etcd-servers={StoreUrl}", "--protections=false",
-            .. SimulationFlags.OfApiServer(settings),
+            .. SimulationFlags.OfApiServer(settings.Nodes, settings.QuickEviction),
         ],
         settings.ApiServerFlags));
 
@@ -58,7 +58,7 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     public ControllerManagerOptions ControllerManager() => Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Spec, paths),
         [
             "--leader-elect=false", "--secure-port=0", "--protections=false",
-            .. SimulationFlags.OfControllerManager(settings),
+            .. SimulationFlags.OfControllerManager(settings.Nodes, settings.QuickEviction),
             // The add-on that this controller starts needs real nodes, and Kubernetes does not have it.
             $"--controllers={string.Join(',', settings.Controllers.Append("-gateway-addon-controller"))}",
         ],

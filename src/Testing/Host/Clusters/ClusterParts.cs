@@ -4,6 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Certificates;
+using MiniKube.Testing.Host.Credentials;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Local;
@@ -19,11 +20,13 @@ namespace MiniKube.Testing.Host.Clusters;
 /// <param name="Admin">The administrator's client.</param>
 internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILoggerFactory Logs)
 {
+    public static TestingJson Json { get; } = new TestingJson(RouteBodies.Default).WithEnum<FaultState>();
+
     public CertManagerStandIn CertManager { get; } = new(Admin, Logs);
 
     public ClusterSimulation Simulation { get; } = new();
 
-    public LocalPrograms Local => field ??= new(this);
+    public LocalPrograms Local => field ??= new(Paths, Admin.Server, Simulation.Control, CertManager);
 
     public Embedding Embedding(Action started) => new()
     {
@@ -31,7 +34,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
         Network = Local.Network,
         Stages = (stages, server) =>
         {
-            var api = new TestingApi(server);
+            var api = new TestingApi(server, Json);
             AddTo(api);
             return api.Extend(stages);
         },

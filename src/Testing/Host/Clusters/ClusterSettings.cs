@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Clusters;

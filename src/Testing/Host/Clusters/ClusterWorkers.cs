@@ -1,10 +1,11 @@
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControlPlane.Scheduler;
+using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Testing.Host.Simulation;
 
 namespace MiniKube.Testing.Host.Clusters;

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Testing.Host.Credentials;
 using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Clusters;

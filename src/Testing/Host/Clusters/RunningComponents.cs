@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting;
+using MiniKube.Testing.Host.Logging;
 
 namespace MiniKube.Testing.Host.Clusters;
 

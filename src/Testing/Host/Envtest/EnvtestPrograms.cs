@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Credentials;
 using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Tuning;
 

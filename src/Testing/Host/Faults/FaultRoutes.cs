@@ -9,7 +9,7 @@ namespace MiniKube.Testing.Host.Faults;
 
 /// <summary>The routes below <c>/testing/faults</c>, which docs/test/client-faults.md lists. They come before the stages of faults,
 /// so a client that is cut off can still release its fault.</summary>
-internal sealed class FaultRoutes(FaultSet faults, FaultReader reader)
+internal sealed class FaultRoutes(FaultSet faults, FaultReader reader, TestingJson json)
 {
     /// <summary>How long <c>?fired=N</c> waits. This is less than the request timeouts of clients.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
@@ -18,7 +18,7 @@ internal sealed class FaultRoutes(FaultSet faults, FaultReader reader)
     {
         var (time, cluster) = (api.Server.Services.GetRequiredService<TimeProvider>(), new ClusterState(api.Server.Storage));
         var faults = new FaultSet(cluster, time, api.Server.Services.GetRequiredService<ServerLifetime>().Draining);
-        var (routes, stages) = (new FaultRoutes(faults, new FaultReader(api.Server, cluster, time)), new FaultStages(faults));
+        var (routes, stages) = (new FaultRoutes(faults, new FaultReader(api.Server, cluster, time), api.Json), new FaultStages(faults));
         api.Map("GET", "faults", routes.GetAsync);
         api.Map("POST", "faults", (exchange, rest) => rest.Length == 0 ? routes.AddAsync(exchange) : routes.ReleaseAsync(exchange, rest));
         api.Map("DELETE", "faults", routes.DeleteAsync);
@@ -29,7 +29,7 @@ internal sealed class FaultRoutes(FaultSet faults, FaultReader reader)
 
     private async Task<object> AddAsync(Exchange exchange)
     {
-        var fault = await reader.ReadAsync(await TestingApi.ReadAsync<FaultSpec>(exchange.Http), exchange.Http.RequestAborted);
+        var fault = await reader.ReadAsync(await json.ReadAsync<FaultSpec>(exchange.Http), exchange.Http.RequestAborted);
         faults.Add(fault);
         return faults.Report(fault);
     }

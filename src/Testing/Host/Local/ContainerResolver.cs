@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Credentials;
 
 namespace MiniKube.Testing.Host.Local;
 

@@ -12,8 +12,10 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Api;
-using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Certificates;
 
 namespace MiniKube.Testing.Host.Local;
 
@@ -21,28 +23,28 @@ internal sealed record ReadinessRequest(bool Ready);
 
 /// <summary>Lets programs on this machine take the place of pods. <c>POST /testing/local</c> opens a session, which lasts as long as the
 /// request. <c>PUT /testing/local/ID</c> says whether the program is ready, and <c>DELETE</c> returns when the place is free.</summary>
-internal sealed class LocalPrograms(ClusterParts parts)
+internal sealed class LocalPrograms(ClusterPaths paths, Uri apiServer, SimulatorControl simulator, CertManagerStandIn certManager)
 {
     private const string DefaultAccount = "default";
 
-    private readonly LocalSessions _sessions = new(parts.Simulation.Control.Rules);
+    private readonly LocalSessions _sessions = new(simulator.Rules);
 
     /// <summary>Whether the cluster runs the controller with a given name.</summary>
     public Func<string, bool> RunsController { get; set; } = _ => false;
 
     public IPodNetwork Network(StorageParts storage) =>
-        new SimulatedNetwork(new CachedObjects(storage.Reader), _sessions, parts.Simulation.Control);
+        new SimulatedNetwork(new CachedObjects(storage.Reader), _sessions, simulator);
 
     public void AddTo(TestingApi api)
     {
         api.Map("POST", "local", async (exchange, _) =>
         {
-            await ServeAsync(exchange.Http, api.Server);
+            await ServeAsync(exchange.Http, api.Server, api.Json);
             return new JsonObject();
         });
         api.Map("PUT", "local", async (exchange, id) =>
         {
-            var readiness = await TestingApi.ReadAsync<ReadinessRequest>(exchange.Http);
+            var readiness = await api.Json.ReadAsync<ReadinessRequest>(exchange.Http);
             _sessions.SetReady(id, readiness.Ready);
             return readiness;
         });
@@ -53,9 +55,9 @@ internal sealed class LocalPrograms(ClusterParts parts)
         });
     }
 
-    private async Task ServeAsync(HttpContext http, ServerParts server)
+    private async Task ServeAsync(HttpContext http, ServerParts server, TestingJson json)
     {
-        var request = await TestingApi.ReadAsync<LocalRequest>(http);
+        var request = await json.ReadAsync<LocalRequest>(http);
         var issuer = server.Services.GetService<TokenIssuer>()
             ?? throw ApiErrors.BadRequest("this server has no key to sign service account tokens with");
         using var end = CancellationTokenSource.CreateLinkedTokenSource(RequestDeadline.Disconnected(http),
@@ -64,18 +66,18 @@ internal sealed class LocalPrograms(ClusterParts parts)
         var objects = new CachedObjects(server.Storage.Reader);
         var workload = WorkloadChoice.Choose(await objects.WorkloadsAsync(WorkloadKind.All, end.Token), request);
         var session = new LocalSession(workload, WorkloadChoice.ContainerOf(workload, request).Name, request.Socket, end.Token);
-        var sources = new PodSources(objects, issuer, await File.ReadAllTextAsync(parts.Paths.PkiFile("ca.crt"), end.Token));
-        var stream = new SessionStream(session, server.Storage, http.Response)
+        var sources = new PodSources(objects, issuer, await File.ReadAllTextAsync(paths.PkiFile("ca.crt"), end.Token));
+        var stream = new SessionStream(session, server.Storage, http.Response, json)
         {
             ExpectsPod = workload.WantsPods && workload.Kind.Controllers.All(RunsController)
-                && (workload.Kind != WorkloadKind.DaemonSet || parts.Simulation.Control.Nodes > 0),
+                && (workload.Kind != WorkloadKind.DaemonSet || simulator.Nodes > 0),
             ProvideSecrets = ProvideSecretsAsync,
         };
         _sessions.Add(session, end);
         try
         {
             await EnsureDefaultAccountAsync(workload.Template, server, end.Token);
-            await stream.RunAsync(sources, parts.Admin.Server, end.Token);
+            await stream.RunAsync(sources, apiServer, end.Token);
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
@@ -87,7 +89,7 @@ internal sealed class LocalPrograms(ClusterParts parts)
         }
     }
 
-    private Task<string?> ProvideSecretsAsync(Pod pod, CancellationToken cancellationToken) => parts.CertManager.ProvideAsync(pod.Namespace,
+    private Task<string?> ProvideSecretsAsync(Pod pod, CancellationToken cancellationToken) => certManager.ProvideAsync(pod.Namespace,
         [.. PodReferences.Of(pod).Where(r => r.Resource == "secrets").Select(r => r.Name)], cancellationToken);
 
     /// <summary>A token is valid only while its account exists, and no manifest brings the default one.</summary>

@@ -15,7 +15,7 @@ namespace MiniKube.Testing.Host.Local;
 internal sealed record SessionLine(string? Id = null, string? Notice = null, LocalContainer? Container = null);
 
 /// <summary>Sends the container of a session when it can start, and again whenever it changes.</summary>
-internal sealed class SessionStream(LocalSession session, StorageParts storage, HttpResponse response)
+internal sealed class SessionStream(LocalSession session, StorageParts storage, HttpResponse response, TestingJson json)
 {
     /// <summary>The pod may never come: a quota can refuse it, or a webhook of the very program that waits.</summary>
     private static readonly TimeSpan MaxPodWait = TimeSpan.FromSeconds(10);
@@ -106,8 +106,7 @@ internal sealed class SessionStream(LocalSession session, StorageParts storage, 
         && session.Pod.Spec.FindContainer(session.ContainerName)?.Env
             ?.Any(v => v.ValueFrom?.FieldRef?.FieldPath == "spec.nodeName") == true;
 
-    private static byte[] Encode(SessionLine line) =>
-        [.. JsonSerializer.SerializeToUtf8Bytes(line, TestingJson.Of<SessionLine>()), (byte)'\n'];
+    private byte[] Encode(SessionLine line) => [.. JsonSerializer.SerializeToUtf8Bytes(line, json.Of<SessionLine>()), (byte)'\n'];
 
     private async Task SendAsync(byte[] line, CancellationToken cancellationToken)
     {

@@ -4,8 +4,8 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Node.Simulator;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Running;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Local;

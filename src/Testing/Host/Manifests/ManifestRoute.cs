@@ -31,7 +31,7 @@ internal static class ManifestRoute
 
     public static void AddTo(TestingApi api) => api.Map("POST", "manifests", async (exchange, _) =>
     {
-        var request = await TestingApi.ReadAsync<ManifestRequest>(exchange.Http);
+        var request = await api.Json.ReadAsync<ManifestRequest>(exchange.Http);
         return new ItemList<ManifestObject>(request.Files.SelectMany(Read).OrderBy(found => Rank($"{found.Object["kind"]}")).ToList());
     });
 

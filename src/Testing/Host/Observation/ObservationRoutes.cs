@@ -12,10 +12,10 @@ internal static class ObservationRoutes
     {
         var state = new ClusterState(api.Server.Storage, journal);
         api.Map("POST", "rest", async (exchange, _) =>
-            await new RestWait(journal, await TestingApi.ReadAsync<RestRequest>(exchange.Http)).RunAsync(exchange.Http.RequestAborted));
+            await new RestWait(journal, await api.Json.ReadAsync<RestRequest>(exchange.Http)).RunAsync(exchange.Http.RequestAborted));
         api.Map("POST", "history", async (exchange, _) => await new WriteHistory(api.Server.Storage, journal, state)
-            .ReadAsync(await TestingApi.ReadAsync<StateRequest>(exchange.Http), exchange.Http.RequestAborted));
+            .ReadAsync(await api.Json.ReadAsync<StateRequest>(exchange.Http), exchange.Http.RequestAborted));
         api.Map("POST", "state", async (exchange, _) => new ItemList<ObjectState>(
-            await state.ReadAsync(await TestingApi.ReadAsync<StateRequest>(exchange.Http), exchange.Http.RequestAborted)));
+            await state.ReadAsync(await api.Json.ReadAsync<StateRequest>(exchange.Http), exchange.Http.RequestAborted)));
     }
 }

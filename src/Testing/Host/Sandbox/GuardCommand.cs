@@ -12,10 +12,11 @@ internal static class GuardCommand
 
     /// <param name="own">The pod's folder, which is not guarded.</param>
     /// <param name="words">The guarded paths, <c>--</c>, and the command.</param>
-    public static int Run(string own, string[] words)
+    /// <returns>The exit code, or null if there is no command or the system is not Linux.</returns>
+    public static int? Run(string own, string[] words)
     {
         var end = Array.IndexOf(words, "--");
-        if (!OperatingSystem.IsLinux() || end < 0 || end == words.Length - 1) return Usage.Print(isAsked: false);
+        if (!OperatingSystem.IsLinux() || end < 0 || end == words.Length - 1) return null;
         var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(pair => $"{pair.Key}={pair.Value}")
             .Where(variable => variable.StartsWith(Prefix, StringComparison.Ordinal)).Select(variable => variable[Prefix.Length..]);
         try

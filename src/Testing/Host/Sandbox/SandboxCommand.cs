@@ -18,7 +18,8 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
     private ProcessStartInfo _next = WithoutVariables();
     private bool _isCaptured, _hasEnded;
 
-    public static int Run(string folder) => Inside(() =>
+    /// <returns>The exit code, or null if this process is not in the namespaces of a sandbox.</returns>
+    public static int? Run(string folder) => Inside(() =>
     {
         SandboxCalls.LeaveTerminal();
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -36,7 +37,7 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
     });
 
     /// <summary>Succeeds if this system allows everything that a sandbox needs.</summary>
-    public static int Try(string folder) => Inside(() =>
+    public static int? Try(string folder) => Inside(() =>
     {
         new SandboxRoot(Path.Join(folder, "root")).Enter();
         SandboxCalls.SetHostName("trial");
@@ -44,9 +45,9 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
         SandboxCalls.WithholdCapabilities();
     });
 
-    private static int Inside(Action action)
+    private static int? Inside(Action action)
     {
-        if (!SandboxCalls.IsInside) return Usage.Print(isAsked: false);
+        if (!SandboxCalls.IsInside) return null;
         if (ErrorOf(action) is not { } error) return 0;
         Console.Error.WriteLine(error);
         return 1;

@@ -22,7 +22,7 @@ internal static class OperatorRoute
         var retries = new WebhookRetries(journal, faults);
         api.Map("PUT", "operator", async (exchange, _) =>
         {
-            var state = retries.Operator = await TestingApi.ReadAsync<OperatorState>(exchange.Http);
+            var state = retries.Operator = await api.Json.ReadAsync<OperatorState>(exchange.Http);
             api.Server.Services.GetRequiredService<WebhookClients>().Interception.Handler = retries.CallAsync;
             return state with { DeadWebhooks = retries.Dead };
         });

@@ -41,6 +41,8 @@ internal sealed class ControlServer : IAsyncDisposable
         _app.Run(HandleAsync);
     }
 
+    public static TestingJson Json { get; } = new(ControlBodies.Default);
+
     public string Address => _app.Urls.Single();
 
     public string Token { get; } = RandomNumberGenerator.GetHexString(48, lowercase: true);
@@ -72,7 +74,7 @@ internal sealed class ControlServer : IAsyncDisposable
             result = new JsonObject { ["message"] = e.Message };
         }
 
-        await TestingJson.WriteAsync(http, result);
+        await Json.WriteAsync(http, result);
     }
 
     private async Task<object> AnswerAsync(HttpContext http)
@@ -82,11 +84,11 @@ internal sealed class ControlServer : IAsyncDisposable
         switch (http.Request.Method, http.Request.Path.Value?.Split('/'))
         {
             case ("POST", ["", "clusters"]):
-                return Access(await _clusters.StartAsync(await TestingApi.ReadAsync<ClusterSettings>(http), http.RequestAborted));
+                return Access(await _clusters.StartAsync(await Json.ReadAsync<ClusterSettings>(http), http.RequestAborted));
             case ("GET", ["", "clusters", var id, "log"]) when _clusters.Find(id) is { } served:
                 return new LogLines(served.Log.Lines());
             case ("POST", ["", "clusters", var id, "objects"]) when _clusters.Find(id) is { } served:
-                var request = await TestingApi.ReadAsync<CopyRequest>(http);
+                var request = await Json.ReadAsync<CopyRequest>(http);
                 var isCopied = _clusters.Find(request.From) is { } source
                     && await served.Cluster.Copies.TryCopyAsync(source.Cluster.Copies, request, http.RequestAborted);
                 return new JsonObject { ["copied"] = isCopied };

@@ -2,8 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Node.Simulator;
-using MiniKube.Testing.Host.Api;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Testing.Host.Clusters;
 using MiniKube.Testing.Host.Tuning;
 
@@ -41,7 +40,7 @@ internal sealed class ServedClusters : IAsyncDisposable
 
     public async Task<ServedCluster> StartAsync(ClusterSettings settings, CancellationToken cancellationToken)
     {
-        var kind = JsonSerializer.Serialize(settings, TestingJson.Of<ClusterSettings>());
+        var kind = JsonSerializer.Serialize(settings, ControlServer.Json.Of<ClusterSettings>());
         settings = settings with
         {
             IsTemporary = true,

@@ -7,6 +7,8 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Configuration;
+using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Simulation;
@@ -62,7 +64,7 @@ internal sealed class ClusterSimulation
     {
         var authorization = api.Server.Services.GetRequiredService<ApiServerOptions>().Authorization;
         _hasNodeAuthorizer = authorization.ConfigFile.Length == 0 && authorization.Modes.Contains(AuthorizationOptions.Node);
-        new SimulationRoutes(this, admin).AddTo(api);
+        new SimulationRoutes(this, admin, api.Json).AddTo(api);
         new ContainerRequests(Control, api.Server.Storage.Reader).AddTo(api);
         new MetricsRequests(Control, api.Server).AddTo(api);
     }

@@ -4,7 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Simulation;

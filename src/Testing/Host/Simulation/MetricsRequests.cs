@@ -17,8 +17,8 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Metrics;
-using MiniKube.Node.Simulator;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Api;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 

@@ -1,8 +1,8 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Node.Simulator;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Running;
 
 namespace MiniKube.Testing.Host.Simulation;
 

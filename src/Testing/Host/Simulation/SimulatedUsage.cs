@@ -2,7 +2,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Metrics;
-using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Running;
 
 namespace MiniKube.Testing.Host.Simulation;
 

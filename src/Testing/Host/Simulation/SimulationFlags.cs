@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Cluster;
-using MiniKube.Testing.Host.Clusters;
 
 namespace MiniKube.Testing.Host.Simulation;
 
@@ -14,21 +13,21 @@ internal static class SimulationFlags
 
     /// <summary>A large cluster keeps less history, which its Leases would fill. Its new nodes get no taint, because removing that
     /// would double their writes.</summary>
-    public static string[] OfApiServer(ClusterSettings settings) =>
+    public static string[] OfApiServer(int nodes, bool quickEviction) =>
     [
-        .. settings.Nodes > MaxNodesWithUsualFlags
+        .. nodes > MaxNodesWithUsualFlags
             ? ["--history-retention=5m", "--disable-admission-plugins=TaintNodesByCondition"]
             : Array.Empty<string>(),
-        .. settings.QuickEviction
+        .. quickEviction
             ? ["--default-not-ready-toleration-seconds=1", "--default-unreachable-toleration-seconds=1"]
             : Array.Empty<string>(),
     ];
 
     /// <summary>At the usual rate, a controller would need 100 seconds for one write to each of 5,000 nodes.</summary>
-    public static string[] OfControllerManager(ClusterSettings settings) =>
+    public static string[] OfControllerManager(int nodes, bool quickEviction) =>
     [
-        $"--cluster-cidr={ClusterCidr(settings.Nodes)}",
-        .. settings.Nodes > MaxNodesWithUsualFlags ? ["--kube-api-qps=500", "--kube-api-burst=1000"] : Array.Empty<string>(),
-        .. settings.QuickEviction ? ["--node-monitor-grace-period=5s", "--node-eviction-rate=100"] : Array.Empty<string>(),
+        $"--cluster-cidr={ClusterCidr(nodes)}",
+        .. nodes > MaxNodesWithUsualFlags ? ["--kube-api-qps=500", "--kube-api-burst=1000"] : Array.Empty<string>(),
+        .. quickEviction ? ["--node-monitor-grace-period=5s", "--node-eviction-rate=100"] : Array.Empty<string>(),
     ];
 }

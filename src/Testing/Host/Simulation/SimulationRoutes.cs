@@ -4,8 +4,8 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Node.Simulator;
 using MiniKube.Node.Simulator.Behaviors;
+using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Api;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
@@ -18,7 +18,7 @@ internal sealed record NodeStateRequest(bool Dead, int? Gpu = null);
 
 /// <summary><c>POST</c> and <c>GET /testing/pod-rules</c>, and <c>DELETE /testing/pod-rules/ID</c>. <c>POST /testing/nodes</c> adds a node,
 /// and <c>PUT /testing/nodes/NAME</c> kills or revives one, or a GPU. The last two return when the simulator has acted.</summary>
-internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient admin)
+internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient admin, TestingJson json)
 {
     private SimulatorControl Control => simulation.IsRunning
         ? simulation.Control
@@ -41,15 +41,15 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
     {
         var http = exchange.Http;
         using var body = new StreamReader(http.Request.Body, leaveOpen: true);
-        var text = rest == "file" ? (await TestingApi.ReadAsync<PodRuleFile>(http)).Text : await body.ReadToEndAsync(http.RequestAborted);
-        var rules = PodRuleFiles.Read(text).ConvertAll(Control.Rules.Add);
+        var text = rest == "file" ? (await json.ReadAsync<PodRuleFile>(http)).Text : await body.ReadToEndAsync(http.RequestAborted);
+        var rules = PodRuleFiles.Read(text, json).ConvertAll(Control.Rules.Add);
         return rules is [var only] ? only : new ItemList<PodRule>(rules);
     }
 
     private async Task<object> AddNodeAsync(Exchange exchange, string rest)
     {
         var (control, aborted) = (Control, exchange.Http.RequestAborted);
-        var (name, given) = await TestingApi.ReadAsync<NewNodeRequest>(exchange.Http);
+        var (name, given) = await json.ReadAsync<NewNodeRequest>(exchange.Http);
         var labels = given?.ToDictionary(StringComparer.Ordinal) ?? new(StringComparer.Ordinal);
         if (!labels.TryAdd(SimulatorKeys.Pool, ClusterSimulation.Pool))
             throw ApiErrors.BadRequest($"the label {SimulatorKeys.Pool} is reserved");
@@ -62,7 +62,7 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
     private async Task<object> SetStateAsync(Exchange exchange, string name)
     {
         var (control, aborted) = (Control, exchange.Http.RequestAborted);
-        var state = await TestingApi.ReadAsync<NodeStateRequest>(exchange.Http);
+        var state = await json.ReadAsync<NodeStateRequest>(exchange.Http);
         if (!control.Simulates(name)) throw ApiErrors.NotFound(new GroupResource("", "simulated node"), name);
         if (state.Gpu < 0 || state.Gpu >= simulation.Gpus)
             throw ApiErrors.BadRequest($"{name} has no GPU {state.Gpu}: it has {simulation.Gpus}, which are numbered from 0");

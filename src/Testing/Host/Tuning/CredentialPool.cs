@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Tls;
-using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Credentials;
 
 namespace MiniKube.Testing.Host.Tuning;
 

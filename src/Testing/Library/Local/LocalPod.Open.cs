@@ -1,5 +1,4 @@
 using MiniKube.Testing.Connecting;
-using MiniKube.Testing.Waiting;
 
 namespace MiniKube.Testing.Local;
 
@@ -27,9 +26,6 @@ internal sealed partial class LocalPod
     private const string CertificateFolder = DeletionGuard.CertificateFolder;
 
     /// <exception cref="TestClusterException">The program or the container is not found, or what it needs does not appear.</exception>
-    public static Task<LocalPod> OpenAsync(TestCluster cluster, LocalProgram program, CancellationToken cancellationToken) =>
-        OpenAsync(cluster.Api, program, new PodSettings { MaxWait = cluster.Options.WaitTimeout.OrInfinite() }, cancellationToken);
-
     public static async Task<LocalPod> OpenAsync(ApiConnection api, LocalProgram program, PodSettings settings,
         CancellationToken cancellationToken)
     {

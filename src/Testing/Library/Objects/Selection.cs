@@ -8,6 +8,8 @@ namespace MiniKube.Testing.Objects;
 /// <param name="Namespace">Null for all namespaces, and for a resource that has none.</param>
 internal sealed record Selection(JsonNode Type, string? Namespace, string? Name = null, string? Labels = null)
 {
+    public const string AllNamespaces = "*";
+
     public string Kind => Type.Text("kind");
 
     public string CollectionPath =>
@@ -27,7 +29,7 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
         ArgumentNullException.ThrowIfNull(name);
         if (name.Split('/') is not [{ Length: > 0 } type, { Length: > 0 } own])
             throw new ArgumentException($"\"{name}\" must have the form TYPE/NAME, such as deployment/web.", nameof(name));
-        if (namespaceName == TestCluster.AllNamespaces)
+        if (namespaceName == AllNamespaces)
             throw new ArgumentException("An object cannot be found by name across all namespaces.", nameof(namespaceName));
         return await OfTypeAsync(api, type, namespaceName, null, cancellationToken).ConfigureAwait(false) with { Name = own };
     }
@@ -74,10 +76,10 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
     private static async Task<Selection> FindAsync(ApiConnection api, string query, string? namespaceName,
         CancellationToken cancellationToken)
     {
-        if (namespaceName != TestCluster.AllNamespaces && namespaceName?.All(IsOfNamespace) == false)
+        if (namespaceName != AllNamespaces && namespaceName?.All(IsOfNamespace) == false)
             throw new ArgumentException($"\"{namespaceName}\" is not a valid name of a namespace.", nameof(namespaceName));
         var type = await api.SendAsync(HttpMethod.Get, $"/testing/resources?{query}", null, cancellationToken).ConfigureAwait(false);
-        var isInNamespace = (bool)type["namespaced"]! && namespaceName != TestCluster.AllNamespaces;
+        var isInNamespace = (bool)type["namespaced"]! && namespaceName != AllNamespaces;
         return new Selection(type, !isInNamespace ? null : string.IsNullOrEmpty(namespaceName) ? "default" : namespaceName);
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Clusters;
 

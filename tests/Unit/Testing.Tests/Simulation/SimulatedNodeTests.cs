@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Configuration;
+using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Clusters;
 
 namespace MiniKube.Testing.Tests.Simulation;

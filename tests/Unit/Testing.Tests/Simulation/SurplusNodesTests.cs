@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Node.Simulator;
+using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Testing.Host.Standalone;
 
 namespace MiniKube.Testing.Tests.Simulation;

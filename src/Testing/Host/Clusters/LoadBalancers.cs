@@ -7,9 +7,9 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Logging;
 
-namespace MiniKube.Testing.Host.Simulation;
+namespace MiniKube.Testing.Host.Clusters;
 
 /// <summary>Runs the cloud controller manager in a cluster that has addresses for Services of type LoadBalancer.</summary>
 /// <param name="pool">See <see cref="ClusterSettings.LoadBalancerPool"/>. One that is not valid causes a <see cref="FlagException"/>.

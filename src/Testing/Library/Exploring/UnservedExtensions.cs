@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.Testing.Connecting;
-using MiniKube.Testing.Local;
+using MiniKube.Testing.Objects;
 
-namespace MiniKube.Testing.Objects;
+namespace MiniKube.Testing.Exploring;
 
 /// <summary>The webhook configurations and APIServices that other workloads than the local program's would serve. Their pods are
 /// simulated, so they would only refuse writes and break discovery.</summary>
@@ -15,7 +15,7 @@ internal static class UnservedExtensions
     {
         List<Manifest> extensions = [.. plan.Webhooks, .. plan.First.Where(item => item.Kind == "APIService")];
         if (plan.Workloads < 2 || extensions.Count == 0) return [];
-        var pod = await LocalPod.OpenAsync(cluster, program, cancellationToken).ConfigureAwait(false);
+        var pod = await cluster.OpenPodAsync(program, cancellationToken).ConfigureAwait(false);
         await pod.DisposeAsync().ConfigureAwait(false);
         var workload = await cluster.GetAsync(pod.Container.Workload, pod.Container.Namespace, cancellationToken).ConfigureAwait(false);
         var services = await cluster.ListAsync("services", TestCluster.AllNamespaces, cancellationToken: cancellationToken)

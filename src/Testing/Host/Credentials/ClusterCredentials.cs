@@ -4,7 +4,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Tls;
 
-namespace MiniKube.Testing.Host.Clusters;
+namespace MiniKube.Testing.Host.Credentials;
 
 /// <summary>The certificates, keys and kubeconfigs of a cluster, in the files that <c>mk up</c> uses.</summary>
 internal static class ClusterCredentials

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.Testing.Host;
+namespace MiniKube.Testing.Host.Logging;
 
 /// <summary>The messages of the host itself.</summary>
 internal static partial class HostLog

@@ -4,8 +4,9 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Testing.Host.Api;
 
-namespace MiniKube.Testing.Host.Api;
+namespace MiniKube.Testing.Host.Credentials;
 
 /// <param name="User">Any name, also that of a service account: <c>system:serviceaccount:NAMESPACE:NAME</c>.</param>
 internal sealed record KubeconfigRequest(string User, IReadOnlyList<string>? Groups = null);
@@ -15,7 +16,7 @@ internal static class KubeconfigRoute
 {
     public static void AddTo(TestingApi api, ClusterPaths paths, KubeClient admin) => api.Map("POST", "kubeconfigs", async (exchange, _) =>
     {
-        var (user, groups) = await TestingApi.ReadAsync<KubeconfigRequest>(exchange.Http);
+        var (user, groups) = await api.Json.ReadAsync<KubeconfigRequest>(exchange.Http);
         if (string.IsNullOrWhiteSpace(user)) throw ApiErrors.BadRequest("the name of the user must not be empty");
         if (groups?.Any(string.IsNullOrWhiteSpace) == true) throw ApiErrors.BadRequest("the name of a group must not be empty");
         using var authority = CertificateAuthority.Load(paths.PkiFile("ca.crt"), paths.PkiFile("ca.key"));

@@ -1,29 +1,21 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using MiniKube.Node.Simulator.Behaviors;
-using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Credentials;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Local;
 using MiniKube.Testing.Host.Manifests;
 using MiniKube.Testing.Host.Observation;
 using MiniKube.Testing.Host.Searching;
-using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Simulation;
-using MiniKube.Testing.Host.Tuning;
 
-namespace MiniKube.Testing.Host.Api;
+namespace MiniKube.Testing.Host.Clusters;
 
-internal sealed record ItemList<T>(IEnumerable<T> Items);
-
-/// <summary>The types of all requests and responses. A member of a request that has a default needs <c>set</c>: the generated reader
-/// overwrites an <c>init</c> member even if it is absent.</summary>
+/// <summary>The types of all requests and responses below <c>/testing/</c>.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(JsonObject))]
-[JsonSerializable(typeof(ClusterSettings))]
-[JsonSerializable(typeof(ClusterAccess))]
-[JsonSerializable(typeof(CopyRequest))]
-[JsonSerializable(typeof(LogLines))]
 [JsonSerializable(typeof(KubeconfigRequest))]
 [JsonSerializable(typeof(FaultSpec))]
 [JsonSerializable(typeof(ItemList<FaultReport>))]

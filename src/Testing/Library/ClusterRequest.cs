@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 
-namespace MiniKube.Testing.Connecting;
+namespace MiniKube.Testing;
 
 /// <summary>Turns options into the body of the host's <c>POST /clusters</c>. The host checks the names of controllers and flags.</summary>
 internal static class ClusterRequest

@@ -2,8 +2,9 @@ using System.Net;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Testing.Host.Api;
 
-namespace MiniKube.Testing.Host.Api;
+namespace MiniKube.Testing.Host.Credentials;
 
 /// <summary><c>POST /testing/server-certificates</c> returns a certificate and its key in PEM, for a server on loopback such as that of a
 /// webhook. The cluster's authority signs it.</summary>
