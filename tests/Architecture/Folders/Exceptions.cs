@@ -11,6 +11,7 @@ internal static class Exceptions
 {
     private const string Machinery = "src/Machinery/";
     private const string Cluster = Machinery + "Cluster/";
+    private const string Library = "src/Testing/Library/";
 
     public static readonly KeptNamespace[] KeptNamespaces =
     [
@@ -27,6 +28,8 @@ internal static class Exceptions
         new(Machinery + "Controllers/Protections/CreationBackoff.Obsolete.cs", "it is the old name of a protection"),
         new(Machinery + "Raft/Configuration/RaftConfig.cs", "Log and Tracking read it, which are below the root folder"),
         new(Machinery + "Raft/Log/RecoveredState.cs", "the log starts from it"),
+        new(Library + "Connecting/TestClusterException.cs", "every layer throws it"),
+        new(Library + "Local/LocalProgram.cs", "Local runs it, which is below the root folder"),
     ];
 
     public static readonly UpwardUse[] UpwardUses =
@@ -44,5 +47,14 @@ internal static class Exceptions
         new(Cluster + "DefaultFolders.cs", ["Simulated"], "one released type asks another whether there is a simulated cluster"),
         new("src/Cli/Mk/KindParts.cs", ["Commands", "Doctor", "Kinds", "StoreAccess"],
             "it adds mk's parts to IClusterKind, which cannot name them, and which the layers get from a released ClusterSpec"),
+        new(Library + "TestCluster.Explore.cs", ["Exploring"], "a released method of a cluster starts a search, which starts clusters"),
+        new(Library + "TestCluster.cs", ["Exploring"], "a field of that part of the class"),
+        new(Library + "ExploreOptions.cs", ["Exploring"], "it is in the signature of that method, and the search reads it"),
+        new(Library + "TestOperator.cs", ["Exploring"], "the same"),
+        new(Library + "ExploreResult.cs", ["Exploring"], "that method returns it, and it holds the records of the search"),
+        new(Library + "Finding.cs", ["Exploring"], "the same"),
+        new(Library + "Connecting/TestClusterException.cs", ["Exploring"], "a search throws this sealed type with its last run"),
+        new(Library + "Connecting/ApiConnection.cs", [FolderGraph.Root], "its ObjectDisposedException names the type that users know"),
+        new(Library + "Tuning/StoredCopy.cs", [FolderGraph.Root], "TestCluster calls it for a step that is repeated on other clusters"),
     ];
 }
