@@ -2,13 +2,12 @@ using System.IO.Pipelines;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.Addons.Metrics.Protections;
-using MiniKube.Addons.Metrics.Scraping;
 
 namespace MiniKube.Metrics.Tests;
 
 public sealed class ResponseBodyTests
 {
-    private static readonly EncodedMetrics Pod = new("default", "web", [.. """{"window":"15s"}"""u8]);
+    private static readonly byte[] Pod = [.. """{"window":"15s"}"""u8];
 
     [Theory]
     [InlineData(0)]
