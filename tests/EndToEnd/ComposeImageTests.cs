@@ -2,7 +2,6 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using MiniKube.EndToEnd.Tests.Machine;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests;
 

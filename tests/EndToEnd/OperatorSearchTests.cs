@@ -2,7 +2,6 @@ using System.Text;
 using System.Xml.Linq;
 using Microsoft.Playwright;
 using MiniKube.EndToEnd.Tests.Machine;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests;
 

@@ -1,5 +1,4 @@
 using MiniKube.EndToEnd.Tests.Machine;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests;
 

@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using MiniKube.EndToEnd.Tests.Machine;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests;
 

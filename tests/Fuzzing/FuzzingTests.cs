@@ -1,6 +1,5 @@
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Fuzzing.Tests.Surfaces;
-using MiniKube.Simulation.Tests;
 
 namespace MiniKube.Fuzzing.Tests;
 

@@ -1,5 +1,3 @@
-using MiniKube.Integration.Tests.Parts;
-
 namespace MiniKube.Architecture.Tests.Surface;
 
 /// <summary>Programs and scripts that work with a release keep working: nothing in the lists of <c>released</c> is gone.</summary>

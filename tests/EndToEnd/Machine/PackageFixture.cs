@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.EndToEnd.Tests.Machine;
 

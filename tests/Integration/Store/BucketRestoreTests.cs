@@ -3,7 +3,6 @@ using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Store.Tests.Backups;
 
 namespace MiniKube.Integration.Tests.Store;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;

@@ -1,4 +1,3 @@
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.CloudControllerManager;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;

@@ -1,4 +1,3 @@
-using MiniKube.Client.Tests;
 using MiniKube.Cluster.Tests.Joining;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;

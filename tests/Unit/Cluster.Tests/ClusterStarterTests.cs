@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Lifecycle;

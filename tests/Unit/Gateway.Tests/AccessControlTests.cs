@@ -1,4 +1,3 @@
-using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Gateway.Tests.World;
 using MiniKube.Machinery.Api.Types.Networking;
 using static MiniKube.Gateway.Tests.World.Manifests;

@@ -4,7 +4,6 @@ using System.Net.WebSockets;
 using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
-using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Gateway.Tests.World;
 using static MiniKube.Gateway.Tests.World.Manifests;
 

@@ -1,5 +1,4 @@
 using MiniKube.Addons.Gateway.Planning;
-using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Gateway.Tests.World;
 using MiniKube.Machinery.Controllers.Gateways;
 using static MiniKube.Gateway.Tests.World.Manifests;

@@ -1,5 +1,4 @@
 using System.Net;
-using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Gateway.Tests.World;
 using static MiniKube.Gateway.Tests.World.Manifests;
 

@@ -3,7 +3,6 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 
 namespace MiniKube.Grpc.Tests;

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.Cli.Mk.Commands;
-using MiniKube.Client.Tests;
 
 namespace MiniKube.Mk.Tests;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources.Applying;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Patch;

@@ -1,5 +1,3 @@
-using MiniKube.Client.Tests;
-
 namespace MiniKube.Mk.Tests;
 
 /// <summary>The writes of the verbs. The expected ones are kubectl's.</summary>

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Completion;
-using MiniKube.Client.Tests;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Mk.Tests;
 

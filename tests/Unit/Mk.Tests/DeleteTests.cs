@@ -1,5 +1,3 @@
-using MiniKube.Client.Tests;
-
 namespace MiniKube.Mk.Tests;
 
 [Collection(ApiCommandTests.Collection)]

@@ -1,4 +1,3 @@
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Mk.Tests;

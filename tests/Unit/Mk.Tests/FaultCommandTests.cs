@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.Client.Tests;
 
 namespace MiniKube.Mk.Tests;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Handover;
-using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Mk.Tests;
 

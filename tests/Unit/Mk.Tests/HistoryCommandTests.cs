@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using MiniKube.Client.Tests;
 
 namespace MiniKube.Mk.Tests;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 

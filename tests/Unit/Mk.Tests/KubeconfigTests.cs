@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Client.KubeConfigs;
 
 namespace MiniKube.Mk.Tests;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using MiniKube.Client.Tests;
 
 namespace MiniKube.Mk.Tests;
 

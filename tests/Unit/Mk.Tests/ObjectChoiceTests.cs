@@ -1,5 +1,3 @@
-using MiniKube.Client.Tests;
-
 namespace MiniKube.Mk.Tests;
 
 /// <summary>A verb acts only on what was named.</summary>

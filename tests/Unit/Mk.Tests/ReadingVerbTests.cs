@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using MiniKube.Client.Tests;
 
 namespace MiniKube.Mk.Tests;
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using MiniKube.Client.Tests;
 
 namespace MiniKube.Mk.Tests;
 

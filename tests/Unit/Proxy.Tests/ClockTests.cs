@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;

@@ -1,4 +1,3 @@
-using MiniKube.Kubelet.Tests;
 using MiniKube.Node.Proxy.Policies;
 
 namespace MiniKube.Proxy.Tests;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Client.Tests;
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Configuration;

@@ -5,7 +5,6 @@ using MiniKube.ControlPlane.Store.Leases;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Watch;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Metrics;
 

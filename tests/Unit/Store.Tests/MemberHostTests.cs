@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Store.Tests.Consensus;
 
 namespace MiniKube.Store.Tests;

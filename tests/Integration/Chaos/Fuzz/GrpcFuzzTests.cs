@@ -3,7 +3,6 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
-using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Integration.Tests.Chaos.Members;
 using Xunit.Abstractions;
 

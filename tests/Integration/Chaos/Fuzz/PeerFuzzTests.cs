@@ -4,7 +4,6 @@ using System.Text;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Integration.Tests.Chaos.Members;
 using MiniKube.Raft.V1;
 using Xunit.Abstractions;

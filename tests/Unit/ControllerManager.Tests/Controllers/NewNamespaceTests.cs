@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.RootCertificates;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ServiceAccounts;
 using MiniKube.Machinery.Api.Types.Core;

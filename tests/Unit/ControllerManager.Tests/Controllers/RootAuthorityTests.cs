@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControllerManager.Tests.World;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers;
 using MiniKube.Machinery.Client.Informers;

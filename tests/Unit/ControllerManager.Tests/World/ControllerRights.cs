@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Addons.Gateway;
-using MiniKube.ControllerManager.Tests.World;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Gateways;

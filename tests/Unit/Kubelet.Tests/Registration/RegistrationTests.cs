@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Eviction;

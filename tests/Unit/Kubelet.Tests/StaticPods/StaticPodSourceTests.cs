@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Node.Kubelet.Cleanup;

@@ -1,5 +1,4 @@
 using System.Text;
-using MiniKube.Controllers.Tests.World;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests.Volumes;

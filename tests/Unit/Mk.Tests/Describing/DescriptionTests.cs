@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Describing;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;

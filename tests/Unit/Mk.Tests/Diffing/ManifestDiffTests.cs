@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Commands.Verbs.Diffing;
-using MiniKube.Client.Tests;
 using MiniKube.Machinery.Api.Patch;
 
 namespace MiniKube.Mk.Tests.Diffing;

@@ -4,7 +4,6 @@ using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Mk.Tests.Needs;

@@ -1,5 +1,4 @@
 using MiniKube.Cli.Mk.Traces;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.Mk.Tests.Traces;

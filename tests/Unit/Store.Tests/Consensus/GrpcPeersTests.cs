@@ -6,7 +6,6 @@ using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Wal;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Raft.V1;

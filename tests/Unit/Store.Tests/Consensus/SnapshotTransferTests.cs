@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;

@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Testing.Host.Envtest;
 
 namespace MiniKube.Testing.Tests.Envtest;

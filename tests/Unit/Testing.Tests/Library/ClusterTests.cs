@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Testing.Connecting;
 using Outside;
 

@@ -1,5 +1,3 @@
-using MiniKube.Controllers.Tests.World;
-
 namespace MiniKube.CloudControllerManager.Tests.Controllers.LoadBalancers;
 
 public sealed class KeptFinalizerTests

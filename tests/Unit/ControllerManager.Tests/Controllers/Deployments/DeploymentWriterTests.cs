@@ -1,5 +1,4 @@
 using MiniKube.ControllerManager.Tests.World;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;

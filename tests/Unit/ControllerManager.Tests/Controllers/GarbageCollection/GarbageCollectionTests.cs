@@ -1,6 +1,5 @@
 using System.Text;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;

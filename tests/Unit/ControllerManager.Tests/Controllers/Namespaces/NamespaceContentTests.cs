@@ -1,5 +1,4 @@
 using System.Net;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.ControlPlane.ControllerManager.Protections;
 

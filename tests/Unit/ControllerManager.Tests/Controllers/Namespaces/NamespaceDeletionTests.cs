@@ -1,4 +1,3 @@
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.ControlPlane.ControllerManager.Protections;
 using MiniKube.Machinery.Api.Catalogue;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
 using MiniKube.Machinery.Api.Types.Core;

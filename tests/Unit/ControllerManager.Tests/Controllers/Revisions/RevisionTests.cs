@@ -1,6 +1,5 @@
 using System.Text.Json;
 using MiniKube.ControllerManager.Tests.World;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControllerManager.Tests.Protections.GarbageCollection;

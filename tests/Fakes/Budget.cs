@@ -1,7 +1,7 @@
-namespace MiniKube.Simulation.Tests;
+namespace MiniKube.Fakes;
 
 /// <summary>How many seeds or inputs a test tries. <c>./mk test</c> sets <c>MK_TEST_BUDGET=full</c>.</summary>
-internal static class Budget
+public static class Budget
 {
     public static T Of<T>(T quick, T full) => Environment.GetEnvironmentVariable("MK_TEST_BUDGET") switch
     {

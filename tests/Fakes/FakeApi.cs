@@ -8,10 +8,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.Client.Tests;
+namespace MiniKube.Fakes;
 
 /// <summary>An HTTP server on loopback that answers as a test says, and remembers what it was asked.</summary>
-internal sealed class FakeApi : IAsyncDisposable
+public sealed class FakeApi : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
@@ -90,4 +90,4 @@ internal sealed class FakeApi : IAsyncDisposable
     }
 }
 
-internal sealed record SeenRequest(string Method, string Path, string Body, IReadOnlyDictionary<string, string> Headers);
+public sealed record SeenRequest(string Method, string Path, string Body, IReadOnlyDictionary<string, string> Headers);

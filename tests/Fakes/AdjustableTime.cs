@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
 
-namespace MiniKube.Client.Tests;
+namespace MiniKube.Fakes;
 
 /// <summary>A fake clock whose date can be set back. As on a real machine, that does not affect timestamps and timers.</summary>
-internal sealed class AdjustableTime : FakeTimeProvider
+public sealed class AdjustableTime : FakeTimeProvider
 {
     private TimeSpan _behind;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MiniKube.Machinery.Api.Catalogue;
 
-namespace MiniKube.Controllers.Tests.World;
+namespace MiniKube.Fakes;
 
 /// <summary>The discovery documents of <see cref="InMemoryApi"/>: all built-in resources that are stored.</summary>
 internal static class Discovery

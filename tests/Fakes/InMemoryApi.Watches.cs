@@ -5,9 +5,9 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Selectors;
 
-namespace MiniKube.Controllers.Tests.World;
+namespace MiniKube.Fakes;
 
-internal sealed partial class InMemoryApi
+public sealed partial class InMemoryApi
 {
     /// <summary>Ends the lag by expiring the watches, so that the events that they held back are never delivered.</summary>
     public void LoseEvents()

@@ -9,12 +9,12 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.Controllers.Tests.World;
+namespace MiniKube.Fakes;
 
 /// <summary>As much of an API server as controllers notice: objects of all kinds with versions, watches, patches, finalizers,
 /// preconditions and deletion, and that nothing new comes into a namespace that goes. It takes the place of the network below real
 /// clients. No validation, no defaults, no access control.</summary>
-internal sealed partial class InMemoryApi : HttpMessageHandler
+public sealed partial class InMemoryApi : HttpMessageHandler
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, JsonObject> _objects = new(StringComparer.Ordinal);

@@ -2,10 +2,10 @@ using Google.Protobuf;
 using Grpc.Core;
 using Kms.V2;
 
-namespace MiniKube.ApiServer.Tests.Storage.Encryption;
+namespace MiniKube.Fakes;
 
 /// <summary>A KMS plugin that "encrypts" by reversing.</summary>
-internal sealed class FakeKms : KeyManagementService.KeyManagementServiceBase
+public sealed class FakeKms : KeyManagementService.KeyManagementServiceBase
 {
     private int _decryptions;
 

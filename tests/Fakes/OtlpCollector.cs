@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using MiniKube.Machinery.Hosting;
 
-namespace MiniKube.Integration.Tests.Parts;
+namespace MiniKube.Fakes;
 
 /// <summary>IDs are hexadecimal.</summary>
 /// <param name="Text">The whole span and its resource, for searching.</param>

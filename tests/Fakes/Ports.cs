@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace MiniKube.Integration.Tests.Parts;
+namespace MiniKube.Fakes;
 
 /// <summary>Free loopback ports, each given once. Test processes run side by side: each has a range of its own, which it claims by
 /// listening on the range's first port for as long as it lives.</summary>

@@ -1,7 +1,7 @@
-namespace MiniKube.Controllers.Tests.World;
+namespace MiniKube.Fakes;
 
 /// <summary>Never answers the writes in one namespace.</summary>
-internal sealed class HangingWebhook(InMemoryApi api, string ns) : DelegatingHandler(api)
+public sealed class HangingWebhook(InMemoryApi api, string ns) : DelegatingHandler(api)
 {
     private readonly TaskCompletionSource _called = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
-namespace MiniKube.Fuzzing.Tests.Engine;
+namespace MiniKube.Fakes;
 
 /// <summary>Makes messages of any type at random, with a liking for the values at the edges.</summary>
-internal sealed class MessageMaker(Random random)
+public sealed class MessageMaker(Random random)
 {
     private const int Deepest = 6;
 

@@ -1,13 +1,13 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace MiniKube.Fuzzing.Tests.Engine;
+namespace MiniKube.Fakes;
 
 /// <summary>
 /// Spoils inputs. Some changes know no format: flips, cuts, lengths that lie. Others know that texts have brackets, numbers and words.
 /// </summary>
 /// <param name="words">Words of the format, to be thrown in.</param>
-internal sealed class Mutator(Random random, IReadOnlyList<string>? words = null)
+public sealed class Mutator(Random random, IReadOnlyList<string>? words = null)
 {
     /// <summary>Longer inputs are cut.</summary>
     private const int MaxLength = 128 * 1024;

@@ -6,9 +6,9 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.Controllers.Tests.World;
+namespace MiniKube.Fakes;
 
-internal sealed partial class InMemoryApi
+public sealed partial class InMemoryApi
 {
     private JsonObject Create(ApiPath path, JsonObject o)
     {

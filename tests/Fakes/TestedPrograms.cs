@@ -1,8 +1,8 @@
-namespace MiniKube.Integration.Tests.Parts;
+namespace MiniKube.Fakes;
 
 /// <summary>Where the tests of all projects find our executables. <c>MK_BUNDLE</c> names a folder to test in place of the build's own.
 /// </summary>
-internal static class TestedPrograms
+public static class TestedPrograms
 {
     /// <summary>The folder of <c>MK_BUNDLE</c>, if that is set.</summary>
     public static string? Chosen { get; } = Environment.GetEnvironmentVariable("MK_BUNDLE") is { Length: > 0 } folder

@@ -9,11 +9,11 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace MiniKube.Store.Tests.Backups;
+namespace MiniKube.Fakes;
 
 /// <summary>An S3 server with the bucket <c>bucket</c>. It checks the key's id and the hash of uploads, but not the signature, and lists
 /// in small pages. Like a bucket with Object Lock, it requires <c>Content-MD5</c>.</summary>
-internal sealed class FakeS3 : IAsyncDisposable
+public sealed class FakeS3 : IAsyncDisposable
 {
     public const string KeyId = "test-key-id";
     public const string Secret = "test-secret-never-shown";

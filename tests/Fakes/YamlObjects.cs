@@ -1,13 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Schema.Yaml;
 
-namespace MiniKube.ControllerManager.Tests.World;
+namespace MiniKube.Fakes;
 
 /// <summary>Writes objects that are given as YAML. They need no <c>apiVersion</c>, and their namespace is <c>default</c>.</summary>
-internal static class YamlObjects
+public static class YamlObjects
 {
     /// <summary>Creates the objects, or replaces them.</summary>
     public static Task ApplyAsync(this InMemoryApi api, string yaml) => api.ApplyAsync(YamlDocuments.Parse(yaml));

@@ -1,9 +1,9 @@
 using MiniKube.Machinery.Api.Catalogue;
 
-namespace MiniKube.Controllers.Tests.World;
+namespace MiniKube.Fakes;
 
 /// <summary>A request path taken apart: which kind, which object, which subresource.</summary>
-internal sealed record ApiPath(ResourceType Kind, string Namespace, string Name, string Subresource)
+public sealed record ApiPath(ResourceType Kind, string Namespace, string Name, string Subresource)
 {
     private static readonly Dictionary<string, ResourceType> Kinds = BuiltInResources.All
         .ToDictionary(p => p.Root + "/" + p.Plural, StringComparer.Ordinal);

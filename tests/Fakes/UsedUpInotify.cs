@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MiniKube.Kubelet.Tests;
+namespace MiniKube.Fakes;
 
 public enum InotifyLimit
 {
@@ -9,7 +9,7 @@ public enum InotifyLimit
 }
 
 /// <summary>Makes inotify fail on one thread, with a seccomp filter. Reaching the real limits would affect other processes.</summary>
-internal static class UsedUpInotify
+public static class UsedUpInotify
 {
     /// <summary>The thread is joined, not awaited: a thread that it started for a continuation would inherit its filter.</summary>
     /// <returns>What the action threw.</returns>
