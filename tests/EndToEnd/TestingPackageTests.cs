@@ -70,6 +70,7 @@ public sealed class TestingPackageTests : IDisposable
             </configuration>
             """);
         await RunAsync($"cp -r {root}/tests/EndToEnd/Outside project && cp {root}/Directory.Packages.props {root}/global.json .");
+        await RunAsync($"cp {root}/tests/Clusters/Testing/Library/WidgetWebhooks.cs project");
         await RunAsync("export NUGET_PACKAGES=$PWD/cache DOTNET_NUGET_SIGNATURE_VERIFICATION=false && cd project "
             + "&& dotnet add package MiniKube.Testing && dotnet build -nodeReuse:false");
     }

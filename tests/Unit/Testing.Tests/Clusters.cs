@@ -1,6 +1,3 @@
-// Each test has a cluster of its own, and all of them share the processors.
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
-
 namespace MiniKube.Testing.Tests;
 
 /// <summary>Starts clusters whose waits outlast a busy machine.</summary>

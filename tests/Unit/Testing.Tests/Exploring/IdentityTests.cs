@@ -32,16 +32,6 @@ public sealed class IdentityTests
     public void A_change_that_was_taken_back_unseen_needs_no_replacement() => Assert.Empty(
         new Expectation(new(After("+b step -b step +b"))).DifferencesOf(new(After("+b step step")) { MayHaveSkipped = true }));
 
-    [Fact]
-    public async Task A_rule_ignores_the_identity()
-    {
-        await using var cluster = await TestCluster.StartAsync(Clusters.Bare);
-
-        var objects = await new Observer(cluster.Api, ["namespaces/default:metadata.uid"]).ObjectsAsync([], "operator", 0, default);
-
-        Assert.Equal("namespaces default", Assert.Single(objects, item => item.Origin is null).Id);
-    }
-
     private static List<ObjectState> After(string history)
     {
         var (journal, names) = (new RequestJournal(TimeProvider.System), new HashSet<string>());

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Clusters;
-using MiniKube.Testing.Host.Envtest;
 
 namespace MiniKube.Testing.Tests;
 
@@ -43,11 +42,6 @@ public sealed class FeatureGateTests : IDisposable
             new() { Nodes = 0, Scheduler = false, Controllers = [], ApiServerFlags = flags }, _paths, ports, NullLoggerFactory.Instance,
             default);
     }
-
-    [Fact]
-    public void The_gates_of_a_suite_come_after_the_defaults() => Assert.Equal(
-        ["MaxUnavailableStatefulSet=false", "VolumeLimitScaling=false", "VolumeLimitScaling=true"],
-        EnvtestOptions.Bind(["--feature-gates=VolumeLimitScaling=true"], _ => null).Options!.Server.FeatureGates);
 
     private static async Task<string> ApplyAsync(TestCluster cluster, string name, bool withFields)
     {

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.Store.Membership;
 
 namespace MiniKube.Store.Tests.Consensus;
 
+[Collection(nameof(Elections))]
 public sealed class ConsensusHostTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

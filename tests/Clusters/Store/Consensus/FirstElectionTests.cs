@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.Store.Membership;
 
 namespace MiniKube.Store.Tests.Consensus;
 
+[Collection(nameof(Elections))]
 public sealed class FirstElectionTests
 {
     /// <summary>The timeout is longer than the test waits.</summary>

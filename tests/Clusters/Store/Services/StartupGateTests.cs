@@ -9,6 +9,7 @@ using MiniKube.Store.Tests.Consensus;
 namespace MiniKube.Store.Tests.Services;
 
 /// <summary>When a starting member begins to respond.</summary>
+[Collection(nameof(Elections))]
 public sealed class StartupGateTests
 {
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(2);

@@ -13,6 +13,7 @@ using MiniKube.Raft.V1;
 namespace MiniKube.Store.Tests.Consensus;
 
 /// <summary>Consensus over real sockets with mutual TLS.</summary>
+[Collection(nameof(Elections))]
 public sealed class GrpcPeersTests : IDisposable
 {
     private readonly CertificateAuthority _authority = CertificateAuthority.Create("peers", TimeSpan.FromDays(1));

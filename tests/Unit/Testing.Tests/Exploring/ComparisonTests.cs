@@ -1,0 +1,51 @@
+using MiniKube.Testing.Exploring;
+
+namespace MiniKube.Testing.Tests.Exploring;
+
+public sealed class ComparisonTests
+{
+    private static readonly HashSet<NoisyField> NoNoise = [];
+
+    [Fact]
+    public void Of_objects_with_one_name_the_most_similar_are_compared()
+    {
+        State Pods(params string[] images) =>
+            new([.. images.Select(image => new ObjectState("pods", "default", "a-*", new() { ["image"] = image }))]);
+
+        Assert.Empty(Pods("1", "2").DifferencesFrom(Pods("2", "1"), NoNoise));
+        Assert.Equal(["pods default/a-*: found 2, expected 1"], Pods("1", "2").DifferencesFrom(Pods("2"), NoNoise));
+        Assert.Equal(["pods default/a-*: image is 3, expected 1"], Pods("2", "3").DifferencesFrom(Pods("1", "2"), NoNoise));
+    }
+
+    [Fact]
+    public void A_random_key_is_learned_as_noise()
+    {
+        State With(string path) => new([new ObjectState("widgets", "", "a", new() { [path] = "1" })]);
+
+        var expected = new Expectation(With("status.members[m-3fa9c].up")).Learn(With("status.members[m-77b01].up"));
+
+        Assert.Empty(expected.DifferencesOf(With("status.members[m-c0de5].up")));
+        Assert.NotEmpty(expected.DifferencesOf(With("status.ready")));
+    }
+
+    [Theory]
+    [InlineData("a hunter\"2, b", "a <secret>, b")]
+    [InlineData("hunter\\\"2 hunter%222 aHVudGVyIjI=", "<secret> <secret> <secret>")]
+    [InlineData("true hunter", "true hunter")]
+    public void The_values_of_secrets_are_hidden_in_their_usual_forms(string text, string hidden)
+    {
+        var secrets = new SecretValues();
+        secrets.AddText("hunter\"2");
+        secrets.AddText("true");
+
+        Assert.Equal(hidden, secrets.Hide(text));
+    }
+
+    [Fact]
+    public void Between_steps_only_the_objects_that_vary_are_left_out()
+    {
+        State With(params string[] names) => new([.. names.Select(name => new ObjectState("pods", "", name, []))]);
+
+        Assert.Equal(["pods a is missing"], new Expectation(With("a", "b")).Tolerate(With("a")).DifferencesOf(With()));
+    }
+}
