@@ -6,13 +6,16 @@ namespace MiniKube.Fuzzing.Tests;
 /// <summary>Every surface, its known inputs and a small number of new ones. <c>./mk fuzz SURFACE</c> does the same for longer.</summary>
 public sealed class FuzzingTests
 {
-    private const int Seed = 1;
-    private static readonly int Inputs = Budget.Of(quick: 100, full: 20_000);
+    /// <summary>An input depends on the answers to earlier ones, so the rest cannot skip the first inputs. It takes another seed.</summary>
+    private static readonly int Seed = Budget.Of(quick: 1, rest: 2);
+
+    private static readonly int Inputs = Budget.Seeds(quick: 100, total: 20_000).Count;
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(1);
 
     public static TheoryData<string> Surfaces => [.. SurfaceTable.All.Keys];
 
     [Theory]
+    [Trait("Budget", "Seeds")]
     [MemberData(nameof(Surfaces))]
     public async Task Whatever_comes_is_answered(string surface)
     {

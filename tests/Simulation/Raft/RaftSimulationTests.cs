@@ -6,9 +6,10 @@ namespace MiniKube.Simulation.Tests.Raft;
 /// </summary>
 public sealed class RaftSimulationTests
 {
-    private static readonly int SeedsPerBatch = Budget.Of(quick: 4, full: 100);
+    private const int Batches = 5;
 
     [Theory]
+    [Trait("Budget", "Seeds")]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
@@ -16,8 +17,9 @@ public sealed class RaftSimulationTests
     [InlineData(4)]
     public void Every_seed_passes(int batch)
     {
-        int first = batch * SeedsPerBatch;
-        int count = SeedsPerBatch;
+        (int first, int total) = Budget.Seeds(quick: 20, total: 500);
+        int count = total / Batches;
+        first += batch * count;
         if (int.TryParse(Environment.GetEnvironmentVariable("MK_SIM_SEED"), out int one)) (first, count) = (one, 1);
         else if (int.TryParse(Environment.GetEnvironmentVariable("MK_SIM_SEEDS"), out int many)) (first, count) = (batch * many, many);
         for (int seed = first; seed < first + count; seed++) RunSeed(SimulationSettings.FromSeed(seed));
@@ -43,9 +45,11 @@ public sealed class RaftSimulationTests
     }
 
     [Fact]
+    [Trait("Budget", "Seeds")]
     public void Lease_reads_are_linearizable_while_clocks_agree()
     {
-        for (int seed = 0; seed < Budget.Of(quick: 3, full: 20); seed++)
+        (int first, int count) = Budget.Seeds(quick: 3, total: 20);
+        for (int seed = first; seed < first + count; seed++)
             RunSeed(new SimulationSettings { Seed = seed, LeaseReads = true, ChaosEvery = 0, Loss = 0.05, MaxDelay = 20 });
     }
 

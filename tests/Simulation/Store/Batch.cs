@@ -26,10 +26,11 @@ public sealed class Batch(int first, int count, Func<int, StoreSettings> setting
     public TimeSpan VirtualTime => TimeSpan.FromMicroseconds(_virtualMicros);
 
     /// <summary>The batch for the test run. MK_SIM_SEED=n runs only that seed, MK_SIM_SEEDS=n sets the number of seeds.</summary>
-    public static Batch FromEnvironment(int count)
+    public static Batch FromEnvironment((int First, int Count) seeds)
     {
         if (Number("MK_SIM_SEED") is { } one) return new Batch(one, 1, StoreSettings.FromSeed);
-        return new Batch(0, Number("MK_SIM_SEEDS") ?? count, StoreSettings.FromSeed);
+        if (Number("MK_SIM_SEEDS") is { } many) seeds = (0, many);
+        return new Batch(seeds.First, seeds.Count, StoreSettings.FromSeed);
     }
 
     /// <summary>The first failure; null if all seeds pass.</summary>

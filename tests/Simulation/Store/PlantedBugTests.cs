@@ -7,9 +7,10 @@ public sealed class PlantedBugTests
 
     /// <summary>The quick budget has one bug that takes few seeds.</summary>
     public static TheoryData<StoreBug> Bugs => new(Budget.Of<StoreBug[]>(
-        quick: [StoreBug.AckBeforeSync], full: [.. Enum.GetValues<StoreBug>().Where(bug => bug != StoreBug.None)]));
+        quick: [StoreBug.AckBeforeSync], rest: [.. Enum.GetValues<StoreBug>().Except([StoreBug.None, StoreBug.AckBeforeSync])]));
 
     [Theory]
+    [Trait("Budget", "Seeds")]
     [MemberData(nameof(Bugs))]
     public void A_planted_bug_is_found(StoreBug bug)
     {

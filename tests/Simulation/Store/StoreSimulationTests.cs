@@ -4,9 +4,10 @@ namespace MiniKube.Simulation.Tests.Store;
 public sealed class StoreSimulationTests
 {
     [Fact]
+    [Trait("Budget", "Seeds")]
     public void Every_seed_passes()
     {
-        var batch = Batch.FromEnvironment(Budget.Of(quick: 20, full: 1000));
+        var batch = Batch.FromEnvironment(Budget.Seeds(quick: 20, total: 1000));
         if (batch.Run() is { } finding) Assert.Fail(finding.ToString());
         // The share is taken of at least 500 histories, because one hard seed would exceed it in a small batch.
         Assert.True(
