@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store;
 using MiniKube.ControlPlane.Store.Composition;
-using MiniKube.Integration.Tests.Parts;
 using MiniKube.Store.Tests.Consensus;
 
 namespace MiniKube.Store.Tests;
