@@ -5,6 +5,7 @@ namespace MiniKube.EndToEnd.Tests;
 /// <summary>Clusters on the machines of <c>Machines/lab</c>, which have the package. In that of four, m1, m2 and m3 form the control plane,
 /// and m4 is a worker. A router separates m1 and m2 from the others.</summary>
 [Collection(WithPackages.Name)]
+[Trait("Part", "long")]
 public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifetime
 {
     private const string Patiently = "--timeout 10m";

@@ -5,6 +5,7 @@ namespace MiniKube.EndToEnd.Tests;
 
 /// <summary>Installs the tarball and the .NET tool outside the source tree.</summary>
 [Collection(WithPackages.Name)]
+[Trait("Part", "long")]
 public sealed class PackageTests(PackageFixture packages) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-package-").FullName;

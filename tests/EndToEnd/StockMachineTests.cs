@@ -5,6 +5,7 @@ namespace MiniKube.EndToEnd.Tests;
 /// <summary>The package on a Debian as people install it: <c>Stock/machine</c>. It has the ordinary busybox, ufw, a resolver on its
 /// loopback device, and Podman's network where ours would be. <c>MK_STOCK_SUITE=trixie</c> chooses Debian 13.</summary>
 [Collection(WithPackages.Name)]
+[Trait("Part", "long")]
 public sealed class StockMachineTests(PackageFixture packages) : IAsyncLifetime
 {
     private const string Up = "sudo mk up --nodes 1 --stores 1 --apiservers 1 --schedulers 1 --controller-managers 1";

@@ -5,6 +5,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.EndToEnd.Tests;
 
 /// <summary>Uses the package MiniKube.Testing in a project outside the source tree.</summary>
+[Trait("Part", "long")]
 public sealed class TestingPackageTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("outside-").FullName;

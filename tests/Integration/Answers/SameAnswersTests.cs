@@ -1,5 +1,6 @@
 namespace MiniKube.Integration.Tests.Answers;
 
+[Trait("Part", "long")]
 public sealed class SameAnswersTests
 {
     private const int LeastPercent = 90;

@@ -7,6 +7,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>The API server with Debian's etcd, as clients see it.</summary>
+[Trait("Part", "long")]
 public sealed class ApiServerOnEtcdTests : IAsyncLifetime
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

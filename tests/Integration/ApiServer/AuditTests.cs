@@ -5,6 +5,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>What the request pipeline tells the audit log.</summary>
+[Trait("Part", "long")]
 public sealed class AuditTests
 {
     private const string Maps = "/api/v1/namespaces/default/configmaps";

@@ -6,6 +6,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>Unusual requests that kube-apiserver accepts, and that tools and the tests of operators rely on.</summary>
+[Trait("Part", "long")]
 public sealed class ClientHabitTests : IAsyncLifetime
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

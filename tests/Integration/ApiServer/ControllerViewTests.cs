@@ -5,6 +5,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>What a controller sees in watches and status codes. The expected values are those of kube-apiserver 1.36.</summary>
+[Trait("Part", "long")]
 public sealed class ControllerViewTests(ControllerViewTests.Cluster cluster) : IClassFixture<ControllerViewTests.Cluster>
 {
     private const string Default = "/api/v1/namespaces/default";

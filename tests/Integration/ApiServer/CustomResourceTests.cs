@@ -4,6 +4,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>A kind is defined on one server and used on another.</summary>
+[Trait("Part", "long")]
 public sealed class CustomResourceTests : IAsyncLifetime
 {
     private const string Definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";

@@ -4,6 +4,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>A custom object that is stored in v1 lacks a default of v2, although a rule of v2 needs it.</summary>
+[Trait("Part", "long")]
 public sealed class DefaultsOfVersionsTests
 {
     private const string Merge = "application/merge-patch+json";

@@ -15,6 +15,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>Conversion ends a page at 32 MiB. A server does not call webhooks on loopback, so the test composes the verb itself.</summary>
+[Trait("Part", "long")]
 public sealed class DeleteCollectionTests
 {
     [Theory]

@@ -11,6 +11,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>The server can read everything that it writes, with every provider of encryption at rest.</summary>
+[Trait("Part", "long")]
 public sealed class EncryptionTests
 {
     private const string Keys = "{keys: [{name: one, secret: MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=}]}";

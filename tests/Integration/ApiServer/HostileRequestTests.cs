@@ -11,6 +11,7 @@ namespace MiniKube.Integration.Tests.ApiServer;
 /// <summary>
 /// Requests that a malicious client can send. Each of them once crashed or blocked a server, or was reported as an internal error.
 /// </summary>
+[Trait("Part", "long")]
 public sealed class HostileRequestTests : IAsyncLifetime
 {
     private const string Reviews = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Patch;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>Objects that are four times as large as the largest real ones work like any other.</summary>
+[Trait("Part", "long")]
 public sealed class LargeObjectTests : IAsyncLifetime
 {
     /// <summary>Four times the largest values that were found in the install files of well-known projects.</summary>

@@ -6,6 +6,7 @@ namespace MiniKube.Integration.Tests.ApiServer;
 /// <summary>
 /// The results and errors of lists for each combination of resourceVersion, resourceVersionMatch, limit and continue.
 /// </summary>
+[Trait("Part", "long")]
 public sealed class ListRulesTests : IAsyncLifetime
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

@@ -6,6 +6,7 @@ namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>One of two API servers loses its connection to the store during a write, and cannot tell whether the write has arrived.
 /// </summary>
+[Trait("Part", "long")]
 public sealed class LostWriteTests : IAsyncLifetime
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

@@ -3,6 +3,7 @@ using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
+[Trait("Part", "long")]
 public sealed class MutatedUpdateTests
 {
     private const string Admission = "/apis/admissionregistration.k8s.io/v1";

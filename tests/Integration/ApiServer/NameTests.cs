@@ -4,6 +4,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>The name of a new object is final only after mutating admission.</summary>
+[Trait("Part", "long")]
 public sealed class NameTests
 {
     private const string Admission = "/apis/admissionregistration.k8s.io/v1";

@@ -7,6 +7,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>A client without credentials sends compressed headers of 60 KB, 250 times in each connection.</summary>
+[Trait("Part", "long")]
 public sealed class OpenRequestTests
 {
     private const byte Headers = 1, Reset = 3, Settings = 4, Ping = 6;

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>A custom resource whose versions have different fields: <c>replicas</c> and <c>image</c> in v1, <c>size</c> in v2.</summary>
+[Trait("Part", "long")]
 public sealed class OtherVersionTests : IAsyncLifetime
 {
     private const string Apply = "application/apply-patch+yaml", Merge = "application/merge-patch+json";

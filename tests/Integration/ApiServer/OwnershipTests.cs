@@ -4,6 +4,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>Who owns which field after a write has passed through the whole server.</summary>
+[Trait("Part", "long")]
 public sealed class OwnershipTests
 {
     private const string Apply = "application/apply-patch+yaml";

@@ -6,6 +6,7 @@ namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>Of two schedulers, the leader is paused until the other one has taken over its Lease. Each can use only one node, so the node
 /// of a pod shows which scheduler bound it.</summary>
+[Trait("Part", "long")]
 public sealed class PausedLeaderTests : IAsyncLifetime
 {
     private const int Pods = 150;

@@ -3,6 +3,7 @@ using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
+[Trait("Part", "long")]
 public sealed class PrivilegedContainerTests
 {
     private const string Pods = "/api/v1/namespaces/default/pods";

@@ -5,6 +5,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>Sequences of requests, which the recorded answers do not cover. The expected results are those of kube-apiserver.</summary>
+[Trait("Part", "long")]
 public sealed class RequestSequenceTests : IAsyncLifetime
 {
     private const string Merge = "application/merge-patch+json";

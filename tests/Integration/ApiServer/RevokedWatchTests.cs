@@ -3,6 +3,7 @@ using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
+[Trait("Part", "long")]
 public sealed class RevokedWatchTests : IAsyncLifetime
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

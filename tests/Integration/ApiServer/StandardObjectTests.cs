@@ -4,6 +4,7 @@ using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
+[Trait("Part", "long")]
 public sealed class StandardObjectTests
 {
     private static readonly string[] Collections =

@@ -35,6 +35,7 @@ public sealed class TracingTests
     }
 
     [Fact]
+    [Trait("Part", "long")]
     public async Task Sampled_requests_of_administrators_are_exported_and_no_step_quotes_a_Secret()
     {
         using var folder = new TemporaryFolder();
@@ -69,6 +70,7 @@ public sealed class TracingTests
     }
 
     [Fact]
+    [Trait("Part", "long")]
     public async Task A_trace_says_that_a_pod_waits_for_its_claim_and_which_devices_a_claim_has()
     {
         const string Claims = "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims", Core = "/api/v1/namespaces/default";

@@ -6,6 +6,7 @@ namespace MiniKube.Integration.Tests.ApiServer;
 
 /// <summary>With <c>--protections=false</c>, the server accepts what only MiniKube refuses, and still refuses what Kubernetes does.
 /// </summary>
+[Trait("Part", "long")]
 public sealed class WithoutProtectionsTests
 {
     private const string Default = "/api/v1/namespaces/default";

@@ -20,6 +20,7 @@ public sealed class FaultTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait("Part", "long")]
     public Task Members_of_etcd_are_killed() => new ChaosRun(output).RunAsync(new ChaosPlan
     {
         Cluster = new ClusterPlan { Program = StoreProgram.Etcd },
@@ -41,6 +42,7 @@ public sealed class FaultTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait("Part", "long")]
     public Task Members_of_etcd_are_paused_and_cut_off() => new ChaosRun(output).RunAsync(new ChaosPlan
     {
         Cluster = new ClusterPlan { HasNetworks = true, Program = StoreProgram.Etcd },

@@ -3,6 +3,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.Store;
 
 /// <summary>Backups contain users, roles and passwords. They are restored from our store into etcd, and back.</summary>
+[Trait("Part", "long")]
 public sealed class AuthBackupTests : IDisposable
 {
     private static readonly string[] Setup =

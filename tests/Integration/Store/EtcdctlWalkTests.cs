@@ -3,6 +3,7 @@ using MiniKube.Integration.Tests.Parts;
 namespace MiniKube.Integration.Tests.Store;
 
 /// <summary>Runs etcdctl with our store and with Debian's etcd, and compares the output.</summary>
+[Trait("Part", "long")]
 public sealed class EtcdctlWalkTests(OurProcess ours, RealEtcd real) : IClassFixture<OurProcess>, IClassFixture<RealEtcd>
 {
     /// <summary>

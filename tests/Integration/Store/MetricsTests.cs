@@ -9,6 +9,7 @@ namespace MiniKube.Integration.Tests.Store;
 /// <summary>
 /// Dashboards and alerts for etcd must work: every metric of Debian's etcd exists with the same name and type, or is listed here.
 /// </summary>
+[Trait("Part", "long")]
 public sealed class MetricsTests(RealEtcd real, OurProcess fresh) : IClassFixture<RealEtcd>, IClassFixture<OurProcess>, IDisposable
 {
     /// <summary>Metrics of things that our store does not have.</summary>
@@ -52,31 +53,6 @@ public sealed class MetricsTests(RealEtcd real, OurProcess fresh) : IClassFixtur
     public async Task Histograms_have_etcds_buckets(string name) =>
         Assert.Equal(Bounds(await TextAsync(real.Address), name), Bounds(await TextAsync(fresh.Address), name));
 
-    [Fact]
-    public async Task Upkeep_and_bytes_are_measured()
-    {
-        await using var ours = new OurMember(_folder["data"]);
-        await ours.StartAsync();
-        for (var i = 0; i < 10; i++) await ours.PutAsync("a", new string('v', 1000));
-        await ours.EtcdctlAsync("compaction", "5");
-        await ours.EtcdctlAsync("defrag");
-        await ours.EtcdctlAsync("snapshot", "save", _folder["s.db"]);
-        await ours.EtcdctlAsync("endpoint", "hashkv");
-        await ours.EtcdctlAsync("lease", "grant", "60");
-        var text = await TextAsync(ours.Address);
-        Assert.Equal(1, Value(text, "etcd_disk_backend_defrag_duration_seconds_count"));
-        Assert.Equal(1, Value(text, "etcd_disk_backend_snapshot_duration_seconds_count"));
-        Assert.Equal(1, Value(text, "etcd_mvcc_hash_rev_duration_seconds_count"));
-        Assert.Equal(1, Value(text, "etcd_debugging_lease_ttl_total_count"));
-        Assert.Equal(3, Value(text, "etcd_debugging_mvcc_db_compaction_keys_total"));
-        Assert.Equal(0, Value(text, "etcd_disk_defrag_inflight"));
-        Assert.True(Value(text, "etcd_network_client_grpc_received_bytes_total") > 10_000);
-        Assert.True(Value(text, "etcd_network_client_grpc_sent_bytes_total") > 1000);
-        Assert.True(Value(text, "etcd_disk_wal_write_bytes_total") > 10_000);
-        Assert.True(Value(text, "etcd_snap_fsync_duration_seconds_count") >= 1);
-        Assert.True(Value(text, "process_max_fds") >= Value(text, "process_open_fds"));
-    }
-
     private static Task PutAsync(GrpcChannel channel) =>
         new KV.KVClient(channel).PutAsync(
             new PutRequest { Key = ByteString.CopyFromUtf8("a"), Value = ByteString.CopyFromUtf8("1") }).ResponseAsync;
@@ -99,10 +75,6 @@ public sealed class MetricsTests(RealEtcd real, OurProcess fresh) : IClassFixtur
                 m => m.Groups[1].Value == "+Inf"
                     ? double.PositiveInfinity
                     : double.Parse(m.Groups[1].Value, System.Globalization.CultureInfo.InvariantCulture))];
-
-    private static double Value(string text, string series) =>
-        double.Parse(text.Split('\n').Single(l => l.StartsWith(series + " ", StringComparison.Ordinal))[(series.Length + 1)..],
-            System.Globalization.CultureInfo.InvariantCulture);
 
     private static async Task<string> TextAsync(string address)
     {

@@ -35,16 +35,25 @@ public sealed class MkStoreTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    /// <summary>Keys, leases, locks and users, on both stores.</summary>
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task It_does_what_etcdctl_does(bool onEtcd)
+    [Fact]
+    public async Task It_does_what_etcdctl_does_on_our_store()
     {
-        await using var etcd = onEtcd ? await EtcdProcess.StartAsync() : null;
-        await using var ours = onEtcd ? null : new OurMember(_folder["data"]);
-        if (ours is not null) await ours.StartAsync();
-        var address = etcd?.Address ?? ours!.Address;
+        await using var ours = new OurMember(_folder["data"]);
+        await ours.StartAsync();
+        await DoWhatEtcdctlDoesAsync(ours.Address, onEtcd: false);
+    }
+
+    [Fact]
+    [Trait("Part", "long")]
+    public async Task It_does_what_etcdctl_does_on_etcd()
+    {
+        await using var etcd = await EtcdProcess.StartAsync();
+        await DoWhatEtcdctlDoesAsync(etcd.Address, onEtcd: true);
+    }
+
+    /// <summary>Keys, leases, locks and users.</summary>
+    private static async Task DoWhatEtcdctlDoesAsync(string address, bool onEtcd)
+    {
         await KeysAsync(address);
         await LeasesAndLocksAsync(address);
         await UsersAsync(address, onEtcd);
@@ -119,6 +128,7 @@ public sealed class MkStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Part", "long")]
     public async Task A_snapshot_is_not_written_through_a_link()
     {
         await using var etcd = await EtcdProcess.StartAsync();
@@ -129,6 +139,7 @@ public sealed class MkStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Part", "long")]
     public async Task Binary_values_pass_unchanged()
     {
         await using var etcd = await EtcdProcess.StartAsync();
@@ -150,6 +161,7 @@ public sealed class MkStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Part", "long")]
     public async Task It_works_on_a_real_etcd_too()
     {
         await using var etcd = await EtcdProcess.StartAsync();

@@ -20,20 +20,29 @@ public sealed class RealEtcd : IStoreUnderTest
     }
 }
 
+[Trait("Part", "long")]
 public sealed class RealEtcdKvTests(RealEtcd store) : KvSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdLeaseTests(RealEtcd store) : LeaseSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdWatchTests(RealEtcd store) : WatchSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdLockTests(RealEtcd store) : LockSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdElectionTests(RealEtcd store) : ElectionSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdKvEdgeTests(RealEtcd store) : KvEdgeSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdWatchEdgeTests(RealEtcd store) : WatchEdgeSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdLeaseEdgeTests(RealEtcd store) : LeaseEdgeSuite(store), IClassFixture<RealEtcd>;
 
+[Trait("Part", "long")]
 public sealed class RealEtcdAuthTests(RealEtcd store) : AuthSuite(store), IClassFixture<RealEtcd>;

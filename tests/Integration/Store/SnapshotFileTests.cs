@@ -29,6 +29,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Part", "long")]
     public async Task Etcd_starts_on_our_backup_with_every_key()
     {
         await using var ours = await StartOursAsync();
@@ -43,6 +44,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Part", "long")]
     public async Task We_restore_a_backup_of_a_real_etcd()
     {
         await using var etcd = await EtcdProcess.StartAsync();

@@ -220,9 +220,11 @@ public sealed class OurUpkeepTests(OurProcess store) : UpkeepSuite(store), IClas
         Maintenance.DowngradeAsync(new DowngradeRequest { Action = action, Version = version });
 }
 
+[Trait("Part", "long")]
 public sealed class RealEtcdUpkeepTests(RealEtcd store) : UpkeepSuite(store), IClassFixture<RealEtcd>;
 
 /// <summary>The same history in both stores.</summary>
+[Trait("Part", "long")]
 public sealed class HashTests(OurStore ours, RealEtcd real) : IClassFixture<OurStore>, IClassFixture<RealEtcd>
 {
     [Fact]
