@@ -83,7 +83,7 @@ public sealed partial class MachinesTests
     private async Task EmptyFilesAreWrittenAgainAsync(string[] diaries)
     {
         (await _lab.OutsideAsync($"{LocalClusterFixture.Root}/tests/EndToEnd/Stock/outside ../outside 1")).MustSucceed();
-        await _lab.DoAsync($"run m1 'sudo mk image load -' <{Lab.Home}/../outside/image.tar");
+        await _lab.DoAsync($"run m1 'sudo mk image load -' <{_lab.Home}/../outside/image.tar");
         await _lab.DoAsync("unplug m1");
         var emptied = await _lab.OnDiskAsync("m1", """
             cd /srv/disk

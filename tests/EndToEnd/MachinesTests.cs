@@ -39,9 +39,9 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
 
         var load = new LabLoad(_lab, ["m1", "m2", "m3"]);
         await load.StartAsync(_shop);
-        await LabLoad.MustGoOnAsync("m1", "m2", "m3");
+        await load.MustGoOnAsync("m1", "m2", "m3");
         await TheHolderOfTheApiAddressLosesPowerAsync();
-        await LabLoad.MustGoOnAsync("m2", "m3");
+        await load.MustGoOnAsync("m2", "m3");
         var acknowledged = await load.StopAsync();
         await NothingIsLostAsync("m2", acknowledged);
         await TheOthersGoOnAsync();
@@ -75,7 +75,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
 
     /// <summary>Gives the user outside the kubeconfig of a machine.</summary>
     private async Task FetchKubeconfigAsync(string machine) =>
-        await File.WriteAllTextAsync($"{Lab.Home}/config", (await _lab.RunAsync(machine, "sudo mk kubeconfig")).MustSucceed().Output);
+        await File.WriteAllTextAsync($"{_lab.Home}/config", (await _lab.RunAsync(machine, "sudo mk kubeconfig")).MustSucceed().Output);
 
     private async Task AllMachinesAreSeenAsync()
     {

@@ -3,27 +3,30 @@ namespace MiniKube.EndToEnd.Tests.Machine;
 /// <summary>The machines of <c>Machines/lab</c>, and a user outside of their networks who has the files of this machine.</summary>
 public sealed class Lab
 {
-    /// <summary>Must not start with the folder of <see cref="LocalClusterFixture"/>, which looks for leftovers by that.</summary>
-    private static readonly string Root = Environment.GetEnvironmentVariable("MK_LAB") ?? "/var/lib/mk-test-lab";
-
-    /// <summary>The working folder of the user outside. It is deleted with the lab.</summary>
-    public static string Home => $"{Root}/home";
-
     public const string OutsideAddress = "203.0.113.2";
 
-    private readonly Dictionary<string, string> _environment = new() { ["MK_LAB"] = Root, ["KUBECONFIG"] = $"{Home}/config" };
+    /// <summary>Must not start with the folder of <see cref="LocalClusterFixture"/>, which looks for leftovers by that.</summary>
+    private static readonly string Prefix = Environment.GetEnvironmentVariable("MK_LAB") ?? "/var/lib/mk-test-lab";
+
+    private readonly Dictionary<string, string> _environment = [];
 
     private string? _logs;
+
+    /// <summary>The working folder of the user outside. It is deleted with the lab.</summary>
+    public string Home => $"{_environment["MK_LAB"]}/home";
 
     private static string Script => $"{LocalClusterFixture.Root}/tests/EndToEnd/Machines/lab";
 
     public static string AddressOf(string machine) => $"192.168.{(machine is "m1" or "m2" ? 1 : 2)}.1{machine[1..]}";
 
+    /// <summary>Labs that differ in these arguments have different folders and cgroups, so they can run side by side.</summary>
     /// <param name="package">Null for machines without MiniKube.</param>
     public async Task StartAsync(string? package, int machines)
     {
-        var (option, suffix) = package is null ? ("", "-without-package") : ($"--package {package}", "");
-        _logs = $"{LocalClusterFixture.Root}/artifacts/test-results/lab-of-{machines}{suffix}";
+        var (option, name) = package is null ? ("", $"of-{machines}-without-package") : ($"--package {package}", $"of-{machines}");
+        _environment["MK_LAB"] = $"{Prefix}-{name}";
+        _environment["KUBECONFIG"] = $"{Home}/config";
+        _logs = $"{LocalClusterFixture.Root}/artifacts/test-results/lab-{name}";
         (await Shell.RunAsync($"{Script} start --economize {option} {machines} && mkdir {Home}", _environment,
             Shell.BuildTimeout)).MustSucceed();
     }
@@ -58,7 +61,8 @@ public sealed class Lab
     /// <summary>Ends the lab, and keeps the logs of its machines in <c>artifacts/test-results</c>.</summary>
     public async Task StopAsync()
     {
-        if (_logs is not null) await Shell.RunAsync($"rm -rf {_logs}; {Script} logs {_logs}", _environment);
+        if (_logs is null) return;
+        await Shell.RunAsync($"rm -rf {_logs}; {Script} logs {_logs}", _environment);
         await DoAsync("stop");
     }
 

@@ -12,7 +12,7 @@ public sealed partial class LabLoad(Lab lab, IReadOnlyList<string> servers)
 
     /// <summary>Waits for further acknowledged writes through each of these machines, and for a run of requests without a failure.
     /// </summary>
-    public static Task MustGoOnAsync(params string[] machines)
+    public Task MustGoOnAsync(params string[] machines)
     {
         var writes = machines.Select(m => WritesOf(m).Count).ToList();
         var requests = Statuses().Length;
@@ -32,10 +32,10 @@ public sealed partial class LabLoad(Lab lab, IReadOnlyList<string> servers)
         return [.. servers.SelectMany(WritesOf)];
     }
 
-    private static string[] Statuses() => File.ReadAllLines($"{Lab.Home}/requests");
+    private string[] Statuses() => File.ReadAllLines($"{lab.Home}/requests");
 
-    private static List<string> WritesOf(string machine) =>
-        [.. Name().Matches(File.ReadAllText($"{Lab.Home}/writes-{Lab.AddressOf(machine)}")).Select(m => m.Value)];
+    private List<string> WritesOf(string machine) =>
+        [.. Name().Matches(File.ReadAllText($"{lab.Home}/writes-{Lab.AddressOf(machine)}")).Select(m => m.Value)];
 
     [GeneratedRegex("load-[a-z0-9]{5}")]
     private static partial Regex Name();
