@@ -4,7 +4,7 @@ namespace MiniKube.EndToEnd.Tests;
 
 public sealed partial class MachinesTests
 {
-    /// <summary>m5 gets the disk that was saved while m1 was off.</summary>
+    /// <summary>m5 has the disk that was copied while m1 was off.</summary>
     private async Task ACloneOfTheFirstClearsOnlyItselfAsync()
     {
         await BootCloneAsync("m5");
@@ -20,13 +20,14 @@ public sealed partial class MachinesTests
     private async Task ClonesOfTheWorkerClearOnlyThemselvesAsync()
     {
         await _lab.DoAsync("unplug m4");
-        await _lab.DoAsync("save m4 clone");
+        await CopyDiskAsync("m4", "m7");
         await BootCloneAsync("m7");
         (await _lab.RunAsync("m7", "sudo mk leave")).MustFail().MustSay("may be a copy of m4");
         (await _lab.MustRunAsync("m7", "sudo mk reset")).MustSay("m4 stays a member").MustSay("sudo mk leave m4");
         await _lab.DoAsync("unplug m7");
 
         await _lab.DoAsync("plug m4");
+        await _lab.DoAsync("restore m7 clone");
         await BootCloneAsync("m7");
         await DoctorSeesACopyAsync("m7", "m4");
         (await _lab.MustRunAsync("m7", "sudo mk reset")).MustSay("m4 stays a member");
@@ -45,9 +46,15 @@ public sealed partial class MachinesTests
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready\n");
     }
 
+    /// <summary>The lab also keeps the disk under the name "clone".</summary>
+    private async Task CopyDiskAsync(string original, string clone)
+    {
+        await _lab.DoAsync($"save {original} clone");
+        await _lab.DoAsync($"restore {clone} clone");
+    }
+
     private async Task BootCloneAsync(string machine)
     {
-        await _lab.DoAsync($"restore {machine} clone");
         await _lab.DoAsync($"plug {machine}");
         await _lab.UntilAsync(machine, "sudo journalctl --unit mk-prepare", "so it does not start as");
         await _lab.MustRunAsync(machine, "! pgrep -x 'haproxy|containerd'");

@@ -14,6 +14,9 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     private const string Examples = "/usr/share/doc/minikube-mk/examples";
     private const string Nodes = "kubectl get nodes --no-headers | awk '{ print $1, $2 }' | paste -sd,";
 
+    /// <summary>Three heartbeats of a kubelet instead of five, for the machines that have to notice the loss of the first.</summary>
+    private const string ShorterGrace = "--kube-controller-manager-arg node-monitor-grace-period=30s";
+
     private readonly Lab _lab = new();
 
     /// <summary>The URL of the Ingress.</summary>
@@ -32,8 +35,8 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         // The worker is first, so it has to learn of the API servers that it will depend on.
         await JoinAsync("m4", worker);
         await StrangersAreRefusedAsync(worker);
-        await JoinAsync("m2", controlPlane);
-        await JoinAsync("m3", controlPlane);
+        await JoinAsync("m2", $"{controlPlane} {ShorterGrace}");
+        await JoinAsync("m3", $"{controlPlane} {ShorterGrace}");
         await AllMachinesAreSeenAsync();
         await TheShopRunsAcrossThemAsync();
 
@@ -41,10 +44,9 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         await load.StartAsync(_shop);
         await load.MustGoOnAsync("m1", "m2", "m3");
         await TheHolderOfTheApiAddressLosesPowerAsync();
-        await load.MustGoOnAsync("m2", "m3");
-        var acknowledged = await load.StopAsync();
-        await NothingIsLostAsync("m2", acknowledged);
-        await TheOthersGoOnAsync();
+        var withoutTheFirst = TheLoadAndTheOthersGoOnAsync(load);
+        await Task.WhenAll(withoutTheFirst, CopyDiskAsync("m1", "m5"));
+        var acknowledged = await withoutTheFirst;
 
         await TheFirstReturnsAsync();
         await NothingIsLostAsync("m1", acknowledged);
@@ -124,6 +126,16 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         Assert.Empty(acknowledged.Except(stored.Output.Split(' '), StringComparer.Ordinal));
     }
 
+    /// <returns>The writes that were acknowledged.</returns>
+    private async Task<IReadOnlyList<string>> TheLoadAndTheOthersGoOnAsync(LabLoad load)
+    {
+        await load.MustGoOnAsync("m2", "m3");
+        var acknowledged = await load.StopAsync();
+        await NothingIsLostAsync("m2", acknowledged);
+        await TheOthersGoOnAsync();
+        return acknowledged;
+    }
+
     /// <summary>A new pod on the worker needs a controller manager, a scheduler, and the worker's own balancer.</summary>
     private async Task TheOthersGoOnAsync()
     {
@@ -143,7 +155,6 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
 
     private async Task TheFirstReturnsAsync()
     {
-        await _lab.DoAsync("save m1 clone");
         await _lab.DoAsync("plug m1");
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m2 Ready,m3 Ready,m4 Ready\n");
         var port = await _lab.UntilOutsideAsync("kubectl -n shop get service frontend -o jsonpath='{..nodePort}'");
