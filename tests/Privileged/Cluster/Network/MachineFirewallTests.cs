@@ -176,7 +176,7 @@ public sealed class MachineFirewallTests
             echo 0 >/proc/sys/net/ipv4/ip_forward
             wall() { settings=/run/settings sh -c "$SCRIPT" machine-firewall "$1" </dev/null; }
             try() {
-              nsenter ${2:+--net=/run/netns/$2} timeout $1 env LC_ALL=C bash -c ": </dev/tcp/$3/$4" 2>&1 </dev/null |
+              ${2:+nsenter --net=/run/netns/$2} timeout $1 env LC_ALL=C bash -c ": </dev/tcp/$3/$4" 2>&1 </dev/null |
                 grep -q refused && echo reached || echo -
             }
             reach() { try 60 "$@"; }

@@ -88,7 +88,7 @@ public sealed class WayOutTests
             mount -t tmpfs none /run
             ip link set lo up
             echo 0 >/proc/sys/net/ipv4/ip_forward
-            on() { where=$1; shift; nsenter ${where:+--net=/run/netns/$where} "$@" ; }
+            on() { where=$1; shift; ${where:+nsenter --net=/run/netns/$where} "$@" ; }
             way() { sh -c "$SCRIPT" way-out "$1" </dev/null; }
             try() { on "$2" timeout $1 env LC_ALL=C bash -c ": </dev/tcp/$3/$4" 2>&1 </dev/null | grep -q refused && echo reached || echo -; }
             reach() { try 60 "$@"; }
