@@ -123,6 +123,6 @@ public sealed class OurCluster : IStoreUnderTest
         _folder["ca.crt"],
         "--heartbeat-interval", "150", "--election-timeout", "1500", // long enough that a slow machine does not lose the leader
         "--peer-cert-file", _folder["server.crt"], "--peer-key-file", _folder["server.key"], "--peer-client-cert-auth",
-        "--peer-trusted-ca-file", _folder["ca.crt"],
+        "--peer-trusted-ca-file", _folder["ca.crt"], "--bcrypt-cost", "4",
     ];
 }

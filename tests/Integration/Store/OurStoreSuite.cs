@@ -18,7 +18,7 @@ public sealed class OurStore : IStoreUnderTest
 
     public async Task InitializeAsync()
     {
-        if (TestedPrograms.Chosen is null) _store = await LocalStore.StartAsync();
+        if (TestedPrograms.Chosen is null) _store = await LocalStore.StartAsync(o => o with { BcryptCost = 4 });
         else await (_member = new OurMember(_folder["data"])).StartAsync();
     }
 

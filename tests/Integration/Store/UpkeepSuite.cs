@@ -19,7 +19,7 @@ public sealed class OurProcess : IStoreUnderTest
 
     public Task InitializeAsync()
     {
-        _member = new OurMember(_folder["data"]);
+        _member = new OurMember(_folder["data"], "--bcrypt-cost=4");
         return _member.StartAsync();
     }
 
