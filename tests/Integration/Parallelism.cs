@@ -9,8 +9,9 @@ namespace MiniKube.Integration.Tests;
 /// <summary>Starts the classes that take longest first, so that none of them is left over at the end.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
-    private static readonly string[] Longest = ["EtcdctlCheckTests", "SnapshotFileTests", "NodeTests", "MkStoreTests", "AuthBackupTests",
-        "OurClusterTests", "BackupScheduleTests", "FullDiskTests", "RecoverTests", "PausedLeaderTests"];
+    private static readonly string[] Longest = ["EtcdctlCheckTests", "SameAsKubectlTests", "BackupScheduleTests", "NodeTests",
+        "StoredFormatTests", "MkStoreTests", "SnapshotFileTests", "BucketRestoreTests", "AuthBackupTests", "OurClusterTests",
+        "FullDiskTests", "RecoverTests", "PausedLeaderTests"];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
         testCollections.OrderBy(

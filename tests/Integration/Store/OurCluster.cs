@@ -44,12 +44,22 @@ public sealed class OurCluster : IStoreUnderTest
     public async Task InitializeAsync()
     {
         StoreCertificates.Make(_folder);
-        for (var i = 0; i < Members; i++) Start(i);
         var trust = PemFiles.LoadBundle(_folder["ca.crt"]);
         var certificate = PemFiles.LoadCertificate(_folder["client.crt"], _folder["client.key"]);
         for (var i = 0; i < Members; i++)
         {
             _channels[i] = GrpcChannels.Open(AddressOf(i), new ChannelSettings { Tls = ClientTls.Options(() => trust, () => certificate) });
+        }
+
+        await HealAsync();
+    }
+
+    /// <summary>Starts the members that were killed or never started, and waits until each takes writes.</summary>
+    public async Task HealAsync()
+    {
+        for (var i = 0; i < Members; i++)
+        {
+            if (_processes[i] is null) Start(i);
         }
 
         for (var i = 0; i < Members; i++) await WaitUntilWritableAsync(i);

@@ -8,14 +8,14 @@ namespace MiniKube.Integration.Tests.Store;
 
 public sealed class OurClusterKvTests(OurCluster store) : KvSuite(store), IClassFixture<OurCluster>;
 
-/// <summary>Three members and their failures.</summary>
-public sealed class OurClusterTests : IAsyncLifetime
+/// <summary>Three members and their failures. The tests share one cluster, and each uses keys of its own.</summary>
+public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurCluster>, IAsyncLifetime
 {
-    private readonly OurCluster _cluster = new();
+    private readonly OurCluster _cluster = cluster;
 
-    public Task InitializeAsync() => _cluster.InitializeAsync();
+    public Task InitializeAsync() => _cluster.HealAsync();
 
-    public Task DisposeAsync() => _cluster.DisposeAsync();
+    public Task DisposeAsync() => Task.CompletedTask;
 
     [Fact]
     public async Task Any_member_takes_any_request()
