@@ -13,8 +13,14 @@ public sealed class OperatorSearchTests : IAsyncLifetime
     private const string Markup = "</pre></td><img id=injected src=x>]]>&amp;", Password = "correct-horse-battery-staple";
     private const string Crash = "crash after create secrets default/orders";
 
+    /// <summary>A search with findings waits 16 times for its patience, whose clock goes five times slower on a busy machine.</summary>
+    private const string Explore = "mk explore -f config -f install.yaml --scenario scenario --patience 2s --timeout 5m";
+
+    /// <summary>What the report must offer. It is run beside the search, in a copy of the folder.</summary>
+    private const string Repeat = $"{Explore} --only '{Crash}' --output-dir mk-explore/repeat -- ./operator";
+
     /// <summary>Leaves one fault for each bug, and one that does no harm.</summary>
-    private const string Search = "mk explore -f config -f install.yaml --scenario scenario --patience 4s --timeout 5m "
+    private const string Search = $"{Explore} "
         + "--skip 'lost *' --skip 'error *' --skip 'conflict *' --skip 'expired *' --skip 'restart *' --skip 'stale databases*' "
         + "--skip '* patch *' --skip '* update *' --skip '* create * default/billing*' --skip 'crash after create pods *' "
         + "--skip 'stale * delete *'";
@@ -31,7 +37,8 @@ public sealed class OperatorSearchTests : IAsyncLifetime
         echo '  annotations: {note: "{{Markup}}"}' >>home/scenario/1-orders.yaml
         echo '{apiVersion: v1, kind: Secret, metadata: {name: license}, stringData: {key: {{Password}} } }' >home/config/license.yaml
         printf '%s\n' '#!/bin/sh' 'echo "starting {{Markup}} with {{Password}}"' 'exec program/database-operator "$@"' >home/operator
-        chmod 755 . home/operator; chown -R 65534:65534 home
+        chmod 755 . home/operator; mkdir home/copy
+        cp -al home/config home/install.yaml home/scenario home/operator home/program home/copy; chown -R 65534:65534 home
         """)).MustSucceed();
 
     public async Task DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
@@ -40,7 +47,8 @@ public sealed class OperatorSearchTests : IAsyncLifetime
     public async Task An_ordinary_user_finds_the_three_bugs_repeats_one_and_sees_them_fixed()
     {
         var (found, mended) = (RunAsync($"{Search} -- ./operator"), RunAsync($"{Search} --output-dir fixed -- ./operator --fixed"));
-        await Task.WhenAll(found, mended);
+        var repeated = RunAsync($"cd copy; {Repeat}");
+        await Task.WhenAll(found, mended, repeated);
 
         var search = (await found).MustSay("3 findings");
         Assert.Equal(1, search.ExitCode);
@@ -53,10 +61,10 @@ public sealed class OperatorSearchTests : IAsyncLifetime
         foreach (var file in Directory.GetFiles($"{Home}/mk-explore")) AssertNoSecret(await File.ReadAllTextAsync(file));
         AssertNoSecret(search.Output + search.Error);
 
-        var repeat = await CheckPageAsync();
-        search.MustSay(repeat);
-        Assert.Equal(1, (await RunAsync(repeat)).MustSay("1 finding in 1 run").ExitCode);
-        AssertFound(Results("mk-explore/repeat"), Crash, "data.orders is missing");
+        Assert.Equal(Repeat, await CheckPageAsync());
+        search.MustSay(Repeat);
+        Assert.Equal(1, (await repeated).MustSay("1 finding in 1 run").ExitCode);
+        AssertFound(Results("copy/mk-explore/repeat"), Crash, "data.orders is missing");
 
         Assert.Equal(2, (await RunAsync("mk explore -f absent.yaml --scenario scenario -- ./operator")).MustSay("absent.yaml").ExitCode);
         await Shell.UntilAsync("no process and no file is left", async () =>
