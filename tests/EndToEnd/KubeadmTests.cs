@@ -28,11 +28,8 @@ public sealed class KubeadmTests : IAsyncLifetime
     [Fact]
     public async Task Operators_find_what_they_expect()
     {
-        await TheControlPlaneIsPodsAsync();
-        await AStaticPodIsShownWithoutItsLabelsAsync();
-        await ServicesHaveBothFamiliesAsync();
-        await RunAsync(NodeFolderCheck.Script);
-        await WorkersCannotConnectToTheStoreAsync();
+        await Task.WhenAll(TheControlPlaneIsPodsAsync(), AStaticPodIsShownWithoutItsLabelsAsync(), ServicesHaveBothFamiliesAsync(),
+            RunAsync(NodeFolderCheck.Script), WorkersCannotConnectToTheStoreAsync());
         await NodesCanBeExaminedWithoutTheApiAsync();
         await ANodeShutsDownInOrderAsync();
     }
@@ -68,7 +65,10 @@ public sealed class KubeadmTests : IAsyncLifetime
     private async Task AStaticPodIsShownWithoutItsLabelsAsync()
     {
         const string Manifest = "/etc/kubernetes/manifests/own.yaml";
-        await RunAsync($"kubectl run own --image=busybox:1.35 --dry-run=client -o yaml -- sleep 1000 | {Mk} ssh node-1 -- tee {Manifest}");
+        // The shutdown of the node would wait for the rest of the usual 30 seconds.
+        const string Grace = """--overrides='{"spec":{"terminationGracePeriodSeconds":1}}'""";
+        await RunAsync(
+            $"kubectl run own --image=busybox:1.35 {Grace} --dry-run=client -o yaml -- sleep 1000 | {Mk} ssh node-1 -- tee {Manifest}");
         await UntilAsync("kubectl get pods -l '!run' --field-selector status.phase=Running", "own-node-1");
         (await RunAsync("kubectl get pod own-node-1 -o jsonpath='{.metadata.annotations}'")).MustSay("mk.dev/mirror-pods=true");
         await RunAsync($"{Mk} ssh node-1 -- rm {Manifest}");
