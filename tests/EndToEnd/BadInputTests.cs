@@ -133,19 +133,6 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Watch_from_a_compacted_revision_is_expired()
-    {
-        var status = System.Text.Json.Nodes.JsonNode.Parse((await cluster.EtcdctlAsync("endpoint status -w json")).MustSucceed().Output)!;
-        (await cluster.EtcdctlAsync($"compaction {status[0]!["Status"]!["header"]!["revision"]}")).MustSucceed();
-        (await cluster.MkAsync("kill apiserver-1 apiserver-2")).MustSucceed();
-        await cluster.StartAgainAsync("apiserver-1 apiserver-2");
-        (await cluster.KubectlAsync("get --raw '/api/v1/pods?watch=true&resourceVersion=1&timeoutSeconds=300'"))
-            .MustSay("too old resource version")
-            .MustSay("\"code\":410")
-            .MustSay("\"reason\":\"Expired\"");
-    }
-
-    [Fact]
     public async Task Request_cut_off_half_way_harms_nobody()
     {
         await cluster.ShellAsync(

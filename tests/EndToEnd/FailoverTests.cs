@@ -6,18 +6,18 @@ namespace MiniKube.EndToEnd.Tests;
 [Collection(ClusterCollection.Name)]
 public sealed class FailoverTests(LocalClusterFixture cluster)
 {
+    /// <summary>A rollout needs a scheduler and a controller manager, so their Leases can expire at the same time.</summary>
     [Theory]
     [InlineData(ProcessKind.Store)]
-    [InlineData(ProcessKind.Scheduler)]
-    [InlineData(ProcessKind.ControllerManager)]
-    public async Task Leader_is_killed(ProcessKind kind)
+    [InlineData(ProcessKind.Scheduler, ProcessKind.ControllerManager)]
+    public async Task Leader_is_killed(params ProcessKind[] kinds)
     {
         await cluster.EnsureHealthyAsync();
-        var leader = await cluster.LeaderAsync(kind);
-        (await cluster.MkAsync($"kill {leader}")).MustSucceed();
-        await cluster.RollOutSomethingNewAsync($"after-{kind}".ToLowerInvariant());
-        Assert.NotEqual(leader, await cluster.LeaderAsync(kind));
-        await cluster.StartAgainAsync(leader);
+        var leaders = await Task.WhenAll(kinds.Select(cluster.LeaderAsync));
+        (await cluster.MkAsync($"kill {string.Join(' ', leaders)}")).MustSucceed();
+        await cluster.RollOutSomethingNewAsync($"after-{kinds[0]}".ToLowerInvariant());
+        Assert.Empty(leaders.Intersect(await Task.WhenAll(kinds.Select(cluster.LeaderAsync))));
+        await cluster.StartAgainAsync(string.Join(' ', leaders));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class FailoverTests(LocalClusterFixture cluster)
         (await cluster.MkAsync($"drill run store-cut --report {folder}")).MustSucceed().MustSay("✓ Passed");
         Assert.Contains("store-cut", await File.ReadAllTextAsync($"{folder}/drills.html"), StringComparison.Ordinal);
         Directory.Delete(folder, recursive: true);
-        await cluster.HealAsync();
+        await LocalClusterFixture.UntilHealthyAsync();
     }
 
     [Fact]

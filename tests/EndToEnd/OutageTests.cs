@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
@@ -69,15 +70,20 @@ public sealed class OutageTests(LocalClusterFixture cluster)
         Assert.Equal(kept, await RunningAsync(node));
     }
 
+    /// <summary>Only a new API server has none of the compacted history in its cache.</summary>
     [Fact]
-    public async Task Down_leaves_nothing_and_up_brings_back_the_data()
+    public async Task Down_leaves_nothing_and_up_brings_back_the_data_but_a_watch_from_a_compacted_revision_is_expired()
     {
         await cluster.ExampleAsync();
         var uid = (await cluster.KubectlAsync("get deployment web -o jsonpath={.metadata.uid}")).MustSucceed().Output;
+        var status = JsonNode.Parse((await cluster.EtcdctlAsync("endpoint status -w json")).MustSucceed().Output)!;
+        (await cluster.EtcdctlAsync($"compaction {status[0]!["Status"]!["header"]!["revision"]}")).MustSucceed();
         (await cluster.MkAsync("down")).MustSucceed();
         Assert.Equal("", await LocalClusterFixture.LeftoversAsync());
         await cluster.HealAsync();
         Assert.Equal(uid, (await cluster.KubectlAsync("get deployment web -o jsonpath={.metadata.uid}")).MustSucceed().Output);
+        (await cluster.KubectlAsync("get --raw '/api/v1/pods?watch=true&resourceVersion=1&timeoutSeconds=300'"))
+            .MustSay("too old resource version").MustSay("\"code\":410").MustSay("\"reason\":\"Expired\"");
         await Shell.UntilAsync("the service answers again", async () =>
         {
             var answer = await cluster.ShellAsync($"curl -s -m 5 {LocalClusterFixture.ExampleUrl(3)}");
