@@ -1,4 +1,4 @@
-using System.Text;
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using MiniKube.EndToEnd.Tests.Machine;
 
@@ -10,7 +10,7 @@ namespace MiniKube.EndToEnd.Tests;
 [Collection(ClusterCollection.Name)]
 public sealed partial class SameWordsTests(LocalClusterFixture cluster)
 {
-    private const int Tries = 5;
+    private const int Tries = 5, LinesAtOnce = 4;
 
     /// <summary>The messages of kubectl 1.36, which mk follows, that 1.32 words differently.</summary>
     private static readonly (Regex Pattern, string Replacement)[] ChangedSince132 =
@@ -244,17 +244,18 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         static IEnumerable<string> Lines(string file) => File.ReadLines(file).Where(l => !l.Contains("marker", StringComparison.Ordinal));
     }
 
+    /// <summary>Commands that change nothing run side by side, and then the others one at a time.</summary>
     private async Task CompareAsync(string commands, Func<string, string?>? undo = null)
     {
         await cluster.ExampleAsync();
-        var differences = new StringBuilder();
-        foreach (var line in commands.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-        {
-            var command = line.Replace("{root}", LocalClusterFixture.Root, StringComparison.Ordinal);
-            if (await DifferenceAsync(command, undo?.Invoke(command)) is { } difference) differences.Append(difference).Append('\n');
-        }
-
-        Assert.True(differences.Length == 0, differences.ToString());
+        var lines = commands.Replace("{root}", LocalClusterFixture.Root, StringComparison.Ordinal)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(command => (Command: command, Undo: undo?.Invoke(command))).ToLookup(line => line.Undo is not null);
+        var differences = new ConcurrentQueue<string?>();
+        await Parallel.ForEachAsync(lines[false], new ParallelOptions { MaxDegreeOfParallelism = LinesAtOnce },
+            async (line, _) => differences.Enqueue(await DifferenceAsync(line.Command, null)));
+        foreach (var line in lines[true]) differences.Enqueue(await DifferenceAsync(line.Command, line.Undo));
+        Assert.True(differences.All(difference => difference is null), string.Join('\n', differences.OfType<string>()));
     }
 
     /// <summary>The cluster may change between the two commands, so only a difference that occurs every time counts.</summary>
