@@ -62,6 +62,7 @@ public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
     }
 
     [Fact]
+    [Alone]
     public async Task End_restores_the_cluster_after_start_was_killed()
     {
         (await cluster.ShellAsync($"""

@@ -62,6 +62,7 @@ public sealed class NodeTests(LocalClusterFixture cluster)
 
     /// <summary>Debian has no other shim than that of runc, so a script stands in front of it.</summary>
     [Fact]
+    [Alone]
     public async Task A_shim_that_is_installed_later_becomes_a_runtime_handler()
     {
         const string Other = """
@@ -156,6 +157,7 @@ public sealed class NodeTests(LocalClusterFixture cluster)
     }
 
     [Fact]
+    [Alone]
     public async Task A_node_that_is_not_ready_does_not_delay_the_network_and_is_not_awaited_once_it_is_locked_out()
     {
         const string Iptables = "nsenter --net=/run/netns/mk-node-3 iptables -w", Block = "OUTPUT -p tcp --dport 6443 -j REJECT";

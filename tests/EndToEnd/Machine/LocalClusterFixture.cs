@@ -19,6 +19,9 @@ public sealed class LocalClusterFixture : IAsyncLifetime
 
     public static LocalCluster Cluster => LocalCluster.Open(Paths, TimeProvider.System);
 
+    /// <summary>True while tests run side by side.</summary>
+    public bool IsShared { get; set; }
+
     /// <summary>The NodePort of the example at a node.</summary>
     public static string ExampleUrl(int node) => $"http://{NodeNetwork.Local.NodeIp(node)}:30080/";
 
@@ -69,10 +72,10 @@ public sealed class LocalClusterFixture : IAsyncLifetime
         });
     }
 
-    /// <summary>Repairs what a failed test left behind.</summary>
+    /// <summary>Repairs what a failed test left behind, but not beside other tests, which may have stopped a process on purpose.</summary>
     public async Task EnsureHealthyAsync()
     {
-        if (!(await StatusAsync()).All(p => p.IsHealthy)) await HealAsync();
+        if (!IsShared && !(await StatusAsync()).All(p => p.IsHealthy)) await HealAsync();
     }
 
     /// <summary>The example, applied and rolled out with three pods of version 1, reachable at every node.</summary>
