@@ -20,6 +20,7 @@ public sealed class AptTests : IDisposable
           [ $name = lib ] || echo 'Depends: lib' >>$name/DEBIAN/control
           for script in preinst postinst; do
             printf '#!/bin/sh\ncd; ! rm kill-%s || kill -KILL 0; echo done >%s\n' $name.$script $name.$script >$name/DEBIAN/$script
+            echo "echo offline \$SYSTEMD_OFFLINE >$name.services" >>$name/DEBIAN/$script
             chmod 755 $name/DEBIAN/$script
           done
           dpkg-deb -Znone --build $name
@@ -49,6 +50,37 @@ public sealed class AptTests : IDisposable
         Assert.Equal("ii ii done\ndone\n", await RunAsync("dpkg-query -Wf '${db:Status-Abbrev}'; cat app.postinst lib.postinst"));
         Assert.False(File.Exists($"{_folder}/record"));
     }
+
+    /// <summary>As on Ubuntu, which has no package of kubectl.</summary>
+    [Fact]
+    public async Task The_runner_of_the_tests_starts_no_service_and_does_without_packages_that_the_distribution_lacks()
+    {
+        var output = await InstallForTestsAsync("$PWD/app.postinst app", "/usr/lib/cni/kubectl kubernetes-client");
+
+        Assert.Equal("── installing app\nexit 0\n", output);
+        Assert.Equal("offline 1\n", await RunAsync("cat app.services"));
+    }
+
+    [Fact]
+    public async Task The_runner_of_the_tests_names_a_program_that_it_cannot_install() => Assert.Equal("""
+        ── installing app
+        error: these tests need programs that are missing: lost
+        On Debian, install them with: sudo apt-get install unknown
+        exit 1
+
+        """, await InstallForTestsAsync("$PWD/app.postinst app", "$PWD/lost unknown"));
+
+    /// <summary>Runs <c>tests/Runner/install</c> with a table of its own. Files below /usr/lib are not looked up on the PATH, so the
+    /// machine's kubectl is not found.</summary>
+    private Task<string> InstallForTestsAsync(params string[] rows) => RunAsync($"""
+        ({Setup}
+        ) >/dev/null
+        (cd {AppContext.BaseDirectory}../../../..; cp --parents tests/Runner/install src/Machinery/Cluster/Packages/*.sh {_folder})
+        printf '%s tests Integration\n' "{string.Join("\" \"", rows)}" >src/Machinery/Cluster/Packages/packages.txt
+        echo 'touch $1/kubectl' | install -D /dev/stdin tests/EndToEnd/Stock/kubectl
+        unshare --mount sh -c 'for folder in /var/lib/apt /usr/lib/cni; do mount -t tmpfs none $folder || exit; done
+          tests/Runner/install /usr/lib/cni Integration; echo exit $?'
+        """);
 
     private async Task<string> RunAsync(string script) => (await Tool.RunAsync("sh", ["-ec", "cd\n" + script], environment:
     [
