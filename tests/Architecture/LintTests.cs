@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 
 namespace MiniKube.Architecture.Tests;
@@ -12,12 +13,28 @@ public sealed class LintTests
         Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(Exempt))));
 
     [Fact]
-    public void The_build_gives_the_recommended_rules_to_this_file_and_not_to_an_exempt_one()
+    public async Task The_linter_gives_the_recommended_rules_to_this_file_and_not_to_an_exempt_one()
     {
-        var configuration = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd('/')).Name;
-        var rules = File.ReadAllText($"{Repository.Root}/artifacts/obj/Architecture.Tests/{configuration}/lint.globalconfig");
-        Assert.Contains($"/{nameof(LintTests)}.cs]", rules, StringComparison.Ordinal);
-        Assert.Contains("dotnet_diagnostic.CA2211.severity = error", rules, StringComparison.Ordinal);
-        Assert.DoesNotContain($"/{nameof(LayoutTests)}.cs]", rules, StringComparison.Ordinal);
+        var folder = Directory.CreateTempSubdirectory("mk-lint-");
+        try
+        {
+            using var msbuild = Process.Start(new ProcessStartInfo(Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
+            [
+                "msbuild", $"{Repository.Root}/tests/Architecture", "-nologo", "-nodeReuse:false", "-t:LintNewFiles", "-p:Lint=true",
+                $"-p:IntermediateOutputPath={folder}/",
+            ])
+            { RedirectStandardOutput = true })!;
+            var output = await msbuild.StandardOutput.ReadToEndAsync();
+            await msbuild.WaitForExitAsync();
+            Assert.True(msbuild.ExitCode == 0, output);
+            var rules = await File.ReadAllTextAsync($"{folder}/lint.globalconfig");
+            Assert.Contains($"/{nameof(LintTests)}.cs]", rules, StringComparison.Ordinal);
+            Assert.Contains("dotnet_diagnostic.CA2211.severity = error", rules, StringComparison.Ordinal);
+            Assert.DoesNotContain($"/{nameof(LayoutTests)}.cs]", rules, StringComparison.Ordinal);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
     }
 }
