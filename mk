@@ -10,6 +10,8 @@ say() { printf '%s\n' "$*" >&2; }
 
 # shellcheck source=deploy/bundle/find-dotnet
 . "$here/deploy/bundle/find-dotnet"
+# shellcheck source=deploy/bundle/as-user
+. "$here/deploy/bundle/as-user"
 
 require_dotnet() {
   use_dotnet sdk && return
@@ -35,24 +37,6 @@ require_root() { # arguments of mk
   say "error: this command needs root; run it with sudo: sudo $(printf '%q ' "$0" "$@" | sed 's/ $//')"
   [ "$1" != up ] || say "For a cluster with simulated nodes, which needs no root, run: $(printf %q "$0") up --simulated"
   exit 1
-}
-
-# True under sudo in the user's own source tree, where files that belong to root would break the user's next build.
-is_users_tree() { [ "$EUID" = 0 ] && [ "${SUDO_UID:-0}" != 0 ] && [ -n "$(find "$here" -maxdepth 0 -user "$SUDO_UID")" ]; }
-
-# Gives the build output to the user. Other folders in artifacts may hold the files of a whole system, which must keep their owners.
-restore_owner() {
-  [ -d "$here/artifacts" ] || return 0
-  local owner=(-user 0 -execdir chown -h "$SUDO_UID:$SUDO_GID" {} +)
-  PATH=/usr/bin:/bin find "$here/artifacts" -maxdepth 1 "${owner[@]}"
-  PATH=/usr/bin:/bin find "$here"/artifacts/{bin,obj,bundle*,native,publish,packages,test-results} "${owner[@]}" 2>/dev/null || true
-}
-
-as_user() { # command: under sudo, runs it as the user who typed sudo
-  if [ -n "${MK_BUILD_AS_ROOT:-}" ] || ! is_users_tree; then "$@"; return; fi
-  restore_owner
-  setpriv --reuid "$SUDO_UID" --regid "$SUDO_GID" --init-groups \
-    env HOME="$(sudo_home)" USER="$SUDO_USER" LOGNAME="$SUDO_USER" "$@"
 }
 
 run() { # command: the last one of this script, which may build as root

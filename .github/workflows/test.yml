@@ -1,4 +1,4 @@
-# The two test commands of the README.
+# The test commands of CONTRIBUTING.md, side by side.
 name: test
 
 on:
@@ -14,6 +14,7 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  # As an ordinary user, for whom Ubuntu denies user namespaces.
   quick:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -27,7 +28,6 @@ jobs:
       - run: dotnet test
 
   all:
-    needs: quick
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -35,11 +35,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
-      # The tests build Debian machines, and Ubuntu does not have Debian's keys by default.
-      - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring
-      - run: sudo --preserve-env=DOTNET_ROOT ./mk test
+      - run: sudo --preserve-env=DOTNET_ROOT .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: test-results
-          path: artifacts/test-results
+          path: artifacts/test-results*

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Turns the arguments of `./mk test` into a plan: one line "order group project[,project]... [filter]" for each run of `dotnet test`.
-# Order 0 runs first and alone. Then come the groups that often wait, and last those that only compute, so that no processor is idle at the end.
+# Groups start in this order: those that often wait come first, and those that only compute last, so that no processor is idle at the end.
+# The filters of a project complement each other, so every test is in exactly one group of `./mk test` or `./mk test long`.
 
 root_projects='Privileged|Integration|EndToEnd'
+default_parts=(quick clusters privileged integration e2e)
+long_parts=(machines packages etcd seeds)
 
-# Testing takes longest, so it starts first.
-unit_projects() { { echo Testing; basename -a -s .Tests tests/Unit/*.Tests | grep -vx Testing; } | paste -sd,; }
+unit_projects() { basename -a -s .Tests tests/Unit/*.Tests | paste -sd,; }
 
 project_file() { compgen -G "tests/$1/$1.Tests.csproj" || compgen -G "tests/Unit/$1.Tests/*.csproj"; }
 
@@ -16,30 +18,36 @@ any_of() { printf 'FullyQualifiedName~%s\n' "$@" | paste -sd'|'; } # parts of na
 
 # One run of several projects saves three seconds of CPU time for each of them.
 plan_part() { # name of a part, in lower case
+  local part
   case $1 in
-    quick) echo "0 Quick $(unit_projects),Architecture,Simulation,Fuzzing" ;;
-    unit) echo "0 Unit $(unit_projects)" ;;
-    architecture) echo "0 Architecture Architecture" ;;
+    quick) echo "3 Quick $(unit_projects),Architecture,Simulation,Fuzzing" ;;
+    unit) echo "3 Unit $(unit_projects)" ;;
+    architecture) echo "3 Architecture Architecture" ;;
+    clusters) echo "4 Clusters Clusters" ;;
     e2e | endtoend)
-      echo "1 EndToEnd EndToEnd FullyQualifiedName!~Compose&FullyQualifiedName!~StockMachine&FullyQualifiedName!~PackageTests.&FullyQualifiedName!~.MachinesTests."
-      plan_part machines
-      plan_part packages
-      echo "4 Compose EndToEnd FullyQualifiedName~Compose"
+      echo "1 EndToEnd EndToEnd Part!=long&FullyQualifiedName!~Compose"
+      echo "2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
       ;;
+    long) for part in "${long_parts[@]}"; do plan_part "$part"; done ;;
     search) echo "1 EndToEnd-Search EndToEnd FullyQualifiedName~.OperatorSearchTests." ;;
-    machines) echo "2 Machines EndToEnd FullyQualifiedName~.MachinesTests." ;;
-    packages) echo "3 Packages EndToEnd FullyQualifiedName~StockMachine|FullyQualifiedName~PackageTests." ;;
+    machines) echo "1 Machines EndToEnd Part=long&FullyQualifiedName~.MachinesTests." ;;
+    packages) echo "2 Packages EndToEnd Part=long&FullyQualifiedName!~.MachinesTests." ;;
+    etcd) echo "3 Etcd Integration Part=long" ;;
+    seeds) printf '%s\n' "7 Seeds-Fuzzing Fuzzing Budget=Seeds" "background Seeds-Simulation Simulation Budget=Seeds" ;;
     surfaces)
-      echo "0 Surfaces Architecture,Mk $(any_of SurfaceTests. .HandoverTests. .CompletionTests.)"
-      [ -z "${native:-}" ] || echo "0 Integration-Forms Integration Form=Native"
+      echo "3 Surfaces Architecture,Mk $(any_of SurfaceTests. .HandoverTests. .CompletionTests.)"
+      [ -z "${native:-}" ] || echo "3 Integration-Forms Integration Form=Native"
       ;;
     formats)
       echo "3 Integration-Formats Integration ($(any_of .Formats. .Answers. .Tests.ApiServer. .Tests.Store.))&FullyQualifiedName!~RealEtcd&FullyQualifiedName!~EtcdctlCheck"
       ;;
-    integration) printf '%s\n' "3 Integration Integration FullyQualifiedName!~Chaos" "5 Chaos Integration FullyQualifiedName~Chaos" ;;
+    integration)
+      echo "2 Integration Integration Part!=long&FullyQualifiedName!~Chaos"
+      echo "5 Chaos Integration Part!=long&FullyQualifiedName~Chaos"
+      ;;
     privileged) echo "6 Privileged Privileged" ;;
-    fuzzing) echo "7 Fuzzing Fuzzing" ;;
-    simulation) echo "background Simulation Simulation" ;;
+    fuzzing) echo "3 Fuzzing Fuzzing"; plan_part seeds | grep Fuzzing ;;
+    simulation) echo "3 Simulation Simulation"; plan_part seeds | grep Simulation ;;
     lint) echo lint ;;
     *) return 1 ;;
   esac
@@ -50,7 +58,7 @@ plan_project() { # Scheduler, scheduler.tests or tests/Unit/Scheduler.Tests
   name=$(projects_of_paths <<<"$1")
   name=${name,,}
   plan_part "${name%.tests}" && return
-  name=$(unit_projects | tr , '\n' | grep -ixF -- "${name%.tests}") && echo "0 $name $name"
+  name=$(unit_projects | tr , '\n' | grep -ixF -- "${name%.tests}") && echo "3 $name $name"
 }
 
 # The group of `plan_part` that the tests of a source file belong to. It decides what is prepared for them.
@@ -58,7 +66,7 @@ group_of_file() {
   case $1 in
     tests/EndToEnd/Compose*) echo Compose ;;
     tests/EndToEnd/MachinesTests*) echo Machines ;;
-    tests/EndToEnd/StockMachine* | tests/EndToEnd/*PackageTests*) echo Packages ;;
+    tests/EndToEnd/*) if grep -qF '[Trait("Part", "long")]' "$1"; then echo Packages; else echo EndToEnd; fi ;;
     *) projects_of_paths <<<"$1" ;;
   esac
 }
@@ -70,7 +78,7 @@ plan_tests() { # a part of the name of a class or method, or a full name as a fa
   while read -r file; do
     project=$(projects_of_paths <<<"$file")
     [[ $file == "$(dirname "$(project_file "$project")")"/* ]] || continue
-    filter=$(plan_part e2e | awk -v group="$(group_of_file "$file")" '$2 == group { print "(" $4 ")&" }')
+    filter=$({ plan_part e2e; plan_part long; } | awk -v group="$(group_of_file "$file")" '$2 == group { print "(" $4 ")&" }')
     echo "1 $(group_of_file "$file").$name $project ${filter}FullyQualifiedName~$name"
   done < <(grep -rliP --include='*.cs' "^\s*public (.*class (?=\w*Tests\b)|(async )?(Task|void) (?=\w*_))\w*${name##*.}" tests) | sort -u | grep .
 }
@@ -88,6 +96,8 @@ plan() { # arguments of ./mk test
 
 planned_projects() { awk 'NF > 1 { gsub(",", "\n", $3); print $3 }' "${results:?}/plan" | sort -u; }
 
+planned_groups() { awk 'NF > 1 { sub(/[.-].*/, "", $2); print $2 }' "$results/plan" | sort -u; }
+
 has_project() { grep -qxE "$1" <<<"$(planned_projects)"; }
 
 has_group() { grep -qE "^\w+ ($1)[. ]" "$results/plan"; }
@@ -95,3 +105,19 @@ has_group() { grep -qE "^\w+ ($1)[. ]" "$results/plan"; }
 has_lint() { grep -qx lint "$results/plan"; }
 
 needs_root() { has_project "$root_projects"; }
+
+parts_left_out() { # parts: prints those that the plan does not have completely
+  local part left=()
+  for part; do ! plan_part "$part" | grep -qvxFf "$results/plan" || left+=("$part"); done
+  echo "${left[*]}"
+}
+
+# Says which tests the plan does not have, and the commands that run them.
+left_out() {
+  local parts
+  parts=$(parts_left_out "${default_parts[@]}")
+  [ -z "$parts" ] || echo "Left out, wholly or in part: ${parts// /, }; run: sudo ./mk test"
+  parts=$(parts_left_out "${long_parts[@]}")
+  [ -z "$parts" ] || echo "Left out: ${parts// /, }; run: sudo ./mk test long"
+  has_lint && [ -z "${changed:-}" ] || echo "Left out: the linters${changed:+ on unchanged files}; run: ./mk test lint"
+}

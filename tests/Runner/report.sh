@@ -16,6 +16,7 @@ show_progress() {
     for marker in "$results"/*.running; do
       log=${marker%.running}.log
       [ -e "$log" ] || continue
+      [[ $log != */lint.log ]] || { line+="; linting"; continue; }
       line+="; $(basename "$log" .log): $(awk '/^  Passed / { p++ } /^  Failed / { f++ } END { print p + 0 " passed" (f ? ", " f " FAILED" : "") }' "$log")"
     done
     [ -z "$line" ] || echo "   ${SECONDS}s ${line#;}"
@@ -35,12 +36,7 @@ list_durations() {
     sed 's/&quot;/"/g' | awk '{ seconds = $1 * 3600 + $2 * 60 + $3; sub(/^[^ ]+ [^ ]+ [^ ]+ /, ""); printf "%7.1f %.150s\n", seconds, $0 }' | sort -rn >"$results/durations"
 }
 
-# The simulation and the fuzzers run twice, with the small budget and the full one. Their tests count once.
-count() { # outcome, result files
-  awk -v outcome="outcome=\"$1\"" '/<UnitTestResult / && index($0, outcome) && match($0, /testName="[^"]*"/) {
-      name = substr($0, RSTART, RLENGTH); if (++seen[FILENAME, name] > most[name]) { most[name]++; total++ } }
-    END { print total + 0 }' "${@:2}" /dev/null
-}
+count() { cat "${@:2}" /dev/null | grep -c "<UnitTestResult .*outcome=\"$1\""; } # outcome, result files
 
 # Prints what is wrong with a run that has no failed test.
 gaps_in() { # group, assemblies
