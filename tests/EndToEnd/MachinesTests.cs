@@ -14,9 +14,6 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     private const string Examples = "/usr/share/doc/minikube-mk/examples";
     private const string Nodes = "kubectl get nodes --no-headers | awk '{ print $1, $2 }' | paste -sd,";
 
-    /// <summary>Three heartbeats of a kubelet instead of five, for the machines that have to notice the loss of the first.</summary>
-    private const string ShorterGrace = "--kube-controller-manager-arg node-monitor-grace-period=30s";
-
     private readonly Lab _lab = new();
 
     /// <summary>The URL of the Ingress.</summary>
@@ -35,8 +32,8 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         // The worker is first, so it has to learn of the API servers that it will depend on.
         await JoinAsync("m4", worker);
         await StrangersAreRefusedAsync(worker);
-        await JoinAsync("m2", $"{controlPlane} {ShorterGrace}");
-        await JoinAsync("m3", $"{controlPlane} {ShorterGrace}");
+        await JoinAsync("m2", controlPlane);
+        await JoinAsync("m3", controlPlane);
         await AllMachinesAreSeenAsync();
         await TheShopRunsAcrossThemAsync();
 
