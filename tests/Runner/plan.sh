@@ -24,14 +24,22 @@ plan_part() { # name of a part, in lower case
     unit) echo "3 Unit $(unit_projects)" ;;
     architecture) echo "3 Architecture Architecture" ;;
     clusters) echo "4 Clusters Clusters" ;;
+    testing)
+      echo "3 Testing Testing,Clusters FullyQualifiedName!~MiniKube.Store."
+      [ "$EUID" != 0 ] || echo "4 Privileged-Testing Privileged FullyQualifiedName~MiniKube.Testing."
+      ;;
     e2e | endtoend)
-      echo "1 EndToEnd EndToEnd Part!=long&FullyQualifiedName!~Compose"
-      echo "2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
+      echo "1 EndToEnd EndToEnd Part!=long&FullyQualifiedName!~Compose&FullyQualifiedName!~.OperatorSearchTests."
+      echo "3 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
+      plan_part search
       ;;
     long) for part in "${long_parts[@]}"; do plan_part "$part"; done ;;
-    search) echo "1 EndToEnd-Search EndToEnd FullyQualifiedName~.OperatorSearchTests." ;;
-    machines) echo "1 Machines EndToEnd Part=long&FullyQualifiedName~.MachinesTests." ;;
-    packages) echo "2 Packages EndToEnd Part=long&FullyQualifiedName!~.MachinesTests." ;;
+    search) echo "4 EndToEnd-Search EndToEnd FullyQualifiedName~.OperatorSearchTests." ;;
+    machines)
+      echo "1 Machines-Four EndToEnd Part=long&FullyQualifiedName~.MachinesTests.Four_"
+      echo "2 Machines-One EndToEnd Part=long&FullyQualifiedName~.MachinesTests.&FullyQualifiedName!~.MachinesTests.Four_"
+      ;;
+    packages) echo "4 Packages EndToEnd Part=long&FullyQualifiedName!~.MachinesTests." ;;
     etcd) echo "3 Etcd Integration Part=long" ;;
     seeds) printf '%s\n' "7 Seeds-Fuzzing Fuzzing Budget=Seeds" "background Seeds-Simulation Simulation Budget=Seeds" ;;
     surfaces)
@@ -71,6 +79,16 @@ group_of_file() {
   esac
 }
 
+# A name can match tests of several groups of a project. Each group must then take only its own.
+group_filter() {
+  case $1 in
+    EndToEnd) echo 'Part!=long&FullyQualifiedName!~Compose' ;;
+    Compose) echo 'FullyQualifiedName~Compose' ;;
+    Machines) echo 'FullyQualifiedName~.MachinesTests.' ;;
+    Packages) echo 'Part=long&FullyQualifiedName!~.MachinesTests.' ;;
+  esac
+}
+
 # Finds tests in the source, so that only their projects are built.
 plan_tests() { # a part of the name of a class or method, or a full name as a failure prints it
   local name=${1%%(*} file project filter
@@ -78,8 +96,8 @@ plan_tests() { # a part of the name of a class or method, or a full name as a fa
   while read -r file; do
     project=$(projects_of_paths <<<"$file")
     [[ $file == "$(dirname "$(project_file "$project")")"/* ]] || continue
-    filter=$({ plan_part e2e; plan_part long; } | awk -v group="$(group_of_file "$file")" '$2 == group { print "(" $4 ")&" }')
-    echo "1 $(group_of_file "$file").$name $project ${filter}FullyQualifiedName~$name"
+    filter=$(group_filter "$(group_of_file "$file")")
+    echo "1 $(group_of_file "$file").$name $project ${filter:+$filter&}FullyQualifiedName~$name"
   done < <(grep -rliP --include='*.cs' "^\s*public (.*class (?=\w*Tests\b)|(async )?(Task|void) (?=\w*_))\w*${name##*.}" tests) | sort -u | grep .
 }
 

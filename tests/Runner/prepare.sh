@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
 # Installs, downloads and builds what the plan needs.
 
+# Only the groups of `./mk test` are known to do without etcd.
+may_need_etcd() { grep -E '^\w+ \S+ Integration\b' "${results:?}/plan" | grep -qvF 'Part!=long'; }
+
 # Runs while the build has the processors. If the download for an image fails, its test tries again. That of Pepr has no network.
 fetch_programs() {
   local users
-  mapfile -t users < <(planned_projects; ! has_lint || echo Lint; planned_groups)
+  mapfile -t users < <(planned_projects; ! has_lint || echo Lint; planned_groups; ! may_need_etcd || echo Etcd)
   tests/Runner/install "${programs:?}" "${users[@]}" || return 1
   ! has_group EndToEnd || tests/EndToEnd/Stock/containerd "$programs/cdi" || return 1
   ! has_group EndToEnd || { nice tests/EndToEnd/Pepr/build || nice tests/EndToEnd/Pepr/build; } >artifacts/pepr.log 2>&1 &
-  ! has_group 'Packages|Machines' || nice tests/EndToEnd/Machines/rootfs >artifacts/stock.log 2>&1 &
+  ! has_group 'Packages|Machines(-\w+)?' || nice tests/EndToEnd/Machines/rootfs >artifacts/stock.log 2>&1 &
   ! has_group Compose || nice deploy/images/base rootfs >artifacts/image.log 2>&1 &
 }
 
@@ -61,7 +64,7 @@ use_native() {
   deploy/native/publish $architecture || return 1
   export MK_BUNDLE=$PWD/artifacts/native/linux-$architecture
   export MK_TESTING_HOST=$MK_BUNDLE/mk-testing-host
-  if has_group 'Packages|Machines' && [ -z "${MK_PACKAGES:-}" ]; then
+  if has_group 'Packages|Machines(-\w+)?' && [ -z "${MK_PACKAGES:-}" ]; then
     step "packaging"
     DPKG_DEB_COMPRESSOR_LEVEL=0 ./mk package --arch $architecture --output "${packages:?}" >/dev/null && export MK_PACKAGES=$packages
   fi
