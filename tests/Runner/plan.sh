@@ -16,9 +16,11 @@ projects_of_paths() { sed -E 's,^(.*/)?tests/(Unit/)?,,; s,/.*,,; s,\.Tests$,,' 
 
 any_of() { printf 'FullyQualifiedName~%s\n' "$@" | paste -sd'|'; } # parts of names: prints a filter
 
+none_of() { printf 'FullyQualifiedName!~%s\n' "$@" | paste -sd'&'; }
+
 # One run of several projects saves three seconds of CPU time for each of them.
 plan_part() { # name of a part, in lower case
-  local part
+  local part others
   case $1 in
     quick) echo "3 Quick $(unit_projects),Architecture,Simulation,Fuzzing" ;;
     unit) echo "3 Unit $(unit_projects)" ;;
@@ -29,7 +31,10 @@ plan_part() { # name of a part, in lower case
       [ "$EUID" != 0 ] || echo "4 Privileged-Testing Privileged FullyQualifiedName~MiniKube.Testing."
       ;;
     e2e | endtoend)
-      echo "1 EndToEnd EndToEnd Part!=long&FullyQualifiedName!~Compose&FullyQualifiedName!~.OperatorSearchTests."
+      # A machine has room for one cluster of `mk up`, so the first group has all tests that need one.
+      others=(.SimulatedTests. .WrapperTests.)
+      echo "1 EndToEnd EndToEnd Part!=long&$(none_of Compose .OperatorSearchTests. "${others[@]}")"
+      echo "5 EndToEnd-Others EndToEnd $(any_of "${others[@]}")"
       echo "3 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
       plan_part search
       ;;
