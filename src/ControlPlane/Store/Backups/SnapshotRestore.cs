@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using MiniKube.ControlPlane.Store.Backups.Etcd;
-using MiniKube.ControlPlane.Store.Composition;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Snapshots;
