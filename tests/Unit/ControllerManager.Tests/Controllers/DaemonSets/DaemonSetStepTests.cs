@@ -1,0 +1,76 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Core;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests.Controllers.DaemonSets;
+
+/// <summary>A DaemonSet on the nodes a, b and c. Its pods have the name of their node, and ready ones have been so for five minutes.
+/// </summary>
+public sealed class DaemonSetStepTests
+{
+    private static readonly DaemonSetSpec Spec = new() { Template = Template("v1") };
+    private static readonly Node[] Nodes = [new() { Metadata = new() { Name = "a" } }, new() { Metadata = new() { Name = "b" } },
+        new() { Metadata = new() { Name = "c" } }];
+
+    [Fact]
+    public void TheOldestPodOfANodeStays()
+    {
+        var second = On("a") with { Metadata = On("a").Metadata! with { Name = "second", CreationTimestamp = Now } };
+        Assert.Equal("-second", Plan(Spec, second, On("a"), On("b"), On("c")));
+    }
+
+    [Fact]
+    public void APodIsReplacedOnlyWhenItHasEnded()
+    {
+        Assert.Equal("", Plan(Spec, On("a").Deleting(), On("b"), On("c")));
+        Assert.Equal("+a", Plan(Spec, On("a", phase: "Failed").Deleting(), On("b"), On("c")));
+    }
+
+    [Fact]
+    public void AnUnscheduledPodIsDeletedWhenItsNodeIsGone()
+    {
+        var pod = DaemonPods.Create(Set(Spec), new Node { Metadata = new() { Name = "gone" } }, "new");
+        Assert.Equal("-waiting", Plan(Spec, On("a"), On("b"), On("c"), pod with { Metadata = pod.Metadata! with { Name = "waiting" } }));
+    }
+
+    [Fact]
+    public void AnUpdateWaitsWhileAnotherPodIsMissingOrNotAvailable()
+    {
+        Assert.Equal("+a", Plan(Spec, On("b", "old"), On("c", "old")));
+        Assert.Equal("", Plan(Spec, On("a", "old").Deleting(), On("b", "old"), On("c", "old")));
+        Assert.Equal("", Plan(Spec, On("a", ready: false), On("b", "old"), On("c", "old")));
+    }
+
+    [Fact]
+    public void APercentageOfUnavailablePodsIsRoundedUp() => Assert.Equal("-a -b",
+        Plan(Spec with { UpdateStrategy = new() { RollingUpdate = new() { MaxUnavailable = "40%" } } },
+            On("a", "old"), On("b", "old"), On("c", "old")));
+
+    [Fact]
+    public void OldPodsWithinMinReadySecondsAreReplacedAtOnce() =>
+        Assert.Equal("-a -b", Plan(Spec with { MinReadySeconds = 600 }, On("a", "old"), On("b", "old"), On("c")));
+
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(600, 0)]
+    public void TheStatusCountsReadyAvailableAndUpdatedPods(int minReady, int available)
+    {
+        Pod[] pods = [On("a"), On("b"), On("c", "old", ready: false)];
+        var status = DaemonSetPlan.Status(Set(Spec with { MinReadySeconds = minReady }), Nodes, pods, "new", Now);
+        Assert.Equal((2, available, 2), (status.NumberReady, status.NumberAvailable, status.UpdatedNumberScheduled));
+    }
+
+    private static DaemonSet Set(DaemonSetSpec spec) =>
+        new() { Metadata = new() { Namespace = "default", Name = "agent", Uid = "ds" }, Spec = spec };
+
+    private static Pod On(string node, string hash = "new", bool ready = true, string phase = "Running") =>
+        Pod(node, ready, node, phase, new Dictionary<string, string> { [DaemonPods.HashLabel] = hash });
+
+    private static string Plan(DaemonSetSpec spec, params Pod[] pods)
+    {
+        var plan = DaemonSetPlan.For(Set(spec), Nodes, pods, "new", Now);
+        return string.Join(' ', plan.Create.Select(p => "+" + DaemonPods.NodeOf(p)).Concat(plan.Delete.Select(p => "-" + p.Name)));
+    }
+}

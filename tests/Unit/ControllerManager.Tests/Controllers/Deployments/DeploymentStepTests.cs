@@ -1,0 +1,90 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests.Controllers.Deployments;
+
+/// <summary>Single steps of a Deployment of 10 pods with the image v9, of which 8 must be available and 13 may exist.</summary>
+public sealed class DeploymentStepTests
+{
+    private static readonly Deployment Web = Deployment(10, "v9", 3, 2);
+
+    [Fact]
+    public void OldPodsThatAreUnavailableGoFirst() =>
+        Assert.Equal("v1:3 v2:0", Sizes(Plan(Web, Set(1, 4, 4), Set(2, 4, 0), Set(9, 5, 5))));
+
+    [Fact]
+    public void OldSetsShareWhatTheMinimumAvailabilityAllows()
+    {
+        Assert.Equal("v1:0 v2:3", Sizes(Plan(Web, Set(1, 2, 2), Set(2, 6, 6), Set(9, 5, 5))));
+        Assert.Equal("v1:0 v2:5", Sizes(Plan(Web, Set(1, 2, 0), Set(2, 6, 0), Set(9, 5, 3))));
+    }
+
+    [Fact]
+    public void ACurrentSetThatIsTooLargeShrinks() => Assert.Equal("v9:10", Sizes(Plan(Web, Set(9, 12, 12))));
+
+    [Fact]
+    public void ADeletedDeploymentCreatesAndScalesNothing()
+    {
+        var actions = Plan(Web with { Metadata = Web.Metadata! with { DeletionTimestamp = Now } }, Set(1, 12, 12));
+        Assert.Equal((null, "", null), (actions.Create, Sizes(actions), actions.CheckAgainAt));
+    }
+
+    [Fact]
+    public void RecreateScalesUpASetThatExists() =>
+        Assert.Equal("v9:10", Sizes(Plan(Web with { Spec = Web.Spec! with { Strategy = new() { Type = "Recreate" } } }, Set(9, 0, 0))));
+
+    [Fact]
+    public void MinReadySecondsReachTheCurrentSet() => Assert.Equal(30,
+        Assert.Single(Plan(Web with { Spec = Web.Spec! with { MinReadySeconds = 30 } }, Set(9, 10, 10)).Update).Set.Spec!.MinReadySeconds);
+
+    [Fact]
+    public void ANewSetKeepsTheLabelsAndTheSelector()
+    {
+        var spec = Plan(Web).Create!.Spec!;
+        Assert.Equal(("web", "web"), (spec.Selector!.MatchLabels!["app"], spec.Template!.Metadata!.Labels!["app"]));
+    }
+
+    [Fact]
+    public void TheNameOfASetIsShortenedToTheLimit() =>
+        Assert.Equal(253, Plan(Web with { Metadata = Web.Metadata! with { Name = new string('a', 253) } }).Create!.Name.Length);
+
+    [Theory]
+    [InlineData(false, 10, "v1")]
+    [InlineData(false, 9, "")]
+    [InlineData(true, 9, "v1")]
+    public void HistoryIsRemovedAfterARolloutAndDuringAPause(bool paused, int available, string deleted)
+    {
+        var deployment = Web with { Spec = Web.Spec! with { Paused = paused, RevisionHistoryLimit = 0 } };
+        Assert.Equal(deleted, Images(Plan(deployment, Set(1, 0, 0), Set(9, 10, available)).Delete));
+    }
+
+    [Fact]
+    public void HistoryThatMayStillHavePodsIsKept()
+    {
+        var deployment = Web with { Spec = Web.Spec! with { Paused = true, RevisionHistoryLimit = 0 } };
+        var (draining, unseen) = (Set(1, 0, 0) with { Status = new() { Replicas = 1 } }, Set(2, 0, 0));
+        unseen = unseen with { Metadata = unseen.Metadata! with { Generation = 2 } };
+        Assert.Equal("v3", Images(Plan(deployment, draining, unseen, Set(3, 0, 0), Set(9, 10, 10)).Delete));
+    }
+
+    private static DeploymentActions Plan(Deployment deployment, params ReplicaSet[] sets) =>
+        DeploymentPlan.For(deployment, sets, new Dictionary<string, int>(), Now);
+
+    private static ReplicaSet Set(int revision, int size, int available)
+    {
+        var set = DeploymentPlan.NewReplicaSet(Web with { Spec = Web.Spec! with { Template = Template($"v{revision}") } }, size, revision);
+        return set with
+        {
+            Metadata = set.Metadata! with { Uid = $"rs{revision}", CreationTimestamp = Now.AddSeconds(revision) },
+            Status = new() { Replicas = size, ReadyReplicas = available, AvailableReplicas = available },
+        };
+    }
+
+    private static string Sizes(DeploymentActions actions) =>
+        string.Join(' ', actions.Update.Select(u => $"{Images([u.Set])}:{u.After}").Order(StringComparer.Ordinal));
+
+    private static string Images(IEnumerable<ReplicaSet> sets) =>
+        string.Join(' ', sets.Select(s => s.Spec!.Template!.Spec!.Containers[0].Image));
+}
