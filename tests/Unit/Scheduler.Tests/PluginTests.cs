@@ -200,8 +200,8 @@ public sealed class PluginTests
         var plugin = new NodeResourcesBalancedAllocation(["cpu", "memory"]);
         var lopsided = Make.Info(Make.Node("a"), Make.Info(Make.Pod("p", cpu: "3")));
         var pod = Make.Info(Make.Pod("q", cpu: "1", memory: "2Gi"));
-        Assert.Equal(100, plugin.Score(State, pod, Make.Info(Make.Node("b"))));
-        Assert.Equal(62, plugin.Score(State, pod, lopsided));
+        Assert.Equal(75, plugin.Score(State, pod, Make.Info(Make.Node("b"))));
+        Assert.Equal(69, plugin.Score(State, Make.Info(Make.Pod("s", cpu: "1")), lopsided));
         Assert.True(plugin.PreScore(State, Make.Info(Make.Pod("r")), [], ClusterSnapshot.Empty).IsSkip);
     }
 

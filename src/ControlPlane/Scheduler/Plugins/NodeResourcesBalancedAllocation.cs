@@ -4,7 +4,7 @@ using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
-/// <summary>Prefers nodes whose resources would be used to a similar extent with the pod.</summary>
+/// <summary>Prefers nodes whose resources are used more evenly with the pod than without it.</summary>
 public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resources) : IPreScorePlugin, IScorePlugin
 {
     public const string PluginName = "NodeResourcesBalancedAllocation";
@@ -22,20 +22,25 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot) =>
         _resources.Any(r => pod.Requests.Get(r) > 0) ? PluginStatus.Success : PluginStatus.Skip;
 
+    /// <summary>75 if the balance stays the same, up to 100 if the pod improves it, and down to 50 if it makes it worse.</summary>
     public long Score(CycleState state, PodInfo pod, NodeInfo node)
     {
-        Span<double> shares = stackalloc double[_resources.Length];
+        Span<double> before = stackalloc double[_resources.Length];
+        Span<double> after = stackalloc double[_resources.Length];
         var count = 0;
         foreach (var name in _resources)
         {
             var (used, has) = (node.Requested.Get(name), node.Allocatable.Get(name));
             if (has == 0) (used, has) = DynamicResources.UsageOf(state, name, node);
             if (has == 0 || (!ScoringStrategy.IsBasic(name) && pod.Requests.Get(name) == 0)) continue;
-            shares[count++] = Math.Min(1, (double)(used + pod.Requests.Get(name)) / has);
+            before[count] = Math.Min(1, (double)used / has);
+            after[count++] = Math.Min(1, (double)(used + pod.Requests.Get(name)) / has);
         }
 
-        return (long)((1 - Deviation(shares[..count])) * Scores.Max);
+        return (Scores.Max / 2) + (((Scores.Max / 2) + Balance(after[..count]) - Balance(before[..count])) / 2);
     }
+
+    private static long Balance(ReadOnlySpan<double> shares) => (long)((1 - Deviation(shares)) * Scores.Max);
 
     private static double Deviation(ReadOnlySpan<double> shares)
     {
