@@ -60,7 +60,8 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
             weights += weight;
         }
 
-        return weights == 0 ? 0 : score / weights;
+        if (weights == 0) return 0;
+        return Shape is null ? score / weights : (long)Math.Round((double)score / weights, MidpointRounding.AwayFromZero);
     }
 
     internal static bool IsBasic(string name) => name is ResourceAmounts.Cpu or ResourceAmounts.MemoryName;
