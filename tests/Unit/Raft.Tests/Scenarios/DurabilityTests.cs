@@ -72,6 +72,23 @@ public sealed class DurabilityTests
     public void A_recovered_log_with_a_gap_is_refused() =>
         Assert.Throws<RaftInvariantException>(() => new RaftLog(RecoveredState.Empty with { Entries = Member.Entries(2, 1) }));
 
+    [Fact]
+    public void A_replaced_entry_is_no_longer_stable()
+    {
+        After(new Message { Type = MessageType.Append, From = 2, Term = 6, Index = 10, LogTerm = 1, Entries = Member.Entries(11, 6) });
+        Assert.Equal(10ul, _node.Status().Stable);
+    }
+
+    [Fact]
+    public void A_write_from_before_a_snapshot_makes_nothing_stable()
+    {
+        Ready old = After(
+            new Message { Type = MessageType.Append, From = 2, Term = 5, Index = 11, LogTerm = 5, Entries = Member.Entries(12, 5, 5) });
+        After(new Message { Type = MessageType.Snapshot, From = 3, Term = 6, Snapshot = new SnapshotPoint(12, 6, Member.Three) });
+        _node.Advance(old);
+        Assert.InRange(_node.Status().Stable, 0ul, 10ul);
+    }
+
     private Ready After(Message message)
     {
         _node.Step(message);

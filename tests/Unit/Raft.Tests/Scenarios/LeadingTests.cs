@@ -130,6 +130,19 @@ public sealed class LeadingTests
         Assert.Contains(leader.Acknowledge(3, 12), m => m is { Type: MessageType.TimeoutNow, To: 3 });
     }
 
+    [Theory]
+    [InlineData(3, ProposeOutcome.Accepted)]
+    [InlineData(2, ProposeOutcome.Transferring)]
+    public void A_transfer_ends_when_its_target_is_removed(int removed, ProposeOutcome outcome)
+    {
+        RaftNode leader = Member.Start().Elected();
+        leader.ProposeConfChange(ConfChange.Single(ConfChangeType.Remove, (ulong)removed));
+        leader.Flush();
+        leader.TransferLeadership(3);
+        leader.Acknowledge(2, 12);
+        Assert.Equal(outcome, leader.Propose("x"u8.ToArray()));
+    }
+
     [Fact]
     public void A_follower_can_ask_for_the_leadership()
     {

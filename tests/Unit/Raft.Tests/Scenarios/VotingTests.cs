@@ -181,6 +181,16 @@ public sealed class VotingTests
         Assert.Equal((RaftRole.Follower, 0ul, 7ul), (node.Role, node.Leader, node.Term));
     }
 
+    [Fact]
+    public void An_ordinary_campaign_does_not_depose_a_live_leader()
+    {
+        var group = new Group(3);
+        group.Elect(1);
+        group[3].Campaign();
+        group.Settle();
+        Assert.Equal(1ul, group.Leader);
+    }
+
     private static RaftNode Candidate()
     {
         RaftNode node = Member.Start();

@@ -37,6 +37,7 @@ public sealed class SpreadTests
         var tainted = Make.Info(Make.Node("b", taints: [new Taint { Key = "k", Effect = "NoSchedule" }], labels: new() { [Zone] = "2" }));
         var pod = App("web", null, Even() with { NodeTaintsPolicy = policy });
         Assert.Equal(nodes, Feasible(_plugin, pod, Node("a", "1", pods: App("web")), tainted));
+        Assert.Equal("c", Feasible(_plugin, pod, Node("a", "1", pods: App("web")), Node("c", "3")));
     }
 
     [Fact]

@@ -62,6 +62,36 @@ public sealed class DaemonSetStepTests
         Assert.Equal((2, available, 2), (status.NumberReady, status.NumberAvailable, status.UpdatedNumberScheduled));
     }
 
+    [Fact]
+    public void AScheduledPodStaysInsteadOfAnOlderOneThatWaits()
+    {
+        var waiting = DaemonPods.Create(Set(Spec), Nodes[0], "new");
+        waiting = waiting with { Metadata = waiting.Metadata! with { Name = "waiting", CreationTimestamp = Now.AddHours(-1) } };
+        Assert.Equal("-waiting", Plan(Spec, waiting, On("a"), On("b"), On("c")));
+    }
+
+    [Fact]
+    public void TheStatusDescribesTheOldestPodOfANode()
+    {
+        var second = On("a", ready: false);
+        second = second with { Metadata = second.Metadata! with { Name = "second", CreationTimestamp = Now } };
+        Assert.Equal(1, DaemonSetPlan.Status(Set(Spec), Nodes, [second, On("a")], "new", Now).NumberReady);
+    }
+
+    [Theory]
+    [InlineData("RollingUpdate", "old", true, true, 1)]
+    [InlineData("RollingUpdate", "old", true, false, 0)]
+    [InlineData("RollingUpdate", "old", false, false, 1)]
+    [InlineData("RollingUpdate", "new", true, true, 0)]
+    [InlineData("OnDelete", "old", true, true, 0)]
+    public void AnUpdateRemovesOldPodsFromNodesThatGetNoNewOne(string strategy, string hash, bool ready, bool otherReady, int deleted)
+    {
+        var tainted = Nodes[1] with { Spec = new() { Taints = [new Taint { Key = "dedicated", Effect = "NoSchedule" }] } };
+        var set = Set(Spec with { UpdateStrategy = new() { Type = strategy } });
+        var plan = DaemonSetPlan.For(set, [Nodes[0], tainted], [On("a", ready: otherReady), On("b", hash, ready)], "new", Now);
+        Assert.Equal(Enumerable.Repeat("b", deleted), plan.Delete.Select(p => p.Name));
+    }
+
     private static DaemonSet Set(DaemonSetSpec spec) =>
         new() { Metadata = new() { Namespace = "default", Name = "agent", Uid = "ds" }, Spec = spec };
 

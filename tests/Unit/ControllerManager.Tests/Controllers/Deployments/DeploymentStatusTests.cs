@@ -94,6 +94,34 @@ public sealed class DeploymentStatusTests
         Assert.Equal("DeploymentResumed", world.Condition("Progressing").Reason);
     }
 
+    [Theory]
+    [InlineData(600, "ProgressDeadlineExceeded")]
+    [InlineData(0, "DeploymentPaused")]
+    public void APauseKeepsATimeoutAndIgnoresProgress(int seconds, string reason)
+    {
+        var world = new DeploymentWorld(Deployment(3, "v1"));
+        world.Broken.Add("v1");
+        world.Settle();
+        world.Clock = Now.AddSeconds(seconds);
+        world.Settle();
+        world.Deployment = world.Deployment with { Spec = world.Deployment.Spec! with { Paused = true } };
+        world.Broken.Clear();
+        world.Step();
+        world.Step();
+        Assert.Equal(reason, world.Condition("Progressing").Reason);
+    }
+
+    [Theory]
+    [InlineData("True", "FailedCreate")]
+    [InlineData("False", null)]
+    public void TheFailureOfASetIsShownWithItsReason(string failing, string? reason)
+    {
+        var condition = new ReplicaSetCondition { Type = "ReplicaFailure", Status = failing, Reason = "FailedCreate" };
+        var set = Set("new", 0, 0, 0) with { Status = new() { Conditions = [condition] } };
+        var status = DeploymentStatusPlan.For(Deployment(3, "v1"), [set], set, progress: true, Now);
+        Assert.Equal(reason, DeploymentStatusPlan.Find(status, "ReplicaFailure")?.Reason);
+    }
+
     private static DeploymentStatus Progressing(DeploymentStatus status, string reason) =>
         DeploymentStatusPlan.Set(status, "Progressing", "True", reason, "", Earlier);
 

@@ -69,6 +69,23 @@ public sealed class DeploymentStepTests
         Assert.Equal("v3", Images(Plan(deployment, draining, unseen, Set(3, 0, 0), Set(9, 10, 10)).Delete));
     }
 
+    [Fact]
+    public void ANewSetGetsTheNextRevision() => Assert.Equal("6", Plan(Web, Set(1, 0, 0), Set(5, 10, 10)).Revision);
+
+    [Fact]
+    public void ANewSetKeepsTheAnnotationsOfTheTemplate()
+    {
+        var template = Template("v9") with { Metadata = new() { Annotations = App } };
+        Assert.Equal(App, Plan(Web with { Spec = Web.Spec! with { Template = template } }).Create!.Spec!.Template!.Metadata!.Annotations);
+    }
+
+    [Fact]
+    public void RecreateDoesNotWaitForPodsOfTheCurrentSet()
+    {
+        var deployment = Web with { Spec = Web.Spec! with { Strategy = new() { Type = "Recreate" } } };
+        Assert.Equal("v9:10", Sizes(DeploymentPlan.For(deployment, [Set(9, 4, 4)], new Dictionary<string, int> { ["rs9"] = 4 }, Now)));
+    }
+
     private static DeploymentActions Plan(Deployment deployment, params ReplicaSet[] sets) =>
         DeploymentPlan.For(deployment, sets, new Dictionary<string, int>(), Now);
 

@@ -67,6 +67,16 @@ public sealed class JobStepTests
     }
 
     [Fact]
+    public void LoweringTheParallelismStopsOnlyTheSurplus()
+    {
+        var world = new JobWorld(new JobSpec { Parallelism = 3 });
+        world.Step();
+        world.Job = world.Job with { Spec = world.Job.Spec! with { Parallelism = 1 } };
+        world.Step();
+        Assert.Equal(2, world.Last.Delete.Count);
+    }
+
+    [Fact]
     public void ADeadlineDuringTheBackoffIsNotMissed()
     {
         var world = new JobWorld(new JobSpec { BackoffLimit = 6, ActiveDeadlineSeconds = 5 });
