@@ -1,6 +1,6 @@
-using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
+using MiniKube.ControlPlane.Scheduler.Profiles;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Scheduler.Tests.Placement;
