@@ -77,6 +77,16 @@ public sealed class JobStepTests
     }
 
     [Fact]
+    public void RunningAndEndedPodsAreNotTerminating()
+    {
+        var world = new JobWorld(new JobSpec { Parallelism = 2 });
+        world.Step();
+        world.Pods[0] = world.Pods[0].Deleting() with { Status = new() { Phase = "Succeeded" } };
+        world.Step();
+        Assert.Equal(0, world.Job.Status!.Terminating);
+    }
+
+    [Fact]
     public void ADeadlineDuringTheBackoffIsNotMissed()
     {
         var world = new JobWorld(new JobSpec { BackoffLimit = 6, ActiveDeadlineSeconds = 5 });
