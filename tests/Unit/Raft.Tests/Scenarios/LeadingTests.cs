@@ -110,6 +110,27 @@ public sealed class LeadingTests
         Assert.Equal(13ul, leader.Committed);
     }
 
+    [Fact]
+    public void Removing_a_silent_member_answers_the_reads_that_waited_for_it()
+    {
+        RaftNode leader = Member.Start(members: new ConfState { Voters = [1, 2] }).Elected();
+        leader.Acknowledge(2, 11);
+        leader.ProposeConfChange(ConfChange.Single(ConfChangeType.Remove, 2));
+        leader.ReadIndex(7);
+        leader.Flush();
+        leader.Step(new Message { Type = MessageType.AppendResponse, From = 2, Term = 6, Index = 12 });
+        Assert.Equal(new ReadState(7, 11), Assert.Single(leader.Ready().ReadStates));
+    }
+
+    [Fact]
+    public void A_forwarded_change_of_members_that_is_malformed_does_not_enter_the_log()
+    {
+        RaftNode leader = Member.Start().Elected();
+        Entry[] entries = [new(0, 0, EntryType.ConfChange, new byte[] { 0xff }), new(0, 0, EntryType.Normal, "x"u8.ToArray())];
+        leader.Step(new Message { Type = MessageType.Propose, From = 2, LogTerm = 6, Entries = entries });
+        Assert.Equal(EntryType.Normal, Assert.Single(leader.Ready().Entries.ToArray()).Type);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(4)]

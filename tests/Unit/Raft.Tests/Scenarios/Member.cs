@@ -43,6 +43,16 @@ internal static class Member
     public static List<Message> Acknowledge(this RaftNode node, ulong from, ulong index) =>
         node.Receive(new Message { Type = MessageType.AppendResponse, From = from, Term = node.Term, Index = index });
 
+    public static List<Message> AnswerHeartbeat(this RaftNode node, ulong from) =>
+        node.Receive(new Message { Type = MessageType.HeartbeatResponse, From = from, Term = node.Term });
+
+    /// <summary>Makes proposals of one byte, which must be accepted, and returns the messages that follow.</summary>
+    public static List<Message> ProposeMany(this RaftNode node, int count)
+    {
+        for (int i = 0; i < count; i++) Assert.Equal(ProposeOutcome.Accepted, node.Propose("x"u8.ToArray()));
+        return node.Flush();
+    }
+
     public static List<Message> Tick(this RaftNode node, int times)
     {
         for (int i = 0; i < times; i++) node.Tick();
