@@ -42,6 +42,13 @@ public sealed class PluginArgumentTests
         Assert.Equal(["cpu", "example.com/gpu"],
             (IReadOnlyList<string>)Read("NodeResourcesBalancedAllocation", "resources: [{name: cpu}, {name: example.com/gpu}]"));
 
+    [Fact]
+    public void A_bind_timeout_of_zero_and_a_resource_weight_of_100_are_accepted()
+    {
+        Assert.Equal(TimeSpan.Zero, Read("VolumeBinding", "bindTimeoutSeconds: 0"));
+        Assert.IsType<FitArguments>(Read("NodeResourcesFit", "scoringStrategy: {resources: [{name: cpu, weight: 100}]}"));
+    }
+
     /// <summary>The arguments as the plugin gets them from a configuration file.</summary>
     internal static object Read(string plugin, string arguments) => ConfigurationReader.Read(new StringReader($$"""
         apiVersion: kubescheduler.config.k8s.io/v1

@@ -68,6 +68,15 @@ public sealed class ResourceTests
         Assert.Equal([score], Place.Scores(plugin, Asking(("cpu", cpu), ("memory", memory), (Gpu, gpus)), node));
     }
 
+    [Theory]
+    [InlineData(Gpu, true)]
+    [InlineData("cpu", false)]
+    public void A_new_device_class_retries_only_pods_that_wait_for_an_extended_resource(string resource, bool retried)
+    {
+        var hint = Assert.Single(new NodeResourcesFit(FitArguments.Default).Hints, h => h.Events.HasFlag(ClusterEvent.DeviceClass));
+        Assert.Equal(retried, hint.Helps!(Make.Info(Asking((resource, 1))), new ClusterChange(ClusterEvent.DeviceClass)));
+    }
+
     private static NodeResourcesFit Fit(string arguments) =>
         new((FitArguments)PluginArgumentTests.Read(NodeResourcesFit.PluginName, arguments));
 

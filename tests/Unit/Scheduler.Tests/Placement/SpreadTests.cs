@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -76,6 +77,17 @@ public sealed class SpreadTests
     public void Replicas_without_constraints_are_scored_by_their_node_and_zone() =>
         Assert.Equal([60, 93, 100], Scores(new PodTopologySpread(spreadsUpTo: 3), Replica(),
             Node("a", "1", pods: [Replica(), Replica(), Replica()]), Node("b", "1"), Node("c", "2", pods: Replica())));
+
+    [Fact]
+    public void Replicas_on_a_node_that_does_not_fit_count_for_its_zone()
+    {
+        var (plugin, state, pod) = (new PodTopologySpread(spreadsUpTo: 3), new CycleState(), Make.Info(Replica()));
+        NodeInfo[] fitting = [Node("b", "1"), Node("c", "2")];
+        plugin.PreScore(state, pod, fitting, new ClusterSnapshot([Node("a", "1", pods: [Replica(), Replica()]), .. fitting]));
+        long[] scores = [.. fitting.Select(n => plugin.Score(state, pod, n))];
+        plugin.Normalize(state, pod, scores);
+        Assert.Equal([66, 100], scores);
+    }
 
     private static Pod Replica()
     {
