@@ -92,6 +92,20 @@ public sealed class DaemonSetStepTests
         Assert.Equal(Enumerable.Repeat("b", deleted), plan.Delete.Select(p => p.Name));
     }
 
+    [Fact]
+    public void AScheduledPodOfAMissingNodeIsLeftToTheGarbageCollector() =>
+        Assert.Equal("", Plan(Spec, On("a"), On("b"), On("c"), On("gone")));
+
+    [Fact]
+    public void AnUnavailableOldPodUsesOnlyOnePlaceOfMaxUnavailable() => Assert.Equal("-a -b",
+        Plan(Spec with { UpdateStrategy = new() { RollingUpdate = new() { MaxUnavailable = 2 } } },
+            On("a", "old", ready: false), On("b", "old"), On("c", "old")));
+
+    [Fact]
+    public void APodThatSucceededIsNotReportedAsFailed() => Assert.Equal(
+        ("SucceededDaemonPod", "Found succeeded daemon pod default/a on node a, will try to delete it"),
+        Assert.Single(DaemonSetPlan.For(Set(Spec), Nodes, [On("a", phase: "Succeeded")], "new", Now).Events));
+
     private static DaemonSet Set(DaemonSetSpec spec) =>
         new() { Metadata = new() { Namespace = "default", Name = "agent", Uid = "ds" }, Spec = spec };
 

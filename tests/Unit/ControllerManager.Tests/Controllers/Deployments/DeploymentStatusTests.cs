@@ -122,6 +122,15 @@ public sealed class DeploymentStatusTests
         Assert.Equal(reason, DeploymentStatusPlan.Find(status, "ReplicaFailure")?.Reason);
     }
 
+    [Fact]
+    public void ProgressDoesNotChangeWhenTheDeploymentBecameAvailable()
+    {
+        var deployment = Deployment(3, "v2") with { Status = Progressing(new(), "ReplicaSetUpdated") };
+        var current = Set("new", 1, 1, 1);
+        var status = DeploymentStatusPlan.For(deployment, [Set("old", 3, 3, 3), current], current, progress: true, Now);
+        Assert.Equal(Now, DeploymentStatusPlan.Find(status, "Available")!.LastTransitionTime!.Value.Value);
+    }
+
     private static DeploymentStatus Progressing(DeploymentStatus status, string reason) =>
         DeploymentStatusPlan.Set(status, "Progressing", "True", reason, "", Earlier);
 

@@ -86,6 +86,43 @@ public sealed class DeploymentStepTests
         Assert.Equal("v9:10", Sizes(DeploymentPlan.For(deployment, [Set(9, 4, 4)], new Dictionary<string, int> { ["rs9"] = 4 }, Now)));
     }
 
+    [Fact]
+    public void RecreateWaitsForOldSetsThatHaveNotReportedTheirPodsYet()
+    {
+        var deployment = Web with { Spec = Web.Spec! with { Strategy = new() { Type = "Recreate" } } };
+        var actions = Plan(deployment, Set(1, 5, 0) with { Status = new() }, Set(2, 5, 0) with { Status = new() });
+        Assert.Equal((null, "v1:0 v2:0"), (actions.Create, Sizes(actions)));
+    }
+
+    [Fact]
+    public void AnEmptySetFromBeforeAScalingDoesNotBlockARollout()
+    {
+        var empty = DeploymentPlan.NewReplicaSet(Deployment(4, "v1"), 0, 1);
+        Assert.NotNull(Plan(Web, empty, Set(2, 10, 10)).Create);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void MinReadySecondsAreRemovedFromTheCurrentSetEvenDuringAPause(bool paused)
+    {
+        var current = Set(9, 10, 10);
+        var actions = Plan(Web with { Spec = Web.Spec! with { Paused = paused } },
+            current with { Spec = current.Spec! with { MinReadySeconds = 30 } });
+        Assert.Equal(0, Assert.Single(actions.Update).Set.Spec!.MinReadySeconds ?? 0);
+    }
+
+    [Theory]
+    [InlineData(10, "v1")]
+    [InlineData(12, "")]
+    public void HistoryThatItsControllerHasSeenIsRemovedButNotDuringAScaling(int replicas, string deleted)
+    {
+        var old = Set(1, 0, 0);
+        old = old with { Metadata = old.Metadata! with { Generation = 2 }, Status = new() { ObservedGeneration = 2 } };
+        var deployment = Web with { Spec = Web.Spec! with { Replicas = replicas, RevisionHistoryLimit = 0 } };
+        Assert.Equal(deleted, Images(Plan(deployment, old, Set(9, 10, 10)).Delete));
+    }
+
     private static DeploymentActions Plan(Deployment deployment, params ReplicaSet[] sets) =>
         DeploymentPlan.For(deployment, sets, new Dictionary<string, int>(), Now);
 
