@@ -17,7 +17,7 @@ public sealed class BuildTests : IAsyncLifetime
     public async Task InitializeAsync() => (await RunAsync($"""
         set -e
         (cd {LocalClusterFixture.Root}
-          cp -r --parents Directory.* global.json .editorconfig .gitignore tests/Lint {Project} {_folder})
+          cp -r --parents Directory.* global.json .editorconfig .gitignore tests/Directory.* tests/Lint {Project} {_folder})
         {Git} init -q; {Git} remote add origin https://github.com/example/example.git; {Git} add .; {Git} commit -qm first
         """)).MustSucceed();
 

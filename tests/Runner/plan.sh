@@ -103,6 +103,7 @@ plan_tests() { # a part of the name of a class or method, or a full name as a fa
     [[ $file == "$(dirname "$(project_file "$project")")"/* ]] || continue
     filter=$(group_filter "$(group_of_file "$file")")
     echo "1 $(group_of_file "$file").$name $project ${filter:+$filter&}FullyQualifiedName~$name"
+    ! grep -qF '[Trait("Budget", "Seeds")]' "$file" || echo "7 Seeds-$project.$name $project Budget=Seeds&FullyQualifiedName~$name"
   done < <(grep -rliP --include='*.cs' "^\s*public (.*class (?=\w*Tests\b)|(async )?(Task|void) (?=\w*_))\w*${name##*.}" tests) | sort -u | grep .
 }
 
@@ -131,13 +132,14 @@ needs_root() { has_project "$root_projects"; }
 
 parts_left_out() { # parts: prints those that the plan does not have completely
   local part left=()
-  for part; do ! plan_part "$part" | grep -qvxFf "$results/plan" || left+=("$part"); done
+  for part; do ! grep -qvxFf "$results/plan" <<<"$(plan_part "$part")" || left+=("$part"); done
   echo "${left[*]}"
 }
 
 # Says which tests the plan does not have, and the commands that run them.
 left_out() {
   local parts
+  [ -z "${native:-}" ] || { echo "Left out: the tests of the ordinary form; run: sudo .ci/run"; return; }
   parts=$(parts_left_out "${default_parts[@]}")
   [ -z "$parts" ] || echo "Left out, wholly or in part: ${parts// /, }; run: sudo ./mk test"
   parts=$(parts_left_out "${long_parts[@]}")

@@ -18,10 +18,11 @@ fetch_programs() {
 # Under sudo, root would use its own NuGet packages, and so compile everything again.
 as_builder() { MK_BUILD_AS_ROOT='' SUDO_UID=${sudo_user:?} as_user "$@"; } # command
 
+# The compiler runs for minutes. By default it starts with a small heap, and spends a sixth of its time collecting it.
+with_large_heap() { DOTNET_GCDynamicAdaptationMode=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=4000000 "$@"; } # command
+
 compile() { # project or solution, options
-  # The compiler runs for minutes. By default it starts with a small heap, and spends a sixth of its time collecting it.
-  DOTNET_GCDynamicAdaptationMode=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=4000000 \
-    as_builder dotnet build "$@" -v minimal -nologo -p:RestoreLockedMode=true >artifacts/build.log 2>&1 && return
+  with_large_heap as_builder dotnet build "$@" -v minimal -nologo -p:RestoreLockedMode=true >artifacts/build.log 2>&1 && return
   grep -E 'error' artifacts/build.log | sed 's/ \[[^[]*$//' | sort -u | head -40
   ! grep -q NU1004 artifacts/build.log || echo "A lock file is out of date. Run \`dotnet restore\`, and commit the changes."
   echo "error: the build failed; see artifacts/build.log"
@@ -61,12 +62,13 @@ architecture=x64
 # For `./mk test native`: compiles the executable, and makes the tests start it.
 use_native() {
   [ -n "${native:-}" ] || return 0
-  deploy/native/publish $architecture || return 1
+  deploy/native/linker $architecture >/dev/null && as_builder deploy/native/publish $architecture || return 1
   export MK_BUNDLE=$PWD/artifacts/native/linux-$architecture
   export MK_TESTING_HOST=$MK_BUNDLE/mk-testing-host
   if has_group 'Packages|Machines(-\w+)?' && [ -z "${MK_PACKAGES:-}" ]; then
     step "packaging"
-    DPKG_DEB_COMPRESSOR_LEVEL=0 ./mk package --arch $architecture --output "${packages:?}" >/dev/null && export MK_PACKAGES=$packages
+    chown "$sudo_user" "${packages:?}"
+    DPKG_DEB_COMPRESSOR_LEVEL=0 as_builder ./mk package --arch $architecture --output "$packages" >/dev/null && export MK_PACKAGES=$packages
   fi
 }
 

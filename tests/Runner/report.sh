@@ -42,10 +42,18 @@ count() { cat "${@:2}" /dev/null | grep -c "<UnitTestResult .*outcome=\"$1\""; }
 gaps_in() { # group, assemblies
   local assembly
   for assembly in "${@:2}"; do
-    # The name of a test is looked up roughly, so it is enough if one project has it.
     [[ $1 == *.* ]] || grep -qsiF "/${assembly##*/}\"" "$results/$1.trx" || echo "✗ $1: ${assembly##*/} ran no tests"
   done
   ! grep 'Skipping test case' "$results/$1.log" || echo "✗ $1: cases of a theory have the same name"
+}
+
+# The name of a test is looked up roughly, so it is enough if one of its groups has run a test.
+report_unmatched_names() {
+  local name
+  [[ ! -e $results/build.failed && ! -e $results/install.failed ]] || return 0
+  for name in $(awk '$2 ~ /\./ { sub(/^[^.]*\./, "", $2); print $2 }' "$results/plan" | sort -u); do
+    grep -qs '<UnitTestResult ' "$results"/*."$name".trx /dev/null || echo "✗ no test has \"$name\" in its name" | tee "$results/$name.failed"
+  done
 }
 
 coverage_collector() { dotnet msbuild "$(project_file "$1")" -getProperty:TraceDataCollectorDirectoryPath; } # project
