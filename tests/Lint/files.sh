@@ -5,10 +5,10 @@ solution_projects() { grep -o '[^"]*\.csproj' MiniKube.sln | sed 's,\\,/,g'; }
 
 all_files() { find . \( -name .git -o -path ./artifacts -o -name node_modules -o -path ./.mk \) -prune -o -type f -printf '%P\n'; }
 
-# The files that differ from the branch's upstream, or else from main, including those that are not committed.
+# The files that differ from main, including those that are not committed.
 changed_files() {
   local git=(git -c safe.directory="$PWD" -c core.quotePath=false) base
-  base=$({ "${git[@]}" merge-base HEAD '@{upstream}' || "${git[@]}" merge-base HEAD main || "${git[@]}" rev-parse HEAD; } 2>/dev/null) ||
+  base=$({ "${git[@]}" merge-base HEAD origin/main || "${git[@]}" merge-base HEAD main || "${git[@]}" rev-parse HEAD; } 2>/dev/null) ||
     { echo "error: --changed needs git and a clone of the repository" >&2; return 1; }
   "${git[@]}" diff --name-only --diff-filter=d "$base" && "${git[@]}" ls-files --others --exclude-standard
 }
