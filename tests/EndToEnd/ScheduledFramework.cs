@@ -17,11 +17,11 @@ public sealed class ScheduledFramework(IMessageSink diagnostics) : XunitTestFram
     private sealed class Executor(AssemblyName name, ISourceInformationProvider sources, IMessageSink diagnostics)
         : XunitTestFrameworkExecutor(name, sources, diagnostics)
     {
-        protected override async void RunTestCases(IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink,
+        protected override void RunTestCases(IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink,
             ITestFrameworkExecutionOptions executionOptions)
         {
             using var runner = new AssemblyRunner(TestAssembly, testCases, DiagnosticMessageSink, executionMessageSink, executionOptions);
-            await runner.RunAsync();
+            runner.RunAsync().GetAwaiter().GetResult();
         }
     }
 

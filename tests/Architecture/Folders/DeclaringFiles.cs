@@ -48,7 +48,7 @@ internal sealed class DeclaringFiles
 
     public string? Of(MethodDefinition method) => _methods.GetValueOrDefault(method) ?? Of(method.DeclaringType);
 
-    private static IEnumerable<DocumentHandle> WithoutCode(MetadataReader symbols, TypeDefinition type)
+    private static List<DocumentHandle> WithoutCode(MetadataReader symbols, TypeDefinition type)
     {
         var records = symbols.GetCustomDebugInformation(MetadataTokens.TypeDefinitionHandle((int)type.MetadataToken.RID))
             .Select(symbols.GetCustomDebugInformation).Where(record => symbols.GetGuid(record.Kind) == TypeDefinitionDocuments);

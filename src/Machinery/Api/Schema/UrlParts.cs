@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using System.Text.RegularExpressions;
 
@@ -7,6 +8,8 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <param name="Host">With the port.</param>
 internal sealed partial record UrlParts(string Scheme, string Host, string Path, string Query)
 {
+    private static readonly SearchValues<char> InvalidInHost = SearchValues.Create(" #\\^`{|}");
+
     /// <summary>Without brackets around an IPv6 address.</summary>
     public string HostName =>
         (PortStart < 0 ? Host : Host[..PortStart]) switch { ['[', .. var address, ']'] => address, var name => name };
@@ -83,7 +86,7 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
             : url.Scheme is "http" or "https" ? host.IndexOf(':', StringComparison.Ordinal) : host.LastIndexOf(':');
         if (colon >= 0 && host.AsSpan(colon + 1).ContainsAnyExceptInRange('0', '9')) return $"invalid port \"{host[colon..]}\" after host";
         if (InvalidEscapeInHost().IsMatch(host)) return "invalid URL escape";
-        return host.AsSpan().ContainsAny(" #\\^`{|}") ? "invalid character in host name" : null;
+        return host.AsSpan().ContainsAny(InvalidInHost) ? "invalid character in host name" : null;
     }
 
     private static bool IsIPv6(string host) => host is ['[', .. var inner, ']'] && !inner.AsSpan().ContainsAny('[', ']')
