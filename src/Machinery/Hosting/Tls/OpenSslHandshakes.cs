@@ -9,6 +9,8 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// <remarks>
 /// <para>Clients do not offer post-handshake authentication (TLS 1.3), as in Go. A server could otherwise ask for the certificate hundreds
 /// of times in one record. Each request costs a signature, and the replies pile up until the client writes again.</para>
+/// <para>Peers cannot compress their certificates, as in Go. OpenSSL 3.2 allows that, and the limits on handshakes count the bytes that
+/// are sent.</para>
 /// <para>A connection ends after too many messages that carry no data: key updates, session tickets and warnings. A peer could otherwise
 /// keep a thread busy with them, because they are handled inside a read.</para>
 /// <para>The thread's error queue is cleared whenever a handshake waits for input. OpenSSL builds its own chain from what a peer sends. If
@@ -25,6 +27,7 @@ internal static unsafe partial class OpenSslHandshakes
     private const int AdvancesOrAlerts = 0x01 | 0x4000; // SSL_CB_LOOP and SSL_CB_ALERT
     private const int InputEnded = 2; // SSL_RECEIVED_SHUTDOWN: reads fail from now on
     private const int Reading = 3; // SSL_READING: it waits for the peer
+    private const ulong NoCompressedCertificates = 1UL << 33; // SSL_OP_NO_RX_CERTIFICATE_COMPRESSION; older versions ignore it
 
     /// <summary>A handshake takes about 20 steps, and each key update takes three.</summary>
     private const int MostSteps = 128;
@@ -62,7 +65,12 @@ internal static unsafe partial class OpenSslHandshakes
     [UnmanagedCallersOnly]
     private static void Steps(nint connection, int where, int outcome)
     {
-        if ((where & Starts) != 0) SetPostHandshakeAuth(connection, 0);
+        if ((where & Starts) != 0)
+        {
+            SetPostHandshakeAuth(connection, 0);
+            SetOptions(connection, NoCompressedCertificates);
+        }
+
         if ((where & Leaves) != 0 && outcome < 0 && Want(connection) == Reading) ClearErrors();
         if ((where & AdvancesOrAlerts) == 0) return;
         var steps = GetData(connection, Index.Value) + 1;
@@ -82,6 +90,9 @@ internal static unsafe partial class OpenSslHandshakes
 
     [LibraryImport(Ssl, EntryPoint = "SSL_set_post_handshake_auth")]
     private static partial void SetPostHandshakeAuth(nint connection, int enabled);
+
+    [LibraryImport(Ssl, EntryPoint = "SSL_set_options")]
+    private static partial ulong SetOptions(nint connection, ulong options);
 
     [LibraryImport(Ssl, EntryPoint = "SSL_get_ex_data")]
     private static partial nint GetData(nint connection, int index);
