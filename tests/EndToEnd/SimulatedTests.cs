@@ -87,15 +87,24 @@ public sealed class SimulatedTests : IAsyncLifetime
         (await RunAsync("trap 'rm sa' EXIT; mk kubeconfig --service-account default/default >sa; kubectl --kubeconfig sa get pods"))
             .MustFail().MustSay("system:serviceaccount:default:default");
 
+    /// <summary>Where user namespaces are denied, as on Ubuntu, a program does not see the pod's paths, and mk says so.</summary>
+    private async Task RunLocalProgramAsync()
+    {
+        var hasNamespaces = (await RunAsync("unshare --map-current-user --keep-caps --mount true")).ExitCode == 0;
+        var run = (await StopTwoLocalProgramsAsync()).MustSucceed();
+        Assert.Equal(hasNamespaces ? "65534 default\n5\n" : "65534\n5\n", run.Output);
+        Assert.Equal(!hasNamespaces, run.Error.Contains("no paths and ports of its own", StringComparison.Ordinal));
+    }
+
     /// <summary>The first program stops gracefully. The second holds a lock, which shows that it ends when mk is killed.</summary>
-    private async Task RunLocalProgramAsync() => Assert.Equal("65534 default\n5\n", await MustAsync("""
+    private Task<ToolResult> StopTwoLocalProgramsAsync() => RunAsync("""
         mkfifo started
         mk local deployment/web -- sh -c 'trap "exit 5" TERM
           echo $(id -u) $(cat /var/run/secrets/kubernetes.io/serviceaccount/namespace) >started; while :; do sleep 0.1; done' &
         cat started; kill $!; wait $! || echo $?
         mk local -- flock lock sh -c ': >started; sleep 600' &
         cat started; kill -9 $!; flock lock rm lock started
-        """));
+        """);
 
     private async Task InjectFaultAsync()
     {

@@ -51,9 +51,9 @@ gaps_in() { # group, assemblies
 report_unmatched_names() {
   local name
   [[ ! -e $results/build.failed && ! -e $results/install.failed ]] || return 0
-  for name in $(awk '$2 ~ /\./ { sub(/^[^.]*\./, "", $2); print $2 }' "$results/plan" | sort -u); do
+  while read -r name; do
     grep -qs '<UnitTestResult ' "$results"/*."$name".trx /dev/null || echo "✗ no test has \"$name\" in its name" | tee "$results/$name.failed"
-  done
+  done < <(awk '$2 ~ /\./ { sub(/^[^.]*\./, "", $2); print $2 }' "$results/plan" | sort -u)
 }
 
 coverage_collector() { dotnet msbuild "$(project_file "$1")" -getProperty:TraceDataCollectorDirectoryPath; } # project
