@@ -51,10 +51,10 @@ public sealed partial class KernelCounters
 
     private CgroupDetails LegacyDetails(string path)
     {
-        var combined = $"{cgroups}/cpu,cpuacct";
-        var (cpu, accounts) = Directory.Exists(combined)
-            ? (combined + path, combined + path)
-            : ($"{cgroups}/cpu{path}", $"{cgroups}/cpuacct{path}");
+        // In a container, systemd leaves an empty cpu,cpuacct if the machine has the two controllers apart.
+        var (cpu, accounts) = Directory.Exists($"{cgroups}/cpu")
+            ? ($"{cgroups}/cpu{path}", $"{cgroups}/cpuacct{path}")
+            : ($"{cgroups}/cpu,cpuacct{path}", $"{cgroups}/cpu,cpuacct{path}");
         var memory = $"{cgroups}/memory{path}";
         var (ticks, periods, pages) = (Table($"{accounts}/cpuacct.stat"), Table($"{cpu}/cpu.stat"), Table($"{memory}/memory.stat"));
         return new CgroupDetails

@@ -24,6 +24,17 @@ public sealed class KernelCountersTests : IDisposable
         Assert.Null(Kernel.OfCgroup("/gone"));
     }
 
+    [Fact]
+    public void An_empty_folder_does_not_hide_the_controllers_of_the_processor()
+    {
+        Directory.CreateDirectory($"{_top}/cpu,cpuacct");
+        Write("cpu/pod/cpu.cfs_quota_us", "50000");
+        Write("cpuacct/pod/cpuacct.stat", "user 200");
+        var details = Kernel.DetailsOf("/pod");
+        Assert.Equal(50000, details.Throttling?.QuotaMicroseconds);
+        Assert.Equal(2, details.UserSeconds);
+    }
+
     [Theory]
     [InlineData("max", null)]
     [InlineData("4096", 4096L)]
