@@ -38,7 +38,7 @@ public sealed class BuildTests : IAsyncLifetime
                 public static Type? Trimmed(string name) => Type.GetType(name);
             }
             """);
-        var first = (await RunAsync($"({Build} tests/Lint && {Build} {Project}) >&2 && {Written}")).MustSucceed().Output;
+        var first = (await RunAsync($"({Build} tests/Lint/Lint.csproj && {Build} {Project}) >&2 && {Written}")).MustSucceed().Output;
 
         (await RunAsync($"LintedProjects=$PWD/{Project}/Limits.csproj dotnet msbuild tests/Lint/Analyze.proj {Quietly}"))
             .MustFail().MustSay("error CA2211").MustSay("error IDE1006").MustSay("error VSTHRD002").MustSay("error IL2057");

@@ -103,7 +103,7 @@ plan_tests() { # a part of the name of a class or method, or a full name as a fa
     [[ $file == "$(dirname "$(project_file "$project")")"/* ]] || continue
     filter=$(group_filter "$(group_of_file "$file")")
     echo "1 $(group_of_file "$file").$name $project ${filter:+$filter&}FullyQualifiedName~$name"
-    ! grep -qF '[Trait("Budget", "Seeds")]' "$file" || echo "7 Seeds-$project.$name $project Budget=Seeds&FullyQualifiedName~$name"
+    ! grep -qE '^ *\[Trait\("Budget"' "$file" || echo "7 Seeds-$project.$name $project Budget=Seeds&FullyQualifiedName~$name"
   done < <(grep -rliP --include='*.cs' "^\s*public (.*class (?=\w*Tests\b)|(async )?(Task|void) (?=\w*_))\w*${name##*.}" tests) | sort -u | grep .
 }
 
