@@ -12,7 +12,7 @@ namespace Databases;
 public static class Webhook
 {
     private const int Port = 9443;
-    private const string Folder = "/tmp/k8s-webhook-server/serving-certs";
+    private static readonly string Folder = Path.Combine(Path.GetTempPath(), "k8s-webhook-server", "serving-certs");
 
     /// <summary>Runs until the process is told to end.</summary>
     public static async Task RunAsync()
