@@ -26,6 +26,26 @@ public sealed class ComposeScriptTests
             .MustSay("-d 192.0.2.11/32 -p udp -m udp --dport 53 -j DNAT --to-destination 127.0.0.11:40002");
     }
 
+    /// <summary>The stand-in does what the mmdebstrap of Debian 13 does.</summary>
+    [Theory]
+    [InlineData("deploy/images/base", "rootfs")]
+    [InlineData("tests/EndToEnd/Stock/rootfs", "bookworm")]
+    public async Task Building_a_base_system_leaves_the_mounts_of_the_machine_shared(string file, string argument)
+    {
+        var script = $"""
+            mount --make-rshared /
+            cd $(mktemp -d) && trap 'rm -r $PWD' EXIT
+            install -D {LocalClusterFixture.Root}/{file} {file}
+            printf '#!/bin/sh\nmount --make-rprivate / && touch %s/called\nexit 1\n' $PWD >mmdebstrap
+            chmod +x mmdebstrap
+            ! PATH=$PWD:$PATH {file} {argument}
+            test -e called
+            findmnt --noheadings --output PROPAGATION /
+            """;
+
+        Assert.Equal("shared", (await Shell.RunAsync("unshare --mount sh -e", input: script)).MustSucceed().Output.Trim());
+    }
+
     [Theory]
     [InlineData("true", "true", "nft")]
     [InlineData("false", "true", "legacy")]
