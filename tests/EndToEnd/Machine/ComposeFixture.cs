@@ -96,6 +96,7 @@ public sealed class ComposeFixture : IAsyncLifetime
         _environment["DOCKER_HOST"] = Socket;
         _ownEngine = true;
         Directory.CreateDirectory(Folder);
+        await GiveContainersTheirShareAsync();
         (await ShellAsync(
             $"setsid dockerd --data-root {Folder}/data --exec-root {Folder}/exec --pidfile {Folder}/pid --host {Socket} >{Folder}/log 2>&1 </dev/null &"))
             .MustSucceed();
@@ -104,6 +105,15 @@ public sealed class ComposeFixture : IAsyncLifetime
             var version = await ShellAsync("docker version");
             return (version.ExitCode == 0, version.Error + (await ShellAsync($"tail -5 {Folder}/log")).Output);
         });
+    }
+
+    /// <summary>With cgroup v1, all containers together would get as much CPU time as a single process of <c>mk up</c>. Beside other
+    /// tests, that is too little for the controller manager to keep its Lease.</summary>
+    private static async Task GiveContainersTheirShareAsync()
+    {
+        const string Controller = "/sys/fs/cgroup/cpu";
+        if (!Directory.Exists(Controller)) return;
+        await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{Controller}/docker").FullName}/cpu.shares", "8192");
     }
 
     private Task EndEngineAsync() =>
