@@ -10,9 +10,9 @@ fetch_programs() {
   mapfile -t users < <(planned_projects; ! has_lint || echo Lint; planned_groups; ! may_need_etcd || echo Etcd)
   tests/Runner/install "${programs:?}" "${users[@]}" || return 1
   ! has_group EndToEnd || tests/EndToEnd/Stock/containerd "$programs/cdi" || return 1
-  ! has_group EndToEnd || { nice tests/EndToEnd/Pepr/build || nice tests/EndToEnd/Pepr/build; } >artifacts/pepr.log 2>&1 &
-  ! has_group 'Packages|Machines(-\w+)?' || nice tests/EndToEnd/Machines/rootfs >artifacts/stock.log 2>&1 &
-  ! has_group Compose || nice deploy/images/base rootfs >artifacts/image.log 2>&1 &
+  ! has_group EndToEnd || { tests/EndToEnd/Pepr/build || tests/EndToEnd/Pepr/build; } >artifacts/pepr.log 2>&1 &
+  ! has_group 'Packages|Machines(-\w+)?' || tests/EndToEnd/Machines/rootfs >artifacts/stock.log 2>&1 &
+  ! has_group Compose || deploy/images/base rootfs >artifacts/image.log 2>&1 &
 }
 
 # Under sudo, root would use its own NuGet packages, and so compile everything again.
