@@ -76,7 +76,9 @@ public sealed class OurCluster : IStoreUnderTest
         _folder.Dispose();
     }
 
-    public void Start(int member) => _processes[member] = ChildProcess.Start(Binary, Flags(member));
+    /// <param name="electionTimeout">In milliseconds. The default is long enough that a slow machine does not lose the leader.</param>
+    public void Start(int member, string electionTimeout = "1500") =>
+        _processes[member] = ChildProcess.Start(Binary, [.. Flags(member), "--election-timeout", electionTimeout]);
 
     /// <summary>Kills a member.</summary>
     public async Task KillAsync(int member)
@@ -131,7 +133,7 @@ public sealed class OurCluster : IStoreUnderTest
         .. _members[member].Flags(StoreMember.InitialCluster(_members)),
         "--cert-file", _folder["server.crt"], "--key-file", _folder["server.key"], "--client-cert-auth", "--trusted-ca-file",
         _folder["ca.crt"],
-        "--heartbeat-interval", "150", "--election-timeout", "1500", // long enough that a slow machine does not lose the leader
+        "--heartbeat-interval", "150",
         "--peer-cert-file", _folder["server.crt"], "--peer-key-file", _folder["server.key"], "--peer-client-cert-auth",
         "--peer-trusted-ca-file", _folder["ca.crt"], "--bcrypt-cost", "4",
     ];

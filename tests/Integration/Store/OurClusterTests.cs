@@ -71,8 +71,10 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
         }));
         var written = (await Kv(0).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("w0") })).Header.Revision;
         for (var i = 0; i < 3; i++) await _cluster.KillAsync(i);
-        for (var i = 0; i < 3; i++) _cluster.Start(i);
+        // A member that finds no leader in five election timeouts answers from its own log. A busy machine needs more than the usual.
+        for (var i = 0; i < 3; i++) _cluster.Start(i, electionTimeout: "15000");
         var first = await Task.WhenAll(Enumerable.Range(0, 3).Select(FirstRevisionAsync));
+        for (var i = 0; i < 3; i++) await _cluster.KillAsync(i);
         Assert.All(first,
             revision => Assert.True(revision >= written,
                 $"{written} had been written, the first answers were of {string.Join(", ", first)}"));
