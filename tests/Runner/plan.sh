@@ -35,7 +35,7 @@ plan_part() { # name of a part, in lower case
       others=(.SimulatedTests. .WrapperTests.)
       echo "1 EndToEnd EndToEnd Part!=long&$(none_of Compose .OperatorSearchTests. "${others[@]}")"
       echo "5 EndToEnd-Others EndToEnd $(any_of "${others[@]}")"
-      echo "3 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
+      echo "2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
       plan_part search
       ;;
     long) for part in "${long_parts[@]}"; do plan_part "$part"; done ;;

@@ -113,7 +113,7 @@ public sealed class ComposeFixture : IAsyncLifetime
     {
         const string Controller = "/sys/fs/cgroup/cpu";
         if (!Directory.Exists(Controller)) return;
-        await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{Controller}/docker").FullName}/cpu.shares", "8192");
+        await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{Controller}/docker").FullName}/cpu.shares", "4096");
     }
 
     private Task EndEngineAsync() =>
