@@ -6,9 +6,15 @@ namespace MiniKube.Testing.Local;
 /// of its own, which a shell kills when its standard input is closed.</summary>
 internal sealed class Tether : IDisposable
 {
-    private const string Watchdog = """
+    /// <summary>If this process is killed before it has told the shell the ID, the shell finds the program by this variable.</summary>
+    internal const string Mark = "MK_TETHER";
+
+    internal const string Watchdog = $"""
         trap '' HUP INT TERM
-        read -r target || exit
+        if ! read -r target; then
+          for id in $(grep -lsxzF "{Mark}=$2" /proc/[0-9]*/environ | cut -d/ -f3); do kill -9 "-$id" "$id" 2>/dev/null; done
+          exit
+        fi
         while read -r signal; do kill "-$signal" "$target"; [ "$signal" = 9 ] && exit; done
         kill -9 "$target"
         [ -z "$1" ] || rm -rf "$1"
@@ -37,7 +43,8 @@ internal sealed class Tether : IDisposable
             return new Tether(process, null, WindowsJob.Around(process));
         }
 
-        string[] words = [.. NewSession.Value, "/bin/sh", "-c", Watchdog, "mk-tether", folder];
+        var mark = process.StartInfo.Environment[Mark] = Guid.NewGuid().ToString("N");
+        string[] words = [.. NewSession.Value, "/bin/sh", "-c", Watchdog, "mk-tether", folder, mark];
         var start = new ProcessStartInfo(words[0], words[1..]);
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         var watchdog = Process.Start(start)!;
