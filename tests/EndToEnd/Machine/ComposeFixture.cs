@@ -49,7 +49,12 @@ public sealed class ComposeFixture : IAsyncLifetime
     {
         var down = await ComposeAsync("down -v");
         if (File.Exists(_environment["KUBECONFIG"])) File.Delete(_environment["KUBECONFIG"]);
-        if (_ownEngine) await EndEngineAsync();
+        if (_ownEngine)
+        {
+            await EndEngineAsync();
+            await SetShareOfContainersAsync("1024"); // the kernel's default
+        }
+
         down.MustSucceed();
     }
 
@@ -96,7 +101,7 @@ public sealed class ComposeFixture : IAsyncLifetime
         _environment["DOCKER_HOST"] = Socket;
         _ownEngine = true;
         Directory.CreateDirectory(Folder);
-        await GiveContainersTheirShareAsync();
+        await SetShareOfContainersAsync("4096");
         (await ShellAsync(
             $"setsid dockerd --data-root {Folder}/data --exec-root {Folder}/exec --pidfile {Folder}/pid --host {Socket} >{Folder}/log 2>&1 </dev/null &"))
             .MustSucceed();
@@ -109,11 +114,11 @@ public sealed class ComposeFixture : IAsyncLifetime
 
     /// <summary>With cgroup v1, all containers together would get as much CPU time as a single process of <c>mk up</c>. Beside other
     /// tests, that is too little for the controller manager to keep its Lease.</summary>
-    private static async Task GiveContainersTheirShareAsync()
+    private static async Task SetShareOfContainersAsync(string shares)
     {
         const string Controller = "/sys/fs/cgroup/cpu";
         if (!Directory.Exists(Controller)) return;
-        await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{Controller}/docker").FullName}/cpu.shares", "4096");
+        await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{Controller}/docker").FullName}/cpu.shares", shares);
     }
 
     private Task EndEngineAsync() =>
