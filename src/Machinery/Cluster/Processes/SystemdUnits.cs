@@ -28,10 +28,11 @@ public sealed class SystemdUnits
     {
         List<ProcessSpec> supervised = [.. processes.Where(p => p.Unit is not null)];
         if (supervised.Count == 0) return;
-        string[] shared = [UnitFiles.Prepare, UnitFiles.Logs, UnitFiles.Pods];
+        string[] shared = [UnitFiles.Prepare, UnitFiles.Logs, UnitFiles.Pods, UnitFiles.Shutdown];
         string[] units = [.. shared, .. supervised.Select(p => p.Unit!)];
         await DeleteAsync([.. Installed().Except(units)], cancellationToken).ConfigureAwait(false);
-        Write([.. _files.Shared(Environment.GetEnvironmentVariable), .. supervised.SelectMany(_files.Of)]);
+        Write([.. _files.Shared(Environment.GetEnvironmentVariable), .. _files.SliceSettings, .. _files.ForShutdown(supervised),
+            .. supervised.SelectMany(_files.Of)]);
         // This also reloads systemd.
         await _host.RunAsync(["enable", "--quiet", .. units], cancellationToken).ConfigureAwait(false);
         SyncLinks();
@@ -65,6 +66,12 @@ public sealed class SystemdUnits
     {
         if (Installed() is not { Length: > 0 } units) return;
         await DisableAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var file in _files.SliceSettings.Where(file => File.Exists(file.Path)))
+        {
+            File.Delete(file.Path);
+            if (Path.GetDirectoryName(file.Path) is { } folder && Directory.GetFileSystemEntries(folder) is []) Directory.Delete(folder);
+        }
+
         foreach (var unit in units) File.Delete(Path.Combine(_host.Units, unit));
         DurableFiles.SyncFolder(_host.Units);
         await _host.RunAsync(["daemon-reload"], cancellationToken).ConfigureAwait(false);

@@ -13,13 +13,18 @@ internal sealed class UnitFiles(ClusterPaths paths, SystemdHost host)
     public const string Prepare = "mk-prepare.service";
     public const string Logs = "mk-logs.service";
     public const string Pods = "mk-pods.service";
+    public const string Shutdown = "mk-shutdown.service";
     public const int RestartSeconds = 2;
 
     private const string Store = "mk-store.service";
     private const string ApiServer = "mk-apiserver.service";
     private const string LoadBalancer = "mk-haproxy.service";
     private const string Containerd = "mk-containerd.service";
+    private const string Kubelet = "mk-kubelet.service";
     private const int PodGraceSeconds = 30;
+
+    /// <summary>What the kubelet may need besides the grace period, to wait for the control plane and the runtime.</summary>
+    private const int ShutdownAllowanceSeconds = 45;
 
     /// <summary>A unit does not inherit these variables from the user's shell, as the other processes of <c>mk</c> do.</summary>
     private static readonly string[] Inherited =
@@ -98,14 +103,40 @@ internal sealed class UnitFiles(ClusterPaths paths, SystemdHost host)
             ExecStart={Command("trim-logs", ProcessLimits.Log.Max.ToString(CultureInfo.InvariantCulture))}
             Restart=always
             """),
-        Unit(Pods, "end of the pods at shutdown", "After=network.target remote-fs.target dbus.service", $"""
+    ];
+
+    /// <summary>The drop-ins that keep systemd from stopping the slices of pods by itself at a shutdown. It loads a slice before the kubelet
+    /// can give it this setting, and then keeps the dependencies.</summary>
+    public UnitFile[] SliceSettings =>
+    [
+        .. ((string[])["kubepods.slice.d", "kubepods-.slice.d"]).Select(folder =>
+            new UnitFile(Path.Combine(host.Units, folder, "mk.conf"), $"{Header}\n[Unit]\nDefaultDependencies=no\n")),
+    ];
+
+    /// <summary>The units that stop first and last at a shutdown.</summary>
+    public UnitFile[] ForShutdown(IReadOnlyList<ProcessSpec> processes)
+    {
+        const string Machine = "network.target remote-fs.target dbus.service";
+        var (node, grace) = ShutdownSettings.Of(processes);
+        var (limit, lastLimit) = (grace + ShutdownAllowanceSeconds, grace > 0 ? grace : PodGraceSeconds);
+        var graceful = grace == 0 ? "/bin/true"
+            : Command("shut-down", $"{limit}", Kubelet, node, paths.Binary("mk"), paths.Kubeconfig($"proxy-{node}"));
+        static string AtStop(string command, int seconds) => $"""
             Type=oneshot
             RemainAfterExit=yes
             ExecStart=/bin/true
-            ExecStop={Command("end-pods", PodGraceSeconds.ToString(CultureInfo.InvariantCulture), Containerd)}
-            TimeoutStopSec={PodGraceSeconds + 15}
-            """),
-    ];
+            ExecStop={command}
+            TimeoutStopSec={seconds + 30}
+            """;
+        return
+        [
+            Unit(Shutdown, "graceful shutdown of the pods",
+                $"After={Machine} containerd.service crio.service {string.Join(' ', processes.Select(p => p.Unit))}",
+                $"EnvironmentFile=-/etc/default/mk\n{AtStop(graceful, limit)}"),
+            Unit(Pods, "end of the pods at shutdown", $"After={Machine}",
+                AtStop(Command("end-pods", $"{lastLimit}", Containerd), lastLimit)),
+        ];
+    }
 
     private static string[] Needs(ProcessKind kind) => kind is ProcessKind.Containerd or ProcessKind.Kubelet ? ["dbus.service", Pods] : [];
 

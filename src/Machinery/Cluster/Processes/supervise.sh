@@ -69,15 +69,45 @@ trim_logs() { # largest-size
   done
 }
 
-# At a shutdown, after containerd has stopped: nothing records the ends of the containers, so they start again after the boot.
-# systemd itself would wait 90 seconds for the shims, and for each container that ignores SIGTERM.
-end_pods() { # seconds unit-of-containerd
-  [ "$(systemctl is-system-running)" = stopping ] || return 0
-  systemctl kill --signal=TERM kubepods.slice
+is_shutting_down() { [ "$(systemctl is-system-running)" = stopping ]; }
+
+# At a shutdown, while all processes still run: the kubelet stops the pods, and exits. The signal tells it whether another node can take them.
+shut_down() { # seconds unit-of-kubelet node mk kubeconfig
+  is_shutting_down || return 0
+  kubelet=$(systemctl show --property=MainPID --value "$2")
+  [ "${kubelet:-0}" != 0 ] || return 0
+  signal=RTMIN+6
+  ! timeout 15 "$4" get nodes --kubeconfig "$5" --no-headers | awk -v own="$3" '$1 != own && $2 == "Ready"' | grep -q . || signal=RTMIN+5
+  kill -s CONT "$kubelet"
+  kill -s "$signal" "$kubelet"
   deadline=$(($(uptime_seconds) + $1))
-  while has_containers && [ "$(uptime_seconds)" -lt "$deadline" ]; do sleep 0.5; done
+  while kill -0 "$kubelet" 2>/dev/null; do
+    # Its pods have had their time, so they get no more.
+    [ "$(uptime_seconds)" -lt "$deadline" ] || { touch "$records/pods-overdue"; break; }
+    sleep 0.2
+  done
+  return 0
+}
+
+# At a shutdown, after containerd has stopped: ends the containers that no kubelet has stopped. Nothing records their ends, so they start again
+# after the boot. systemd itself would wait 90 seconds for the shims, and for each container that ignores SIGTERM.
+end_pods() { # seconds unit-of-containerd
+  is_shutting_down || return 0
+  main_processes | while read -r pid; do kill -TERM "$pid" 2>/dev/null; done
+  deadline=$(($(uptime_seconds) + $1))
+  while [ ! -e "$records/pods-overdue" ] && has_containers && [ "$(uptime_seconds)" -lt "$deadline" ]; do sleep 0.5; done
   { processes_in kubepods.slice; processes_in "system.slice/$2"; } | while read -r pid; do kill -KILL "$pid" 2>/dev/null; done
   return 0
+}
+
+# The processes of containers whose parent is the runtime. The end of a sandbox's process can kill the others, so that one is left out.
+main_processes() {
+  all=" $(processes_in kubepods.slice | tr '\n' ' ')"
+  for pid in $all; do
+    read -r program <"/proc/$pid/comm" && read -r status <"/proc/$pid/stat" || continue
+    parent=${status##*) ? }
+    case $all in *" ${parent%% *} "*) ;; *) [ "$program" = pause ] || echo "$pid" ;; esac
+  done 2>/dev/null
 }
 
 # The process of a sandbox does not count, because it ignores SIGTERM.
@@ -98,6 +128,7 @@ case $verb in
   ended) ended "$@" ;;
   prepare) prepare "$@" ;;
   trim-logs) trim_logs "$@" ;;
+  shut-down) shut_down "$@" ;;
   end-pods) end_pods "$@" ;;
   *) echo "error: unknown command \"$verb\"" >&2; exit 2 ;;
 esac

@@ -43,6 +43,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         var loops = new NodeLoops(_parts, _pods);
         var events = loops.RuntimeEvents();
         var certificates = new NodeCertificates(_parts.Settings, _parts.Client, _parts.Metrics, _parts.Time, _parts.Log);
+        var leftovers = new ShutdownLeftovers(_parts.Paths, _pods.Manager, _parts.Client, _parts.Time, _parts.Log);
         return new LoopGroup(_parts.Time)
             .Add("informers", _parts.Informers.RunAsync)
             .Add("events", _parts.Recorder.RunAsync)
@@ -72,7 +73,8 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("process limits", loops.ProcessLimits().RunAsync)
             .Add("server", loops.Server(certificates).RunAsync)
             .AddTask("static pods", loops.RunStaticPodsAsync)
-            .AddTask("shutdown", token => ShutDownAsync(stop, token));
+            .AddTask("pods of the last shutdown", token => leftovers.RemoveAsync(_pods.Source.Synced, token))
+            .AddTask("shutdown", token => ShutDownAsync(stop, leftovers, token));
     }
 
     private void WatchNode(PodCidrLoop cidr)
@@ -94,10 +96,10 @@ public sealed class KubeletProcess : IAsyncDisposable
             .With(_parts.Settings.NodeName).Set(1);
     }
 
-    private async Task ShutDownAsync(CancellationTokenSource kubelet, CancellationToken cancellationToken)
+    private async Task ShutDownAsync(CancellationTokenSource kubelet, ShutdownLeftovers leftovers, CancellationToken cancellationToken)
     {
         var shutdown = new NodeShutdown(_pods.Manager, _parts.Settings.ShutdownGrace, _parts.Settings.ShutdownCriticalGrace, _parts.Time);
-        await shutdown.RunAsync(_pods.Agent, _pods.Status, _parts.Log, cancellationToken);
+        await shutdown.RunAsync(_pods.Agent, _pods.Status, leftovers, _parts.Log, cancellationToken);
         await kubelet.CancelAsync();
     }
 }

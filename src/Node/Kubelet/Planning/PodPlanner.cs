@@ -26,9 +26,13 @@ public static partial class PodPlanner
     /// <summary>The containers, except sidecars, that the plan kills in order to start them again, in this sandbox or a new one.
     /// </summary>
     public static IEnumerable<ContainerRecord> Replaced(Pod pod, PodRuntimeState state, PodPlan plan) => plan.CreateSandbox
-        ? state.Containers.Where(r => r.IsRunning && (pod.Spec!.Containers.Any(c => c.Name == r.Name && RestartRules.MayRestart(pod, c))
-            || (pod.Spec.InitContainers ?? []).Any(c => c.Name == r.Name && !c.IsSidecar())))
+        ? Interrupted(pod, state)
         : plan.Kill.Select(k => k.Container).Where(r => plan.Start.Any(c => c.Name == r.Name));
+
+    /// <summary>The running containers, except sidecars, that must run again if their sandbox is stopped.</summary>
+    internal static IEnumerable<ContainerRecord> Interrupted(Pod pod, PodRuntimeState state) =>
+        state.Containers.Where(r => r.IsRunning && (pod.Spec!.Containers.Any(c => c.Name == r.Name && RestartRules.MayRestart(pod, c))
+            || (pod.Spec.InitContainers ?? []).Any(c => c.Name == r.Name && !c.IsSidecar())));
 
     /// <summary>An ephemeral container is started once, whatever becomes of it and of the sandbox.</summary>
     private static IReadOnlyList<Container> NewEphemeralContainers(Pod pod, PodRuntimeState state) =>

@@ -26,7 +26,7 @@ public sealed class SystemdUnitsTests : IDisposable
 
         await _systemd.Units.InstallAsync([store, _systemd.Spec("containerd", "containerd")], default);
 
-        const string Shared = "mk-prepare.service mk-logs.service mk-pods.service";
+        const string Shared = "mk-prepare.service mk-logs.service mk-pods.service mk-shutdown.service";
         Assert.Equal([$"enable --quiet {Shared} mk-store.service mk-containerd.service", $"start --job-mode=ignore-dependencies {Shared}"],
             _systemd.Calls);
         Assert.Superset(new HashSet<string> { "Restart=always", "StartLimitIntervalSec=0", "KillMode=process", "Delegate=yes" },
@@ -97,7 +97,7 @@ public sealed class SystemdUnitsTests : IDisposable
     public async Task A_shutdown_waits_for_containers_but_not_for_sandboxes(string program, string output)
     {
         await _systemd.Units.InstallAsync([_systemd.Spec("store", "s")], default);
-        using var process = Process.Start(new ProcessStartInfo(_systemd.Program(program, "#!/bin/sh\necho; read -r _"))
+        using var process = Process.Start(new ProcessStartInfo(_systemd.Program(program, "#!/bin/sh\ntrap '' TERM; echo; read -r _"))
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
