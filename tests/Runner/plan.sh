@@ -44,7 +44,8 @@ plan_part() { # name of a part, in lower case
       echo "1 Machines-Four EndToEnd Part=long&FullyQualifiedName~.MachinesTests.Four_"
       echo "2 Machines-One EndToEnd Part=long&FullyQualifiedName~.MachinesTests.&FullyQualifiedName!~.MachinesTests.Four_"
       ;;
-    packages) echo "4 Packages EndToEnd Part=long&FullyQualifiedName!~.MachinesTests." ;;
+    guest) [ -n "${native:-}" ] && echo "1 Guest EndToEnd FullyQualifiedName~.GuestTests." ;;
+    packages) echo "4 Packages EndToEnd $(group_filter Packages)" ;;
     etcd) echo "3 Etcd Integration Part=long" ;;
     seeds) printf '%s\n' "7 Seeds-Fuzzing Fuzzing Budget=Seeds" "background Seeds-Simulation Simulation Budget=Seeds" ;;
     surfaces)
@@ -79,6 +80,7 @@ group_of_file() {
   case $1 in
     tests/EndToEnd/Compose*) echo Compose ;;
     tests/EndToEnd/MachinesTests*) echo Machines ;;
+    tests/EndToEnd/GuestTests*) echo Guest ;;
     tests/EndToEnd/*) if grep -qF '[Trait("Part", "long")]' "$1"; then echo Packages; else echo EndToEnd; fi ;;
     *) projects_of_paths <<<"$1" ;;
   esac
@@ -90,7 +92,8 @@ group_filter() {
     EndToEnd) echo 'Part!=long&FullyQualifiedName!~Compose' ;;
     Compose) echo 'FullyQualifiedName~Compose' ;;
     Machines) echo 'FullyQualifiedName~.MachinesTests.' ;;
-    Packages) echo 'Part=long&FullyQualifiedName!~.MachinesTests.' ;;
+    Guest) echo 'FullyQualifiedName~.GuestTests.' ;;
+    Packages) echo "Part=long&$(none_of .MachinesTests. .GuestTests.)" ;;
   esac
 }
 
@@ -112,6 +115,7 @@ plan() { # arguments of ./mk test
   for word; do
     case $word in
       power-cuts | coverage | native) echo "error: $word must come first; see ./mk test --help" >&2; return 1 ;;
+      guest) plan_part guest || { echo "error: only the native executable is quick enough for the guest; run: sudo ./mk test native guest" >&2; return 1; } ;;
       *.cs) word=$(basename "$word"); plan_tests "${word%%.*}" ;;
       *) plan_project "$word" || plan_tests "$word" ;;
     esac || { echo "error: \"$word\" is not a part, a project or the name of a test; see ./mk test --help" >&2; return 1; }

@@ -12,6 +12,7 @@ fetch_programs() {
   ! has_group EndToEnd || tests/EndToEnd/Stock/containerd "$programs/cdi" || return 1
   ! has_group EndToEnd || { tests/EndToEnd/Pepr/build || tests/EndToEnd/Pepr/build; } >artifacts/pepr.log 2>&1 &
   ! has_group 'Packages|Machines(-\w+)?' || tests/EndToEnd/Machines/rootfs >artifacts/stock.log 2>&1 &
+  ! has_group Guest || tests/EndToEnd/Guest/image >artifacts/guest.log 2>&1 &
   ! has_group Compose || deploy/images/base rootfs >artifacts/image.log 2>&1 &
 }
 
@@ -65,7 +66,7 @@ use_native() {
   deploy/native/linker $architecture >/dev/null && as_builder deploy/native/publish $architecture || return 1
   export MK_BUNDLE=$PWD/artifacts/native/linux-$architecture
   export MK_TESTING_HOST=$MK_BUNDLE/mk-testing-host
-  if has_group 'Packages|Machines(-\w+)?' && [ -z "${MK_PACKAGES:-}" ]; then
+  if has_group 'Packages|Guest|Machines(-\w+)?' && [ -z "${MK_PACKAGES:-}" ]; then
     step "packaging"
     chown "$sudo_user" "${packages:?}"
     DPKG_DEB_COMPRESSOR_LEVEL=0 as_builder ./mk package --arch $architecture --output "$packages" >/dev/null && export MK_PACKAGES=$packages
