@@ -30,6 +30,7 @@ public sealed record ProxyOptions
     [Flag("pod-network",
         "How the pods of other nodes are reached. direct: by a route through their node, which must be on this node's link. "
         + "auto: directly within a subnet, and through VXLAN (UDP 8472) otherwise. vxlan: always through VXLAN. "
+        + "The Node's annotation mk.dev/pod-network switches between these two. "
         + "none: another CNI plugin provides routes, masquerading and network policies.")]
     public string PodNetwork { get; init; } = "direct";
 

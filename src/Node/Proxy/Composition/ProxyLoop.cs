@@ -119,7 +119,7 @@ public sealed class ProxyLoop : IDisposable
     }
 
     private static bool Differs(KubeNode old, KubeNode now) =>
-        old.IsBeingDeleted != now.IsBeingDeleted || ZoneOf(old) != ZoneOf(now) ||
+        old.IsBeingDeleted != now.IsBeingDeleted || ZoneOf(old) != ZoneOf(now) || TunnelEnd.Of(old) != TunnelEnd.Of(now) ||
         !old.PodCidrs.SequenceEqual(now.PodCidrs) || !old.InternalIPs.SequenceEqual(now.InternalIPs);
 
     private static string? ZoneOf(KubeNode? node) => node?.Labels.GetValueOrDefault(WellKnownLabels.Zone);

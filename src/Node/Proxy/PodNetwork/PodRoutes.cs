@@ -8,8 +8,8 @@ using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
 
-/// <summary>Keeps a route to the pods of each other node, directly or through the tunnel, as <c>--pod-network</c> says. Not thread-safe,
-/// except for <see cref="Problem"/>.</summary>
+/// <summary>Keeps a route to the pods of each other node, directly or through the tunnel, as <c>--pod-network</c> and the Nodes'
+/// annotations say. Not thread-safe, except for <see cref="Problem"/>.</summary>
 public sealed class PodRoutes(ProxyOptions options, string nodeName, ICommandRunner commands, OpenSocket open, ILogger log)
 {
     private readonly Dictionary<IpFamily, RouteTable> _tables =
@@ -17,6 +17,7 @@ public sealed class PodRoutes(ProxyOptions options, string nodeName, ICommandRun
 
     private readonly Tunnel _tunnel = new(commands, open, log) { RequestLifetime = options.IptablesSyncPeriod * 10 };
     private TunnelEnd? _self;
+    private HashSet<string> _published = [];
     private bool _hasRemovedTunnel;
     private volatile string? _problem = "routes were not written yet";
 
@@ -64,13 +65,26 @@ public sealed class PodRoutes(ProxyOptions options, string nodeName, ICommandRun
             ?? throw new CommandException($"no network interface has the node's address {self.NodeIP}");
         await _tunnel.EnsureAsync(self, links.FirstOrDefault(l => l.Name == Tunnel.Device), link.Mtu, cancellationToken);
         var peers = TunnelEnd.OfOthers(nodes, nodeName);
+        var choices = peers.ToDictionary(p => p, p => PathChoice.Between(self, p, AreNeighbors(link, self, p), options.PodNetwork));
+        await ForgetOutdatedRequestsAsync(choices, cancellationToken);
         var (requesting, problem) = await _tunnel.ConnectAsync(peers, cancellationToken);
-        var distant = peers.Where(peer => options.PodNetwork == "vxlan" || !AreNeighbors(link, self, peer)).ToHashSet();
-        _tunnel.Request(self, distant);
-        Route[] routes = [.. peers.Select(peer => distant.Contains(peer) || requesting.Contains(peer)
+        _tunnel.Request(self, peers.Where(peer => choices[peer].Requests));
+        Route[] routes = [.. peers.Select(peer => choices[peer].UsesTunnel || requesting.Contains(peer)
             ? new Route($"{peer.PodCidr}", peer.Address, UsesTunnel: true)
             : new Route($"{peer.PodCidr}", peer.NodeIP))];
         return await ApplyAsync(IpFamily.V4, routes, cancellationToken) ?? (problem is null ? null : "cannot write the tunnel: " + problem);
+    }
+
+    /// <summary>When the annotations stop asking for the tunnel, both ends must leave it at once. A request from before the peer had its
+    /// annotations would keep this end there for minutes.</summary>
+    private async Task ForgetOutdatedRequestsAsync(Dictionary<TunnelEnd, PathChoice> choices, CancellationToken cancellationToken)
+    {
+        foreach (var (peer, choice) in choices)
+        {
+            if (!choice.IsPublished && peer.PodNetwork is not null && _published.Contains(peer.Address))
+                await _tunnel.ForgetRequestAsync(peer, cancellationToken);
+        }
+        _published = [.. choices.Where(pair => pair.Value.IsPublished).Select(pair => pair.Key.Address)];
     }
 
     /// <summary>Only the subnet of the node's own address counts, not its other links or routes, so that the peer gets the same result.

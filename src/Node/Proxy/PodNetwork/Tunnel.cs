@@ -98,6 +98,10 @@ public sealed class Tunnel(ICommandRunner commands, OpenSocket open, ILogger log
         }
     }
 
+    /// <summary>Forgets a node's request before it expires. Does nothing if there is none.</summary>
+    public Task ForgetRequestAsync(TunnelEnd peer, CancellationToken cancellationToken) =>
+        commands.RunAsync("bridge", ["fdb", "del", peer.RequestMac, "dev", Device, "self"], null, cancellationToken);
+
     private static IEnumerable<(string Program, string Arguments)> Changes(IReadOnlyList<TunnelEnd> peers, IEnumerable<JsonElement> entries,
         IEnumerable<JsonElement> neighbors)
     {

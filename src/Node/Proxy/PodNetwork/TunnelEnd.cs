@@ -9,6 +9,16 @@ namespace MiniKube.Node.Proxy.PodNetwork;
 /// them.</summary>
 public sealed record TunnelEnd(IPNetwork PodCidr, string NodeIP)
 {
+    private const string PodNetworkKey = "mk.dev/pod-network", DirectRoutesKey = "mk.dev/direct-routes";
+
+    /// <summary>The pod network that the agent of its machine has published: <c>auto</c> or <c>vxlan</c>. Null if there is none.</summary>
+    public string? PodNetwork { get; init; }
+
+    /// <summary>Whether its network is known to drop packets with the addresses of pods.</summary>
+    public bool DropsDirectRoutes { get; init; }
+
+    public bool NeedsTunnel => PodNetwork == "vxlan" || DropsDirectRoutes;
+
     /// <summary>The first address of the pod CIDR, which no pod gets.</summary>
     public string Address => PodCidr.BaseAddress.ToString();
 
@@ -19,8 +29,12 @@ public sealed record TunnelEnd(IPNetwork PodCidr, string NodeIP)
 
     /// <summary>Null while the node has no IPv4 pod CIDR or no IPv4 address.</summary>
     public static TunnelEnd? Of(KubeNode? node) =>
-        RoutePlan.PodCidrs(node, IpFamily.V4) is [var cidr, ..] && IpFamily.V4.First(node!.InternalIPs) is { } address
+        node is not null && RoutePlan.PodCidrs(node, IpFamily.V4) is [var cidr, ..] && IpFamily.V4.First(node.InternalIPs) is { } address
             ? new TunnelEnd(IPNetwork.Parse(cidr), address)
+            {
+                PodNetwork = node.Annotations.GetValueOrDefault(PodNetworkKey),
+                DropsDirectRoutes = node.Annotations.GetValueOrDefault(DirectRoutesKey) == "dropped",
+            }
             : null;
 
     public static IReadOnlyList<TunnelEnd> OfOthers(IEnumerable<KubeNode> nodes, string self) =>

@@ -32,9 +32,11 @@ internal sealed class TestMachine(int number, string address, TestNode host, Tes
 
     public PodRoutes Routes { get; } = new(options, $"node-{number}", host, SocketsOf(host), NullLogger.Instance);
 
+    public Dictionary<string, string> Annotations { get; } = [];
+
     public KubeNode Node => new()
     {
-        Metadata = new ObjectMeta { Name = $"node-{number}" },
+        Metadata = new ObjectMeta { Name = $"node-{number}", Annotations = new Dictionary<string, string>(Annotations) },
         Spec = new NodeSpec { PodCIDR = PodCidr, PodCIDRs = [PodCidr] },
         Status = new NodeStatus { Addresses = [new NodeAddress { Type = "InternalIP", Address = Address }] },
     };
