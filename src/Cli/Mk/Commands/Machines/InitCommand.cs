@@ -21,7 +21,7 @@ internal sealed class InitCommand(TimeProvider time)
     private readonly Option<string?> _podNetwork = new("--pod-network")
     {
         Description =
-            "auto (default): direct routes on a shared link, else VXLAN; vxlan: always that; none: another CNI plugin provides it",
+            "auto (default): direct routes where they work, else VXLAN; vxlan: always that; none: another CNI plugin provides it",
         HelpName = "NAME",
     };
     private readonly PoolOption _pool = new();
@@ -104,7 +104,8 @@ internal sealed class InitCommand(TimeProvider time)
     private ClusterSpec Change(ParseResult result, ClusterSpec saved)
     {
         var spec = Apply(result, saved);
-        MachineOptions.RequireSame(result, _podNetwork, saved.Machine!.PodNetwork);
+        if (spec.Machine!.PodNetwork is "auto" or "vxlan" or "none")
+            PodNetworkSetup.RequireChangeable(saved.Machine!.PodNetwork, spec.Machine.PodNetwork);
         return (spec.PodCidr, spec.ServiceCidr) == (saved.PodCidr, saved.ServiceCidr) ? spec
             : throw new CommandException($"the networks of pods ({saved.PodCidr}) and Services ({saved.ServiceCidr}) cannot be changed");
     }
@@ -161,6 +162,8 @@ internal sealed class InitCommand(TimeProvider time)
         var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isOwnBucket, cancellationToken);
         var upgrade = new MachineUpgrade(member, changed, progress, time);
         await upgrade.CheckAsync(isNewPackage: false, cancellationToken);
+        if (result.GetValue(_podNetwork) is not null)
+            await new PodNetworkSetup(changed.Cluster, progress, time).ChangeAsync(admin, record.Settings, cancellationToken);
         bucket?.Save(member.Paths);
         changed.RequireBucketCredentials();
         var restarted = await upgrade.RunAsync(isNewPackage: false, cancellationToken);
@@ -169,9 +172,14 @@ internal sealed class InitCommand(TimeProvider time)
         await ClusterRecord.PublishAsync(admin, settings, cancellationToken);
         await new MachineStarter(changed.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
         await WaitForApiAddressAsync(result, changed, progress, cancellationToken);
+        // The pod network restarts this machine's proxy only to keep its flag current. The other proxies follow without that.
+        if (member.Machine.PodNetwork != settings.PodNetwork && restarted > 0) restarted--;
+        var before = record.Settings with { PodNetwork = settings.PodNetwork };
         var needsRestarts = restarted > 0
-            || (record.Settings with { TlsSans = settings.TlsSans, ApiAddress = settings.ApiAddress }).ToJson() != settings.ToJson();
-        var isSame = restarted == 0 && settings.ToJson() == record.Settings.ToJson();
+            || (before with { TlsSans = settings.TlsSans, ApiAddress = settings.ApiAddress }).ToJson() != settings.ToJson();
+        var isSame = restarted == 0 && settings.ToJson() == before.ToJson();
+        if (isSame && address == member.Machine.Address && record.Settings.PodNetwork != settings.PodNetwork)
+            return $"\nThe cluster's pod network is now {settings.PodNetwork}.";
         if (isSame && hasNewFlags) return $"\nThe flags are changed on {member.Machine.Name}. Other machines keep their own.";
         return address != member.Machine.Address || isSame
             ? await JoinHints.OfInitAsync(changed, progress, time, cancellationToken)

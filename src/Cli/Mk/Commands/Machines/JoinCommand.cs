@@ -58,7 +58,8 @@ internal sealed class JoinCommand(TimeProvider time)
         await new FlagChange(member.Cluster, saved?.Cluster.Spec, progress).CheckAsync(cancellationToken);
         if (saved is null) await new MachineJoin(cluster, token, member, progress, time).RunAsync(cancellationToken);
         else await RepeatAsync(result, cluster, saved, member, progress, cancellationToken);
-        // The machine stays a member if this fails, so that the cause can be examined.
+        // The machine stays a member if these fail, so that the cause can be examined.
+        await new PodNetworkSetup(member.Cluster, progress, time).JoinAsync(cancellationToken);
         await new MachineStarter(member.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
         await Console.Out.WriteLineAsync(await JoinHints.OfJoinAsync(member, progress, cancellationToken));
     }

@@ -110,7 +110,7 @@ internal sealed class MachineOptions
     }
 
     /// <exception cref="CommandException">The option has another value.</exception>
-    public static void RequireSame(ParseResult result, Option<string?> option, string value)
+    private static void RequireSame(ParseResult result, Option<string?> option, string value)
     {
         if (result.GetValue(option) is { } given && given != value)
             throw new CommandException($"{option.Name} cannot be changed from {value} to {given} while this machine is in the cluster");
