@@ -29,6 +29,7 @@ internal static class AgentProcess
             .Add("control plane", new ClusterFollower(paths, informers, time, log).RunAsync)
             .Add("reports", stop => Reports.RunAsync(cluster, logs, time, stop))
             .Add("listeners", new ListenerReport(spec.Machine.Name, client, informers, time, log).RunAsync)
+            .Add("pod network", new PodNetworkReport(spec.Machine.Name, paths, client, informers, time, log).RunAsync)
             .Add("copy", new CopyWatch(cluster, time, log).RunAsync)
             .Add("upkeep", new MachineUpkeep(paths, client, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("membership", new MembershipController(client, informers, time, log).RunAsync);

@@ -45,7 +45,7 @@ internal static class PodNetworkChecks
             _ => new Finding(Severity.Error, $"no packets get {way}",
                 "The machines share a link, so these packets travel with the addresses of the pods. A firewall probably drops them, or the "
                     + "network does, as those of most clouds do.",
-                $"{forwarding}; in a cloud, turn off the check of source addresses (a new cluster can use --pod-network=vxlan)"),
+                $"on a machine of the control plane, run `mk init --pod-network vxlan`; or {forwarding}"),
         };
     }
 }
