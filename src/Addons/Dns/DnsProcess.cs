@@ -38,7 +38,7 @@ internal static class DnsProcess
         using var udp = new UdpServer(handler, TimeProvider.System, log);
         using var tcp = new TcpServer(udp.Bind(address), handler, log);
         tcp.Bind();
-        log.Serving(watcher.Records.Domain, address.ToString(), servers.Count == 0 ? "no name servers" : string.Join(", ", servers));
+        log.Serving(watcher.Records.Domain, address.ToString(), ResolverFile.Describe(servers));
 
         var checks = new HealthChecks();
         checks.Add("sync", HealthEndpoints.Readyz, () => watcher.HasSynced && custom.IsReady ? null : "Services are not synced yet");
@@ -50,7 +50,8 @@ internal static class DnsProcess
             .Add("events", events.RunAsync)
             .Add("DNS over UDP", udp.RunAsync)
             .Add("DNS over TCP", tcp.RunAsync)
-            .AddTask("loop check", token => CheckLoopsAsync(watcher, forwarder, log, token))
+            .Add("name servers", token =>
+                FollowNameServersAsync(watcher, new(options.ResolvConf, forwarder, TimeProvider.System, log), servers, log, token))
             .RunAsync(cancellationToken);
 
         Task<HealthServer> ServeAsync(int port, MetricRegistry? served) => HealthServer.StartAsync(
@@ -68,11 +69,11 @@ internal static class DnsProcess
         await custom.RunAsync(informers, cancellationToken);
     }
 
-    private static async Task CheckLoopsAsync(ClusterWatcher watcher, Forwarder forwarder, ILogger log,
-        CancellationToken cancellationToken)
+    private static async Task FollowNameServersAsync(ClusterWatcher watcher, ResolverWatch file, IReadOnlyList<IPEndPoint> servers,
+        ILogger log, CancellationToken cancellationToken)
     {
         await watcher.WaitForSyncAsync(cancellationToken);
         log.Synced(watcher.Records.Count);
-        await forwarder.RefuseLoopsAsync($"{ClusterRecords.LoopCheck}.{watcher.Records.Domain}", cancellationToken);
+        await file.RunAsync(servers, $"{ClusterRecords.LoopCheck}.{watcher.Records.Domain}", cancellationToken);
     }
 }

@@ -22,7 +22,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = MaxCachedBytes });
     private readonly ConcurrentDictionary<Key, Task<CachedResponse?>> _pending = new();
-    private readonly Upstream _node = new(servers);
+    private volatile Upstream _node = new(servers);
 
     private readonly record struct Key(Upstream Upstream, string Name, RecordType Type, bool IsExtended, bool WantsSignatures);
 
@@ -46,6 +46,9 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
         Counts.CountLookup(isHit, response?.IsDenial != false);
         return response?.For(query, time.GetElapsedTime(response.Received)) ?? ResponseWriter.Empty(query, ResponseCode.ServFail);
     }
+
+    /// <summary>Replaces the name servers of the node. The responses of the former ones are no longer used.</summary>
+    internal void Use(IReadOnlyList<IPEndPoint> others) => _node = new(others);
 
     /// <summary>Removes the servers that forward queries back to the DNS of this cluster. Such a server fails while the DNS of the cluster is
     /// not ready, so each server is asked until it has answered once.</summary>
@@ -117,6 +120,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
             if (response is null) upstream.MoveToEnd(server);
         }
 
+        if (failure is null && upstream.TakeWarning(time)) log.NoServerAnswers(ResolverFile.Describe(upstream.Servers));
         return failure;
     }
 

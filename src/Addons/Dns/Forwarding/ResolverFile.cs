@@ -18,4 +18,7 @@ public static class ResolverFile
             .Distinct()
             .Select(address => new IPEndPoint(address, DnsPort)),
     ];
+
+    internal static string Describe(IReadOnlyList<IPEndPoint> servers) =>
+        servers.Count == 0 ? "no name servers" : string.Join(", ", servers);
 }

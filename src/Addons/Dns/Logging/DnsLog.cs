@@ -16,6 +16,12 @@ internal static partial class DnsLog
         Message = "Loop detected: {Server} forwards queries back to the DNS of this cluster. Nothing is forwarded to it any more")]
     public static partial void LoopDetected(this ILogger log, string server);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "The name servers have changed: forwarding other names to {Servers}")]
+    public static partial void NameServersChanged(this ILogger log, string servers);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "No upstream answers, so forwarded queries get SERVFAIL. Asked: {Servers}")]
+    public static partial void NoServerAnswers(this ILogger log, string servers);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "Query failed")]
     public static partial void QueryFailed(this ILogger log, Exception error);
 

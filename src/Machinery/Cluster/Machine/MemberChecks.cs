@@ -14,6 +14,11 @@ public static class MemberChecks
     /// <summary>The file that pods get in place of <c>/etc/resolv.conf</c>; null if that will do, or there is no better one.</summary>
     public static string? FindResolvConf() => NameServers.Read().NeedResolver && File.Exists(ResolvedFile) ? ResolvedFile : null;
 
+    /// <summary>The kubelet finds the servers behind systemd-resolved itself, and so follows a machine that starts or stops using it.
+    /// </summary>
+    internal static string KubeletResolvConf(MachineSpec machine) =>
+        machine.ResolvConf is null or ResolvedFile ? "/etc/resolv.conf" : machine.ResolvConf;
+
     internal static async Task<IEnumerable<MachineProblem>> FindAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         var machine = cluster.Spec.Machine!;
