@@ -15,6 +15,8 @@ internal sealed class KernelChecks(Func<string, string?> read)
     /// <summary>Whether the runtime can give Guaranteed pods an OOM score below its own. Root in a user namespace cannot.</summary>
     public bool MayLowerOomScores => Has(SysResource) && Words("/proc/self/uid_map") is [] or ["0", "0", "4294967295"];
 
+    public bool HasAppArmor => Words("/sys/module/apparmor/parameters/enabled") is ["Y"];
+
     /// <summary>For root only.</summary>
     public IEnumerable<MachineProblem> Privileges()
     {

@@ -10,6 +10,8 @@ internal sealed record NeededProgram(string File, string Package, bool IsRequire
 /// <summary>The programs that a cluster needs, and their Debian packages, from <c>packages.txt</c>.</summary>
 internal static class DebianPackages
 {
+    public const string AppArmor = "apparmor";
+
     /// <summary>Debian, Fedora, and the plugins' own release, which Arch follows.</summary>
     private static readonly string[] CniFolders = ["/usr/lib/cni", "/usr/libexec/cni", "/opt/cni/bin"];
 
@@ -19,9 +21,9 @@ internal static class DebianPackages
     public static string? CniFolder(Func<string, bool> exists) => Array.Find(CniFolders, f => CniPlugins.All(p => exists($"{f}/{p}")));
 
     public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec) =>
-        Missing(spec, Environment.GetEnvironmentVariable("PATH") ?? "", File.Exists);
+        Missing(spec, Environment.GetEnvironmentVariable("PATH") ?? "", Exists, KernelChecks.OfMachine.HasAppArmor);
 
-    public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec, string path, Func<string, bool> exists)
+    public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec, string path, Func<string, bool> exists, bool hasAppArmor = false)
     {
         using var list = new StreamReader(typeof(DebianPackages).Assembly.GetManifestResourceStream("packages.txt")!);
         return
@@ -30,20 +32,24 @@ internal static class DebianPackages
                where line.StartsWith('/')
                let words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
                let file = words[0].Replace(CniFolders[0], CniFolder(exists) ?? CniFolders[0], StringComparison.Ordinal)
-               let program = Needed(new NeededProgram(file, words[1]), words[2], spec)
+               let program = Needed(new NeededProgram(file, words[1]), words[2], spec, hasAppArmor)
                where program is not null && !IsInstalled(file, path, exists)
                select program,
         ];
     }
 
+    /// <summary>A link that a removed package has left behind does not count.</summary>
+    internal static bool Exists(string file) => File.Exists(file) && File.ResolveLinkTarget(file, returnFinalTarget: true)?.Exists != false;
+
     /// <summary>Null if the cluster has no use for the program.</summary>
-    private static NeededProgram? Needed(NeededProgram program, string condition, ClusterSpec spec) => condition switch
+    private static NeededProgram? Needed(NeededProgram program, string condition, ClusterSpec spec, bool hasAppArmor) => condition switch
     {
         _ when spec.ExternalRuntime is not null && program.Package is "containerd" or "crun" or "runc" => null,
         "always" => program,
         "resolver" => spec.HasResolver ? program : null,
         "systemd" => spec.Plan.PackageConditions.Contains(condition) ? program : null,
         "kubeadm" => program with { IsRequired = spec.Plan.PackageConditions.Contains(condition) },
+        "apparmor" => hasAppArmor ? program with { IsRequired = false } : null,
         "optional" => program with { IsRequired = false },
         "tests" => null,
         _ => throw new InvalidDataException($"packages.txt: unknown condition \"{condition}\""),
@@ -52,6 +58,7 @@ internal static class DebianPackages
     /// <summary>What to say on a machine without apt.</summary>
     public static IEnumerable<MachineProblem> Problems(IEnumerable<NeededProgram> missing) =>
         from program in missing
+        where program.Package != AppArmor
         group program by program.IsRequired into programs
         let names = string.Join(", ", programs.Select(p => p.File.EndsWith("/ptp", StringComparison.Ordinal)
             ? $"the CNI plugins (in {string.Join(" or ", CniFolders)})"
