@@ -301,3 +301,23 @@ groups:
         expr: mk_doctor_findings{check="HostPortHidesProgram"} > 0
         labels: { severity: warning }
         annotations: { summary: A host port hides a program of its machine., fix: mk doctor }
+      - alert: NodeRefusesPods
+        expr: mk_doctor_findings{check="NodeRefusesPods"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A node evicts or refuses pods., fix: mk doctor }
+      - alert: NodeDeleted
+        expr: mk_doctor_findings{check="NodeDeleted"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A node runs without its Node., fix: mk doctor }
+      - alert: NoUpstreamAnswers
+        expr: mk_doctor_findings{check="NoUpstreamAnswers"} > 0
+        labels: { severity: warning }
+        annotations: { summary: Names outside the cluster do not resolve., fix: mk doctor }
+      - alert: MachinePackagesChanged
+        expr: mk_doctor_findings{check="MachinePackagesChanged"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A program that the cluster needs was removed or replaced., fix: mk doctor }
+      - alert: VolumeFolderMismatch
+        expr: mk_doctor_findings{check="VolumeFolderMismatch"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The volumes do not match the folders on the nodes., fix: mk doctor }

@@ -56,6 +56,30 @@ public sealed partial class MachineViewsTests
         "this machine was removed from the cluster", "sudo mk reset", "kubectl describe");
 
     [Fact]
+    public void A_machine_whose_Node_was_deleted_registers_again()
+    {
+        var facts = Of(M1, M2, M3 with { IsReady = false, LacksNode = true });
+        var deleted = FactsReader.FindUnregistered(facts.Spec, new MachineSurvey(facts.Machines, ""), facts.Processes, facts.Api);
+        Advises(facts with { NodesWithoutObject = [.. deleted] }, "the Node m3 was deleted", "on m3: sudo mk up", "kubectl describe");
+    }
+
+    [Theory]
+    [InlineData(false, "run `mk leave m3` on the control plane, `sudo mk reset` on m3, and join again")]
+    [InlineData(true, "on m3: sudo mk certs renew")]
+    public void An_expired_certificate_of_another_machine_is_not_blamed_on_its_firewall(bool isControlPlane, string fix)
+    {
+        var expired = M3 with
+        {
+            Machine = M3.Machine with { IsControlPlane = isControlPlane },
+            IsReady = false,
+            Failure = "tls: failed to verify certificate: x509: certificate has expired or is not yet valid: current time is after",
+        };
+        var finding = Assert.Single(Find(Of(M1, M2, expired)), f => f is { Severity: Severity.Error, IsSymptom: false });
+        Assert.StartsWith("the certificate of m3 is refused", finding.Title, StringComparison.Ordinal);
+        Assert.Contains(fix, finding.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Only_a_lone_control_plane_moves_to_a_new_address()
     {
         var (own, moved) = (WithStore(M1, "failed", "cannot listen"), new MachineFacts { Standing = Standing.Moved });

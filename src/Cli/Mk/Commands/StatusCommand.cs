@@ -9,7 +9,7 @@ using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cli.Mk.Commands;
 
-/// <summary><c>mk status</c>. The exit code is 0 if every process, machine and add-on is healthy, else 1.</summary>
+/// <summary><c>mk status</c>. The exit code is 0 if every process, machine, node and add-on is healthy, else 1.</summary>
 public static class StatusCommand
 {
     private static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(500);

@@ -14,7 +14,8 @@ public static class Examination
     private static readonly string[] OfStatus =
     [
         "MachineAddressLost", "ClockOutsideCertificates", "MachineRemoved", "JoinUnfinished", "CertificateDamaged", "etcdMemberDamaged",
-        "ControlPlaneFrozen", "AddonDown", "ServicesUnreachable", "NamesDoNotResolve",
+        "ControlPlaneFrozen", "AddonDown", "ServicesUnreachable", "NamesDoNotResolve", "MachinePackagesChanged", "NodeDeleted",
+        "NodeRefusesPods", "MachineNotReady",
     ];
 
     /// <summary>Causes come before their symptoms.</summary>
@@ -43,11 +44,13 @@ public static class Examination
     private static Check[] OfProcesses =>
     [
         MachineIsFit,
+        new("the programs that pods need are installed and current", "MachinePackagesChanged", MachineChecks.PackagesAreInPlace),
         new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
         new("the limits on files and processes are high enough", "MachineLimitTooLow", MachineChecks.LimitsAreHighEnough),
         new("all machines respond", "MachineDown", MachineSetChecks.AllRespond) { Applies = HasMachines, FindGap = UnseenControlPlane },
         new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges)
         { FindGap = f => f.ApiFailure.Length > 0 ? "the API does not respond" : null },
+        new("every node has its Node", "NodeDeleted", NodeChecks.AreRegistered, f => f.Objects is not null),
         new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy) { FindGap = SilentMachines },
         new("the machines' clocks agree", "MachineClockSkew", MachineSetChecks.ClocksAgree)
         { Applies = HasSeveralMachines, FindGap = SilentMachines },
@@ -61,6 +64,8 @@ public static class Examination
     private static Check[] OfTraffic =>
     [
         new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds, f => f.Objects is not null || f.ApiFailure.Length > 0),
+        new("no node evicts or refuses pods", "NodeRefusesPods", NodeChecks.TakePods, f => f.Objects is not null)
+        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
         new("all nodes are Ready", "MachineNotReady", MachineSetChecks.NodesAreReady,
             f => HasMachines(f) ? f.Machines.All(m => m.IsReady is not null) : HasApi(f))
         { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
@@ -74,6 +79,8 @@ public static class Examination
         { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
         new("a name resolves on each node", "NamesDoNotResolve", ServiceChecks.NamesResolve, HasTrials)
         { Applies = AddonChecks.HasDns, FindGap = ServiceChecks.UntriedNames },
+        new("the cluster's DNS gets answers from upstream", "NoUpstreamAnswers", NameServerChecks.UpstreamsAnswer, HasTrials)
+        { Applies = AddonChecks.HasDns, FindGap = NameServerChecks.Untried },
         new("the metrics API answers for each node", "MetricsMissing", AddonChecks.MetricsAnswer, f => f.Metrics is not null)
         { Applies = AddonChecks.HasMetrics, FindGap = AddonChecks.UnmeasuredNodes },
         new("the gateway accepts its Ingresses", "IngressNotServed", AddressChecks.IngressesAreServed)
@@ -82,6 +89,8 @@ public static class Examination
         { Applies = f => f.Api?.GatewayAddresses is null || PublishedAddresses.Of(f).Count > 0, FindGap = AddressChecks.UntriedAddresses },
         new("no host port hides a program of its machine", "HostPortHidesProgram", AddressChecks.HostPortsHideNothing)
         { Applies = f => AddressChecks.PortTrials(f).Any(), FindGap = f => ServiceChecks.Untried(AddressChecks.PortTrials(f)) },
+        new("the volumes match the folders on the nodes", "VolumeFolderMismatch", VolumeChecks.MatchFolders, HasApi)
+        { Applies = f => f.Folders is not null, FindGap = VolumeChecks.UnreadNodes },
         new("every pod that should run does", "PodNotRunning", PodChecks.PodsRun, HasApi)
         { FindGap = f => SilentMachines(f) ?? StaleObjects(f) ?? PodChecks.UnreadyPods(f) },
         new("no pod is stuck in deletion", "PodStuckTerminating", DeletionChecks.PodsAreDeleted, HasApi),

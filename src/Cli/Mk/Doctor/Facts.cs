@@ -75,12 +75,21 @@ public sealed record Facts
     /// <summary>Null if the metrics API was not asked.</summary>
     internal MetricsAnswer? Metrics { get; init; }
 
+    /// <summary>The nodes that run without a Node in the API.</summary>
+    internal IReadOnlyList<string> NodesWithoutObject { get; init; } = [];
+
+    /// <summary>Null if this kind of cluster has no folders of volumes that the doctor can see.</summary>
+    internal FolderFacts? Folders { get; init; }
+
     internal bool HasUnhealthyKubelet(string node) => Processes.Any(p => p.Process.Name == $"kubelet-{node}" && !p.IsHealthy);
 }
 
 /// <param name="Nodes">Those for which the metrics API has an item.</param>
 /// <param name="Failure">Why it has not answered; null if it has.</param>
 internal sealed record MetricsAnswer(IReadOnlyList<string> Nodes, string? Failure = null);
+
+/// <param name="OfNodes">For each node, what <see cref="VolumeFolders.Read"/> returns there.</param>
+internal sealed record FolderFacts(VolumeFolders Layout, IReadOnlyDictionary<string, IReadOnlyDictionary<string, bool>?> OfNodes);
 
 /// <summary>The machine that the cluster runs on.</summary>
 public sealed record MachineFacts
@@ -94,6 +103,9 @@ public sealed record MachineFacts
     public IReadOnlyDictionary<string, long> Limits { get; init; } = new Dictionary<string, long>();
 
     internal Standing Standing { get; init; }
+
+    /// <summary>What has happened to the machine's packages since the cluster was started.</summary>
+    internal IReadOnlyList<MachineProblem> PackageChanges { get; init; } = [];
 }
 
 /// <summary>Objects of the API.</summary>
@@ -131,6 +143,8 @@ public sealed record ApiFacts
     internal IReadOnlyList<StatefulSet> StatefulSets { get; init; } = [];
 
     internal IReadOnlyList<ReplicaSet> ReplicaSets { get; init; } = [];
+
+    internal IReadOnlyList<PersistentVolume> Volumes { get; init; } = [];
 
     internal IReadOnlyList<Job> Jobs { get; init; } = [];
 

@@ -1,11 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -34,6 +36,7 @@ internal static class FactsReader
             CpuLimits = MachineReader.CpuLimits(facts.Processes),
             ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
             UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
+            Folders = facts.Kind.ReadVolumeFolders(cluster, facts),
             AreBackupsHidden = !seesBackups,
             Machine = facts.Machine with { Problems = await machine },
         };
@@ -75,15 +78,29 @@ internal static class FactsReader
             ApiFailure = failure ?? (isHurried ? survey?.ApiFailure ?? "" : $"no response within {Limit.TotalSeconds:0}s"),
             CertificateFiles = certificates,
             Certificates = certificates.Where(c => c.Damaged is null).ToDictionary(c => c.Name, c => c.End),
-            Machine = cluster.Kind.Doctor().ReadMachine(cluster.Spec) with { Standing = await standing },
+            NodesWithoutObject = [.. FindUnregistered(cluster.Spec, survey, processes, objects)],
+            Machine = cluster.Kind.Doctor().ReadMachine(cluster.Spec) with
+            {
+                Standing = await standing,
+                PackageChanges = cluster.Kind.Doctor().FindPackageChanges(cluster, includesUpgrades: !isBrief),
+            },
             ControlPlane = Advice.List(ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})")),
             Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),
         };
     }
 
+    /// <summary>Leaves out what has a finding of its own: machines that are down, joining or removed, and kubelets that do not run.
+    /// </summary>
+    internal static IEnumerable<string> FindUnregistered(ClusterSpec spec, MachineSurvey? survey, IReadOnlyList<ProcessStatus> processes,
+        ApiFacts? objects) => survey is not null
+        ? survey.Machines.Where(m => m is { LacksNode: true, IsDown: false, IsJoining: false, IsRemoved: false }).Select(m => m.Name)
+        : spec.NodeNumbers.Select(spec.NodeName).Where(node => objects?.Nodes.Any(n => n.Name == node) == false
+            && processes.Any(p => p.Process.Name == $"kubelet-{node}" && p.IsHealthy));
+
     private static async Task<PodNetworkResult?> TestPodNetworkAsync(LocalCluster cluster, IReadOnlyList<MachineStatus> all,
         TimeProvider time, CancellationToken cancellationToken) =>
-        all.Where(m => m is { Failure: "", IsRemoved: false }).Select(m => m.Machine).ToList() is { Count: > 1 } machines
+        all.Where(m => m is { Failure: "", IsRemoved: false, LacksNode: false }).Select(m => m.Machine).ToList()
+            is { Count: > 1 } machines
             && cluster.Spec.Machine!.HasPodNetwork
             ? await new PodNetworkTest(cluster, time).RunAsync(machines, cancellationToken)
             : null;

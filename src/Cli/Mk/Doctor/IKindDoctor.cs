@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -23,6 +25,15 @@ internal interface IKindDoctor
     Task<MachineSurvey?> SurveyAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time, CancellationToken cancellationToken);
 
     MachineFacts ReadMachine(ClusterSpec spec);
+
+    /// <inheritdoc cref="PackageChanges.Find(LocalCluster, bool)"/>
+    IReadOnlyList<MachineProblem> FindPackageChanges(LocalCluster cluster, bool includesUpgrades);
+
+    /// <inheritdoc cref="Facts.Folders"/>
+    FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts);
+
+    /// <summary>How to give the cluster's DNS name servers that it can reach.</summary>
+    string NameServerFix { get; }
 
     /// <summary>Whether the store writes its backups to this state folder at present.</summary>
     bool HasNewestBackups(Facts facts);

@@ -3,6 +3,7 @@ using Grpc.Core;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 using ClusterClient = Etcdserverpb.Cluster.ClusterClient;
@@ -41,7 +42,7 @@ internal sealed class MembershipReader(LocalCluster cluster, TimeProvider time)
         var inquiry = new ControlPlaneInquiry(cluster);
         var reading = ReadMembersAsync(cluster.Spec.Machine!.IsControlPlane ? inquiry.ReadAddresses() : [], limit.Token);
         var refusal = inquiry.IsLockedOutAsync(cancellationToken);
-        async Task<IReadOnlyList<KnownMachine>> MachinesAsync() => (await reading)?.Machines ?? [];
+        async Task<IReadOnlyList<KnownMachine>> MachinesAsync() => cluster.Spec.IsWorker ? ControlPlane() : (await reading)?.Machines ?? [];
         var survey = await new SurveyReader(cluster, time).ReadAsync(sample, MachinesAsync(), cancellationToken);
         var (members, isLockedOut, joined) = (await reading, await refusal, inquiry.ReadAddresses());
         return survey with
@@ -50,6 +51,10 @@ internal sealed class MembershipReader(LocalCluster cluster, TimeProvider time)
                 .Select(m => isLockedOut && m is { IsLocal: true, IsJoining: false } ? m with { IsRemoved = true } : m)],
         };
     }
+
+    /// <summary>A worker may not ask the store. Its balancer's list also has the members whose Node was deleted.</summary>
+    private List<KnownMachine> ControlPlane() =>
+        [.. ControlPlaneList.Load(cluster.Paths).Machines.Select(m => new KnownMachine(m.Name, m.Address, IsControlPlane: true))];
 
     /// <summary>The member with the highest revision decides: a recovery or a restore raises it far above that of the old store.</summary>
     private async Task<StoreMembers?> ReadMembersAsync(IEnumerable<string> addresses, CancellationToken limit)

@@ -108,6 +108,7 @@ internal sealed class ObjectReader(KubeClient client, string? scope, Cancellatio
             ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),
             StatefulSets = await ListAsync<StatefulSet>(),
             ReplicaSets = await ListAsync<ReplicaSet>(),
+            Volumes = await ListAsync<PersistentVolume>(),
             Jobs = await ListAsync<Job>(),
             Autoscalers = await ListAsync<HorizontalPodAutoscaler>(),
             Ingresses = await ListAsync<Ingress>(),

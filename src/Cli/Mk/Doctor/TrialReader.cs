@@ -26,8 +26,9 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
     public async Task<IReadOnlyList<TrialResult>> ReadAsync(CancellationToken cancellationToken)
     {
         var nodes = Task.WhenAll(facts.Kind.TryOnNodes(this, facts, cancellationToken));
-        var here = await _runner.RunAsync(_published, null, cancellationToken);
-        return [.. Results(facts.Kind.OwnName(facts.Spec), _published, here), .. (await nodes).SelectMany(node => node)];
+        List<Trial> own = [.. _published, .. isBrief ? [] : Trial.OfOwnNameServers()];
+        var here = await _runner.RunAsync(own, null, cancellationToken);
+        return [.. Results(facts.Kind.OwnName(facts.Spec), own, here), .. (await nodes).SelectMany(node => node)];
     }
 
     /// <summary>Names and Services are tried in the network of an add-on's pod, or in that of the node if no such pod runs there.</summary>
@@ -44,7 +45,7 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
     public async Task<List<TrialResult>> OnNodeAsync(int number, CancellationToken cancellationToken)
     {
         var node = cluster.Spec.NodeName(number);
-        List<Trial> trials = [.. Plan(facts, node), .. _published];
+        List<Trial> trials = [.. PlanFor(node), .. _published];
         if (!Environment.IsPrivilegedProcess) return Results(node, trials, [], "that needs sudo");
         return facts.Processes.FirstOrDefault(p => p.Process.Node == number && p.Process.Kind == ProcessKind.Kubelet)?.Pid is { } pid
             ? Results(node, trials, await _runner.RunAsync(trials, pid, cancellationToken))
@@ -55,7 +56,7 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
     {
         var hostPorts = facts.Objects!.Pods.Where(p => !isBrief && Checks.AddressChecks.RedirectsPorts(p, machine.Name))
             .SelectMany(Backends.HostPorts).Distinct().Select(port => new Trial(TrialKind.FreePort, machine.Machine.Address, port));
-        List<Trial> trials = [.. Plan(facts, machine.Name), .. hostPorts, .. machine.IsLocal ? [] : _published];
+        List<Trial> trials = [.. PlanFor(machine.Name), .. hostPorts, .. machine.IsLocal ? [] : _published];
         if (machine.Failure.Length > 0) return Results(machine.Name, trials, [], "the agent does not respond");
         try
         {
@@ -67,6 +68,13 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
         {
             return Results(machine.Name, trials, [], e.Message);
         }
+    }
+
+    /// <summary>A name outside the cluster is tried from the same place as one inside.</summary>
+    private List<Trial> PlanFor(string node)
+    {
+        var trials = Plan(facts, node);
+        return isBrief ? trials : [.. trials, Trial.OfUpstream(facts.Spec) with { Pod = trials[0].Pod }];
     }
 
     private static List<TrialResult> Results(string node, List<Trial> trials, string?[] outcomes, string? obstacle = null) =>

@@ -1,4 +1,6 @@
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;
@@ -6,6 +8,12 @@ namespace MiniKube.Cli.Mk.Kinds;
 /// <summary>Sizes and limits are set in <c>docker-compose.yml</c>, and Docker starts the containers.</summary>
 internal sealed class ComposeDoctor : LocalDoctor
 {
+    public override IReadOnlyList<MachineProblem> FindPackageChanges(LocalCluster cluster, bool includesUpgrades) => [];
+
+    public override FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts) => null;
+
+    public override string NameServerFix => "Docker reads the machine's servers when a container starts, so run `docker compose restart`";
+
     public override string ReplicaFix(ProcessKind process, Facts facts) =>
         "a cluster of compose keeps its size; choose the default profile for the next one";
 

@@ -1,6 +1,9 @@
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;
@@ -20,6 +23,17 @@ internal class LocalDoctor : IKindDoctor
         CancellationToken cancellationToken) => Task.FromResult<MachineSurvey?>(null);
 
     public virtual MachineFacts ReadMachine(ClusterSpec spec) => MachineReader.Read(includesOpenFiles: true);
+
+    public virtual IReadOnlyList<MachineProblem> FindPackageChanges(LocalCluster cluster, bool includesUpgrades) =>
+        PackageChanges.Find(cluster, includesUpgrades);
+
+    public virtual FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts)
+    {
+        var layout = new VolumeFolders(cluster.Paths.Volumes);
+        return new(layout, cluster.Spec.NodeNumbers.Select(cluster.Spec.NodeName).ToDictionary(node => node, layout.Read));
+    }
+
+    public virtual string NameServerFix => "run `mk up`, after `mk stop resolver` if `mk status` lists that process";
 
     public virtual bool HasNewestBackups(Facts facts) => true;
 

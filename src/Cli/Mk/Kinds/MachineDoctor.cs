@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Doctor.Checks;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -20,6 +21,15 @@ internal sealed class MachineDoctor : LocalDoctor
 
     /// <summary>The units of systemd set their own limit of open files.</summary>
     public override MachineFacts ReadMachine(ClusterSpec spec) => MachineReader.Read(includesOpenFiles: !spec.RequireMachine().HasSystemd);
+
+    public override FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts)
+    {
+        var layout = new VolumeFolders(cluster.Paths.Volumes);
+        return new(layout, facts.Machines.ToDictionary(m => m.Name, m => m.IsLocal ? layout.Read(m.Name) : m.Volumes));
+    }
+
+    public override string NameServerFix => "on each machine of the control plane, correct /etc/resolv.conf, "
+        + "or name a file with servers that pods can reach: sudo mk init --resolv-conf FILE";
 
     /// <summary>Each machine has its own folder of backups, and only the leader writes to its one.</summary>
     public override bool HasNewestBackups(Facts facts) =>

@@ -1,5 +1,7 @@
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Cli.Mk.Kinds;
 
@@ -14,6 +16,10 @@ internal sealed class SimulatedDoctor : LocalDoctor
     ];
 
     public override string KubeletLog(string node) => SimulatedLayout.Host;
+
+    public override IReadOnlyList<MachineProblem> FindPackageChanges(LocalCluster cluster, bool includesUpgrades) => [];
+
+    public override FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts) => null;
 
     public override bool CanTry(Facts facts) => false;
 

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Loops;
 
@@ -35,6 +37,7 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
         var loops = new LoopGroup(time);
         foreach (var observer in observers) loops.Add(observer.Spec.Name, observer.RunAsync);
         var watch = cluster.Monitor.Watch(client, includesOtherMachines);
+        if (includesOtherMachines) watch ??= new NodeWatch(new InformerFactory(client!, NullLoggerFactory.Instance, time));
         if (watch is not null) loops.Add("rest of the cluster", watch.RunAsync);
         await loops.Add("views", stop => ShowAsync(observers, watch, show, stop)).RunAsync(cancellationToken);
     }
@@ -56,7 +59,7 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
             var view = new ClusterView(now, own, open, [], []);
             if (watch is not null) view = watch.Extend(view);
             var processes = view.Processes.ToList();
-            var (problems, changes) = timeline.Next(now, processes);
+            var (problems, changes) = timeline.Next(now, processes, Problems.OfNodes(view));
             if (Summarizes && NodeSummary.IsNeeded(processes)) processes.RemoveAll(NodeSummary.IsNode);
             await show(view with { Processes = processes, Problems = problems, Changes = changes }, cancellationToken);
             await Task.Delay(Interval, time, cancellationToken);

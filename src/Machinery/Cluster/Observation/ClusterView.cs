@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -13,6 +14,9 @@ public sealed record ClusterView(
 {
     /// <summary>Empty unless the cluster consists of machines. <see cref="Processes"/> then has those of all of them.</summary>
     public IReadOnlyList<MachineStatus> Machines { get; init; } = [];
+
+    /// <summary>They may have no more than <see cref="NodeStrain.Essentials"/>.</summary>
+    internal IReadOnlyList<Node> Nodes { get; init; } = [];
 }
 
 /// <param name="From">The process that connected.</param>

@@ -22,12 +22,13 @@ internal sealed class Timeline
     public bool Summarizes { get; init; }
 
     public (IReadOnlyList<Problem> Problems, IReadOnlyList<Change> Changes) Next(
-        DateTimeOffset time, IReadOnlyList<ProcessStatus> processes)
+        DateTimeOffset time, IReadOnlyList<ProcessStatus> processes, IEnumerable<Problem>? ofNodes = null)
     {
         var isSummary = Summarizes && NodeSummary.IsNeeded(processes);
         var together = processes.ToLookup(p => isSummary && NodeSummary.IsNode(p));
         List<Change> changes = [.. ChangesOf(together[false]), .. NodeSummary.Combine(ChangesOf(together[true]))];
         var problems = (isSummary ? Problems.Summarize(processes) : Problems.Find(processes))
+            .Concat(ofNodes ?? []).OrderByDescending(p => p.IsOutage)
             .Select(p => p with { Since = Known(p)?.Since ?? FirstSeen(p) }).ToList();
         changes.AddRange(Outages(time, problems));
         _problems = problems.ToDictionary(p => p.Id);

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -30,7 +31,7 @@ public sealed class SimulatedNodes(KubeClient client)
     internal static Node Essentials(Node node) => new()
     {
         Metadata = node.Identity with { Labels = Only(node.Labels, Label), Annotations = Only(node.Annotations, DeadAnnotation) },
-        Status = new NodeStatus { Conditions = [new NodeCondition { Type = "Ready", Status = node.ReadyStatus }] },
+        Status = NodeStrain.Essentials(node).Status,
     };
 
     public Task SetDeadAsync(string name, bool isDead, CancellationToken cancellationToken)
@@ -61,7 +62,7 @@ public sealed class SimulatedNodes(KubeClient client)
         Role = node.IsReady ? "Ready" : "NotReady",
         Reason = !hostResponds ? "the host does not respond"
             : IsDead(node) ? $"dead; start it with `mk start {node.Name}`"
-            : node.IsReady ? "" : "not Ready",
+            : node.IsReady ? NodeStrain.Describe(NodeStrain.Of(node)) : "not Ready",
     };
 
     private static Dictionary<string, string>? Only(IReadOnlyDictionary<string, string> all, string key) =>

@@ -63,6 +63,7 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
                 return new AgentReply(Processes: [.. (await cluster.ReadStatusAsync(sample, cancellationToken)).Select(ProcessReport.Of)])
                 {
                     IsJoining = MachineFolder.IsJoining(cluster.Paths),
+                    Volumes = new VolumeFolders(cluster.Paths.Volumes).Read(cluster.Spec.Machine!.Name),
                 };
             case AgentRequest.Try:
                 var outcomes = await new TrialRunner(cluster, time).AnswerAsync(request.Trials ?? [], cancellationToken);

@@ -28,6 +28,25 @@ public sealed class TrialTests
     }
 
     [Theory]
+    [InlineData(0, "")]
+    [InlineData(5, "")]
+    [InlineData(2, "SERVFAIL")]
+    public async Task An_upstream_counts_with_any_answer_but_a_failure(byte code, string failure)
+    {
+        using var server = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var trial = new Trial(TrialKind.Forward, "127.0.0.1", ((IPEndPoint)server.Client.LocalEndPoint!).Port);
+        var outcomes = _runner.RunAsync([trial], null, default);
+        for (var next = server.ReceiveAsync(); await Task.WhenAny(next, outcomes) == next; next = server.ReceiveAsync())
+        {
+            var query = await next;
+            (query.Buffer[2], query.Buffer[3]) = (0x81, code);
+            await server.SendAsync(query.Buffer, query.RemoteEndPoint);
+        }
+
+        Assert.Equal(failure, Assert.Single(await outcomes));
+    }
+
+    [Theory]
     [InlineData(0, 1, "")]
     [InlineData(0, 2, "kubernetes.default.svc.cluster.local does not resolve to 10.96.0.1")]
     [InlineData(3, 1, "NXDOMAIN for kubernetes.default.svc.cluster.local")]
@@ -40,6 +59,8 @@ public sealed class TrialTests
 
     [Theory]
     [InlineData(TrialKind.Lookup, "10.96.0.10", 53, "uid", true)]
+    [InlineData(TrialKind.Forward, "10.96.0.10", 53, "uid", true)]
+    [InlineData(TrialKind.Forward, "192.0.2.2", 53, null, false)]
     [InlineData(TrialKind.Connect, "192.0.2.2", 80, null, true)]
     [InlineData(TrialKind.Connect, "192.0.2.65", 80, null, true)]
     [InlineData(TrialKind.Connect, "192.0.2.65", 80, "uid", false)]

@@ -1,8 +1,11 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.StoreAccess;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
@@ -102,5 +105,26 @@ internal sealed class MachineRestore
         await using var admin = member.Cluster.Connect();
         await ClusterRecord.PublishAsync(admin, ClusterSettings.Of(member.Cluster.Spec, member.Paths), cancellationToken);
         await takeover.RemindOfWorkersAsync(cancellationToken);
+        var volumes = await admin.Resource<PersistentVolume>().ListAsync(null, null, cancellationToken);
+        var nodes = await admin.Resource<Node>().ListAsync(null, null, cancellationToken);
+        var folders = new VolumeFolders(member.Paths.Volumes);
+        foreach (var line in VolumeNotices(volumes.Items, nodes.Items.Select(n => n.Name), member.Machine.Name, folders))
+            progress.Line("!", "volumes", Installation.Hint(line));
+    }
+
+    /// <summary>What to do about the volumes of the former control plane. Those of workers are where they were.</summary>
+    internal static IEnumerable<string> VolumeNotices(IEnumerable<PersistentVolume> volumes, IEnumerable<string> nodes, string own,
+        VolumeFolders folders)
+    {
+        var (workers, present) = (nodes.Except([own]).ToHashSet(), folders.Read(own));
+        return from volume in volumes
+               let node = folders.NodeOf(volume)
+               where node is not null && !workers.Contains(node) && (node != own || present?.ContainsKey(volume.Name) != true)
+               group volume by node into same
+               let count = same.Count() == 1 ? "1 volume belongs" : $"{same.Count()} volumes belong"
+               let copy = $"No backup has the files: copy them to {folders.PathOf(same.Key, "")}"
+               select same.Key == own ? $"{count} to this machine. {copy}"
+                   : $"{count} to {same.Key}, and only a machine with that name can use them: run `mk reset` and repeat the restore with "
+                       + $"--name {same.Key}, or join another machine with it. {copy} there";
     }
 }

@@ -81,6 +81,7 @@ internal static partial class ControlPlaneChecks
     /// <summary>Whether a process only waits for the store or the API, or belongs to a machine that has a finding of its own.</summary>
     private static bool IsWaiting(ProcessStatus process, Facts facts) =>
         facts.Machines.Any(m => m.Name == process.Machine && (m.IsRemoved || m.IsJoining))
+        || (process.State == "running" && facts.NodesWithoutObject.Any(node => process.Process.Name == $"proxy-{node}"))
         || (!process.IsRemote && IsStopped(facts))
         || (facts.IsFrozen && process is { State: "running", Faults: [] } && Problems.Responds(process));
 

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Cluster.Machine;
+
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
 /// <summary>Whether the machine has what a cluster needs.</summary>
@@ -13,7 +15,9 @@ internal static class MachineChecks
     ];
 
     public static IEnumerable<Finding> IsFit(Facts facts) =>
-        facts.Machine.Problems.Select(p => new Finding(p.IsFatal ? Severity.Error : Severity.Warning, p.Title, p.Why, p.Fix));
+        facts.Machine.Problems.Where(p => !facts.Machine.PackageChanges.Any(change => change.Title == p.Title)).Select(Of);
+
+    public static IEnumerable<Finding> PackagesAreInPlace(Facts facts) => facts.Machine.PackageChanges.Select(Of);
 
     public static IEnumerable<Finding> KernelIsComplete(Facts facts) => facts.Machine.MissingKernelFeatures.Select(f =>
         new Finding(Severity.Error, $"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"sudo modprobe {f}"));
@@ -24,4 +28,6 @@ internal static class MachineChecks
         select new Finding(Severity.Warning, $"{needed.Name} is {facts.Machine.Limits[needed.Name]}, less than {needed.Least}", needed.Why,
             needed.Name != "nofile" ? $"sudo sysctl -w {needed.Name}={needed.Least}"
             : facts.Kind.OpenFilesFix(needed.Least));
+
+    private static Finding Of(MachineProblem p) => new(p.IsFatal ? Severity.Error : Severity.Warning, p.Title, p.Why, p.Fix);
 }

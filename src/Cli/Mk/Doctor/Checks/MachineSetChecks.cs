@@ -1,7 +1,9 @@
 using System.Globalization;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
@@ -10,6 +12,8 @@ internal static class MachineSetChecks
 {
     public const string JoinControlPlane = "mk token create --control-plane, and run the command that it prints on";
 
+    private const int MaxQuoteLength = 300;
+
     /// <summary>Clocks that are synchronized differ by milliseconds.</summary>
     private static readonly TimeSpan MaxSkew = TimeSpan.FromSeconds(2);
 
@@ -17,7 +21,8 @@ internal static class MachineSetChecks
         from machine in facts.Machines
         let name = $"{machine.Name} ({machine.Machine.Address})"
         where machine.Failure.Length > 0
-        let finding = machine.IsDown
+        let finding = machine.IsDistrusted ? Distrusted(machine, facts)
+            : machine.IsDown
             ? new Finding(Severity.Error, $"the machine {name} does not respond: {machine.Failure}",
                 "It is switched off, stopped or cut off, or has another address."
                     + (facts.IsFrozen ? "" : " Its pods are replaced on other machines after about six minutes.")
@@ -31,12 +36,14 @@ internal static class MachineSetChecks
 
     public static IEnumerable<Finding> NodesAreReady(Facts facts) =>
         from node in facts.Machines.Count > 0
-            ? facts.Machines.Where(m => m is { IsReady: false, IsDown: false }).Select(m => m.Name)
+            ? facts.Machines.Where(m => m is { IsReady: false, IsDown: false, LacksNode: false }).Select(m => m.Name)
             : facts.Api!.Nodes.Where(n => n.Status is not null && !n.IsReady).Select(n => n.Name)
-        select new Finding(Severity.Error, $"the node {node} is not Ready", "It gets no new pods, and its pods get no traffic.",
+        select new Finding(Severity.Error, $"the node {node} is not Ready",
+            "It gets no new pods, and its pods get no traffic." + ReadyMessage(node, facts),
             $"{facts.OnControlPlane()}kubectl describe node {node}")
         {
-            IsSymptom = facts.Machines.Any(m => m.Name == node && (m.IsJoining || m.IsRemoved)) || facts.HasUnhealthyKubelet(node),
+            IsSymptom = facts.Machines.Any(m => m.Name == node && (m.IsJoining || m.IsRemoved || m.IsDistrusted))
+                || facts.HasUnhealthyKubelet(node),
         };
 
     public static IEnumerable<Finding> MembersAreOdd(Facts facts)
@@ -66,5 +73,21 @@ internal static class MachineSetChecks
             $"the machines run different versions: {string.Join("; ", versions.Select(v => $"{v.Key} on {string.Join(", ", v)}"))}",
             "That is meant to last only for the time of an upgrade.",
             "install the same package on all machines, and type on one after the other, the control plane first: mk upgrade");
+    }
+
+    private static string ReadyMessage(string node, Facts facts) =>
+        facts.Objects?.Nodes.FirstOrDefault(n => n.Name == node)?.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Message
+            is { Length: > 0 } message ? $" Its condition says: {LongText.Shorten(message, MaxQuoteLength)}" : "";
+
+    /// <summary>The control plane issues its own certificates. A worker needs a valid one to get the next.</summary>
+    private static Finding Distrusted(MachineStatus machine, Facts facts)
+    {
+        var isExpired = machine.Failure.Contains("has expired or is not yet valid", StringComparison.Ordinal);
+        var renew = isExpired && machine.Machine.IsControlPlane ? $"on {machine.Name}: sudo mk certs renew"
+            : $"run `mk leave {machine.Name}` on the control plane, `sudo mk reset` on {machine.Name}, and "
+                + Advice.JoinAgain(machine.Machine.IsControlPlane);
+        return new Finding(Severity.Error, $"the certificate of {machine.Name} is refused: {machine.Failure}",
+            "The machine is up, but cannot take part in the cluster. The fix keeps its volumes and backups.",
+            (isExpired ? "if the clocks of both machines are right, " : "") + renew);
     }
 }

@@ -38,8 +38,9 @@ internal sealed class SimulatedMonitor(LocalCluster cluster) : LocalMonitor(clus
         public ClusterView Extend(ClusterView own)
         {
             var hostResponds = Problems.Responds(own.Processes[0]);
-            var nodes = SimulatedNodes.InOrder(_nodes.List()).Select(node => SimulatedNodes.StatusOf(node, hostResponds));
-            return own with { Processes = [.. own.Processes, .. nodes] };
+            var nodes = SimulatedNodes.InOrder(_nodes.List());
+            var statuses = nodes.Select(node => SimulatedNodes.StatusOf(node, hostResponds));
+            return own with { Processes = [.. own.Processes, .. statuses], Nodes = nodes };
         }
     }
 }

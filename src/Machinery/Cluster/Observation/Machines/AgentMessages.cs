@@ -41,6 +41,9 @@ public sealed record AgentReply(string? Error = null, AgentGreeting? Greeting = 
 
     /// <summary>With the status: whether the machine has begun to join, and not finished.</summary>
     public bool IsJoining { get; init; }
+
+    /// <summary>With the status: see <see cref="VolumeFolders.Read"/>. Null from an agent of an earlier version.</summary>
+    public IReadOnlyDictionary<string, bool>? Volumes { get; init; }
 }
 
 /// <param name="Version">See <see cref="MachineSpec.Version"/>.</param>

@@ -27,12 +27,37 @@ public sealed class KnownMachines(LocalCluster cluster)
 
     private string RecordFile => Path.Combine(cluster.Paths.Conf, "machines.json");
 
+    private string VanishedFile => Path.Combine(cluster.Paths.Conf, "vanished-machines.json");
+
     /// <summary>The machines as they were last seen, the control plane first. This machine is always one of them.</summary>
-    public IReadOnlyList<KnownMachine> Read() => Complete(Load());
+    public IReadOnlyList<KnownMachine> Read() => Complete(Load(RecordFile));
+
+    /// <summary>On the control plane, the machines whose Node has gone. They may still run.</summary>
+    internal IReadOnlyList<KnownMachine> Vanished => Load(VanishedFile);
+
+    /// <summary>Takes machines out of <see cref="Vanished"/>.</summary>
+    internal void Forget(IEnumerable<KnownMachine> machines)
+    {
+        try
+        {
+            Save(VanishedFile, [.. Vanished.Except(machines)]);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // They are asked once more.
+        }
+    }
 
     /// <summary>Lists the Nodes, and remembers them.</summary>
     /// <returns>Whether each Node is Ready; null, with the reason, if the API does not respond within seconds.</returns>
     public async Task<(IReadOnlyDictionary<string, bool>? Ready, string Failure)> RefreshAsync(CancellationToken cancellationToken)
+    {
+        var (nodes, failure) = await ListAsync(cancellationToken).ConfigureAwait(false);
+        return (nodes is null ? null : Readiness(nodes), failure);
+    }
+
+    /// <summary>The same with the Nodes themselves, by name.</summary>
+    internal async Task<(Dictionary<string, Node>? Nodes, string Failure)> ListAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(ListLimit);
@@ -54,7 +79,11 @@ public sealed class KnownMachines(LocalCluster cluster)
 
     /// <summary>Watches the Nodes and remembers them, until cancelled.</summary>
     /// <param name="changed">Gets whether each Node is Ready.</param>
-    public async Task FollowAsync(Action<IReadOnlyDictionary<string, bool>> changed, ILoggerFactory logs, TimeProvider time,
+    public Task FollowAsync(Action<IReadOnlyDictionary<string, bool>> changed, ILoggerFactory logs, TimeProvider time,
+        CancellationToken cancellationToken) => FollowNodesAsync(nodes => changed(Readiness(nodes)), logs, time, cancellationToken);
+
+    /// <summary>The same with the Nodes themselves, by name.</summary>
+    internal async Task FollowNodesAsync(Action<Dictionary<string, Node>> changed, ILoggerFactory logs, TimeProvider time,
         CancellationToken cancellationToken)
     {
         await using var client = KubeClient.FromKubeConfig(Kubeconfig("proxy"));
@@ -79,20 +108,25 @@ public sealed class KnownMachines(LocalCluster cluster)
     internal string Kubeconfig(string process) =>
         Own.IsControlPlane ? cluster.Paths.AdminKubeconfig : cluster.Paths.Kubeconfig($"{process}-{Own.Name}");
 
-    private Dictionary<string, bool> Remember(IReadOnlyCollection<Node> nodes)
+    private static Dictionary<string, bool> Readiness(Dictionary<string, Node> nodes) =>
+        nodes.ToDictionary(n => n.Key, n => n.Value.IsReady);
+
+    private Dictionary<string, Node> Remember(IReadOnlyCollection<Node> nodes)
     {
         var machines = Complete(nodes.Select(KnownMachine.Of).OfType<KnownMachine>());
+        var names = nodes.Select(n => n.Name).Append(Own.Name);
         try
         {
-            if (!machines.SequenceEqual(Load()))
-                RegularFiles.Replace(RecordFile, JsonSerializer.Serialize(machines, AgentJson.Default.KnownMachineArray) + "\n", Readable);
+            var before = Load(RecordFile);
+            if (Own.IsControlPlane) Save(VanishedFile, [.. before.Concat(Vanished).DistinctBy(m => m.Name).ExceptBy(names, m => m.Name)]);
+            Save(RecordFile, machines);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The disk is full. The next change is another chance.
         }
 
-        return nodes.ToDictionary(n => n.Name, n => n.IsReady);
+        return nodes.ToDictionary(n => n.Name);
     }
 
     private KnownMachine[] Complete(IEnumerable<KnownMachine> machines) =>
@@ -101,11 +135,17 @@ public sealed class KnownMachines(LocalCluster cluster)
             .OrderByDescending(m => m.IsControlPlane).ThenBy(m => m.Name, StringComparer.Ordinal),
     ];
 
-    private KnownMachine[] Load()
+    private static void Save(string file, KnownMachine[] machines)
+    {
+        if (!machines.SequenceEqual(Load(file)))
+            RegularFiles.Replace(file, JsonSerializer.Serialize(machines, AgentJson.Default.KnownMachineArray) + "\n", Readable);
+    }
+
+    private static KnownMachine[] Load(string file)
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllText(RecordFile), AgentJson.Default.KnownMachineArray) ?? [];
+            return JsonSerializer.Deserialize(File.ReadAllText(file), AgentJson.Default.KnownMachineArray) ?? [];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -13,6 +15,18 @@ public sealed record MachineStatus(KnownMachine Machine)
 
     /// <summary>Whether its Node is Ready; null if the API does not respond.</summary>
     public bool? IsReady { get; init; }
+
+    /// <summary>Whether the API has no Node for it.</summary>
+    public bool LacksNode { get; init; }
+
+    /// <summary>Why its node evicts or refuses pods.</summary>
+    public IReadOnlyList<NodeStrain> Strains { get; init; } = [];
+
+    /// <summary>See <see cref="VolumeFolders.Read"/>. Null if its agent does not say, and for this machine.</summary>
+    public IReadOnlyDictionary<string, bool>? Volumes { get; init; }
+
+    /// <summary>Whether its agent responds, but with a certificate that this machine refuses.</summary>
+    public bool IsDistrusted => Failure.Contains("tls: failed to verify certificate", StringComparison.Ordinal);
 
     /// <summary>The version of MiniKube that it runs; empty if its agent does not respond.</summary>
     public string Version { get; init; } = "";
@@ -37,7 +51,7 @@ public sealed record MachineStatus(KnownMachine Machine)
     internal IReadOnlyList<Connection> Connections { get; init; } = [];
 
     /// <summary>Whether nothing on it responds.</summary>
-    public bool IsDown => Failure.Length > 0 && Processes.All(p => p.State == MachineProcesses.Unreachable);
+    public bool IsDown => Failure.Length > 0 && !IsDistrusted && Processes.All(p => p.State == MachineProcesses.Unreachable);
 
     /// <summary>The role of its member of the store; empty if it has none, or the role is unknown.</summary>
     public string StoreRole => Processes.FirstOrDefault(p => p.Process.Kind == ProcessKind.Store)?.Role ?? "";
@@ -48,10 +62,18 @@ public sealed record MachineStatus(KnownMachine Machine)
     public string Reason => IsDown ? $"does not respond: {Failure}"
         : IsRemoved ? "was removed from the cluster"
         : IsJoining ? "its join has not finished"
+        : IsDistrusted ? $"is up, but its certificate is refused: {Failure}"
         : Failure.Length > 0 ? $"is up, but its agent does not respond on port {MachineSpec.AgentPort}: {Failure}"
         : Processes.SelectMany(p => p.Faults).FirstOrDefault(f => f.IsMachine) is { } cut ? cut.Describe(Name)
+        : LacksNode ? "has no Node"
         : Processes.Where(p => !p.IsHealthy).Select(p => p.Process.Name).ToList() is [_, ..] names
             ? names.Count > 3 ? $"{names.Count} processes are not healthy" : $"not healthy: {string.Join(", ", names)}"
+        : Strains.Count > 0 ? NodeStrain.Describe(Strains)
         : IsReady == false ? "its Node is not Ready"
         : "";
+
+    /// <param name="nodes">By name; null if the API does not respond.</param>
+    internal MachineStatus With(IReadOnlyDictionary<string, Node>? nodes) => nodes is null ? this
+        : nodes.TryGetValue(Name, out var node) ? this with { IsReady = node.IsReady, Strains = NodeStrain.Of(node) }
+        : this with { IsReady = false, LacksNode = true };
 }

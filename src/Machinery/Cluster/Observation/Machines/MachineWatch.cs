@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Loops;
 
@@ -19,13 +20,13 @@ internal sealed class MachineWatch(LocalCluster cluster, TimeProvider time) : IV
     private readonly ConcurrentDictionary<KnownMachine, MachineStatus> _latest = new();
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IReadOnlyList<KnownMachine> _machines = [];
-    private volatile IReadOnlyDictionary<string, bool>? _ready;
+    private volatile IReadOnlyDictionary<string, Node>? _nodes;
 
     /// <summary>Completes when every machine has responded, or has had the time to.</summary>
     public Task FirstReading => _first.Task;
 
     public Task RunAsync(CancellationToken cancellationToken) => new LoopGroup(time)
-        .Add("nodes", stop => _known.FollowAsync(ready => _ready = ready, NullLoggerFactory.Instance, time, stop))
+        .Add("nodes", stop => _known.FollowNodesAsync(nodes => _nodes = nodes, NullLoggerFactory.Instance, time, stop))
         .Add("agents", FollowAllAsync)
         .RunAsync(cancellationToken);
 
@@ -34,6 +35,7 @@ internal sealed class MachineWatch(LocalCluster cluster, TimeProvider time) : IV
         Processes = [.. machines.SelectMany(m => m.Processes)],
         Connections = MachineProcesses.Connections(machines),
         Machines = machines,
+        Nodes = [.. _nodes?.Values ?? []],
     };
 
     /// <param name="own">The processes of this machine.</param>
@@ -42,7 +44,7 @@ internal sealed class MachineWatch(LocalCluster cluster, TimeProvider time) : IV
     [
         .. _machines.Select(_latest.GetValueOrDefault).OfType<MachineStatus>()
             .Select(m => m.IsLocal ? m with { Processes = own, Connections = connections } : m)
-            .Select(m => m with { IsReady = _ready?.GetValueOrDefault(m.Name) }),
+            .Select(m => m.With(_nodes)),
     ];
 
     private async Task FollowAllAsync(CancellationToken cancellationToken)

@@ -1,4 +1,6 @@
 using System.Net;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -19,6 +21,8 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
     /// <summary>Longer than an agent waits for a process that hangs.</summary>
     internal static readonly TimeSpan ReportLimit = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan LockLimit = TimeSpan.FromSeconds(3);
+
     private readonly KnownMachines _known = new(cluster);
 
     /// <param name="sample">How long to measure the CPU usage; zero to leave it out.</param>
@@ -31,11 +35,16 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
     {
         // The remembered machines are asked at once, because the API may keep everybody waiting.
         var readings = _known.Read().ToDictionary(m => m, m => ReadAsync(m, sample, cancellationToken));
-        var (ready, failure) = await _known.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var current = WithMembers(_known.Read(), await members.ConfigureAwait(false))
-            .Select(m => readings.GetValueOrDefault(m) ?? ReadAsync(m, sample, cancellationToken));
-        var machines = await Task.WhenAll(current).ConfigureAwait(false);
-        return new MachineSurvey([.. machines.Select(m => m with { IsReady = ready?.GetValueOrDefault(m.Name) })], failure);
+        var (nodes, failure) = await _known.ListAsync(cancellationToken).ConfigureAwait(false);
+        // Without the API, a worker's list of the members may be outdated.
+        var voters = nodes is null && cluster.Spec.IsWorker ? [] : await members.ConfigureAwait(false);
+        var current = WithMembers(_known.Read(), voters).ToList();
+        var vanished = nodes is null ? [] : _known.Vanished.Where(v => !current.Exists(m => m.Name == v.Name)).ToList();
+        var others = Task.WhenAll(vanished.Select(m => FindRunningAsync(m, sample, cancellationToken)));
+        var machines = await Task.WhenAll(current.Select(m => readings.GetValueOrDefault(m) ?? ReadAsync(m, sample, cancellationToken)))
+            .ConfigureAwait(false);
+        var running = (await others.ConfigureAwait(false)).OfType<MachineStatus>();
+        return new MachineSurvey([.. machines.Concat(running).Select(m => m.With(nodes))], failure);
     }
 
     internal static IEnumerable<KnownMachine> WithMembers(IReadOnlyList<KnownMachine> nodes, IReadOnlyList<KnownMachine> members) => nodes
@@ -52,6 +61,7 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
         Version = agent.Version,
         ClockOffset = agent.ClockOffset,
         IsJoining = reply.IsJoining,
+        Volumes = reply.Volumes,
         Processes = MachineProcesses.Reported(machine, reply.Processes ?? throw new IOException("the report is empty")),
         Connections = [.. (reply.Connections ?? []).Where(c => c is not null && MachineProcesses.IsOf(machine.Name, c.From))],
     };
@@ -62,6 +72,35 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
             Failure = error.Message,
             Processes = await MachineProcesses.GuessAsync(machine, cancellationToken).ConfigureAwait(false),
         };
+
+    /// <summary>A machine without a Node still counts while it runs, unless it has been removed or locked out. Otherwise it is forgotten:
+    /// if it was only switched off, its kubelet registers again when it starts.</summary>
+    internal async Task<MachineStatus?> FindRunningAsync(KnownMachine machine, TimeSpan sample, CancellationToken cancellationToken)
+    {
+        if (await IsLockedOutAsync(machine.Name, cancellationToken).ConfigureAwait(false) is not { } isLockedOut) return null;
+        var status = isLockedOut ? null : await ReadAsync(machine, sample, cancellationToken).ConfigureAwait(false);
+        if (status is { Failure: "" }) return status;
+        _known.Forget([machine]);
+        return null;
+    }
+
+    /// <summary>Null if the API does not say.</summary>
+    private async Task<bool?> IsLockedOutAsync(string name, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(LockLimit);
+        try
+        {
+            await using var admin = cluster.Connect();
+            return await admin.Resource<ConfigMap>().FindAsync(ClusterRecord.Namespace, $"locked-out-{name}", limit.Token)
+                .ConfigureAwait(false) is not null;
+        }
+        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
 
     private async Task<MachineStatus> ReadAsync(KnownMachine machine, TimeSpan sample, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Machinery.Cluster.Observation.Trials;
@@ -14,6 +15,9 @@ public enum TrialKind
 
     /// <summary>Fails if a program of the machine listens at the address.</summary>
     FreePort,
+
+    /// <summary>Asks a DNS server a question that it has to forward: the name servers of the root zone.</summary>
+    Forward,
 }
 
 /// <summary>Something that a node tries, to show that it works.</summary>
@@ -28,13 +32,19 @@ public sealed record Trial(TrialKind Kind, string Address, int Port, string? Pod
 
     public static Trial OfDns(ClusterSpec spec) => new(TrialKind.Lookup, spec.ClusterDns, 53);
 
+    public static Trial OfUpstream(ClusterSpec spec) => OfDns(spec) with { Kind = TrialKind.Forward };
+
+    /// <summary>The same question for each server in this machine's <c>/etc/resolv.conf</c>.</summary>
+    public static IEnumerable<Trial> OfOwnNameServers() =>
+        NameServers.Read().Addresses.Distinct().Select(server => new Trial(TrialKind.Forward, server.ToString(), 53));
+
     /// <summary>Connects to the Service <c>kubernetes</c>, which every cluster has.</summary>
     public static Trial OfService(ClusterSpec spec) => new(TrialKind.Connect, spec.KubernetesService, 443);
 
     /// <summary>Whether an agent does this for others. Every node may ask, so it tries only the cluster's own addresses.</summary>
     internal bool IsWithin(ClusterSpec spec, IEnumerable<KnownMachine> machines)
     {
-        if (this == OfDns(spec) with { Pod = Pod } || this == OfService(spec) with { Pod = Pod }) return true;
+        if (((Trial[])[OfDns(spec), OfUpstream(spec), OfService(spec)]).Contains(this with { Pod = null })) return true;
         return this is { Pod: null, Kind: TrialKind.Connect or TrialKind.FreePort } && IPAddress.TryParse(Address, out var address)
             && (machines.Any(m => m.Address == Address) || Address == spec.Machine!.ApiAddress
                 || spec.Machine.LoadBalancerPool.Any(p => IPNetwork.Parse(p).Contains(address)));

@@ -49,24 +49,27 @@ public sealed class TrialRunner(LocalCluster cluster, TimeProvider time)
         if (trial.Pod is not null && pid is null) return null;
         for (var attempt = 1; ; attempt++)
         {
-            var outcome = await AttemptAsync(trial.Kind == TrialKind.Lookup, target, pid, cancellationToken).ConfigureAwait(false);
+            var outcome = await AttemptAsync(trial.Kind, target, pid, cancellationToken).ConfigureAwait(false);
             if (string.IsNullOrEmpty(outcome) || attempt == MaxAttempts) return outcome;
         }
     }
 
-    private async Task<string?> AttemptAsync(bool isLookup, IPEndPoint target, int? pid, CancellationToken cancellationToken)
+    private async Task<string?> AttemptAsync(TrialKind kind, IPEndPoint target, int? pid, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var isLookup = kind is TrialKind.Lookup or TrialKind.Forward;
         try
         {
             using var socket = ProcessNetwork.Open(pid, target.AddressFamily, isLookup ? SocketType.Dgram : SocketType.Stream);
             limit.CancelAfter(AttemptLimit);
             await socket.ConnectAsync(target, limit.Token).ConfigureAwait(false);
             if (!isLookup) return "";
-            await socket.SendAsync(NameQuery.Message(), limit.Token).ConfigureAwait(false);
+            await socket.SendAsync(kind == TrialKind.Forward ? NameQuery.RootMessage() : NameQuery.Message(), limit.Token)
+                .ConfigureAwait(false);
             var reply = new byte[512];
             var length = await socket.ReceiveAsync(reply, limit.Token).ConfigureAwait(false);
-            return NameQuery.FailureOf(reply.AsSpan(0, length), IPAddress.Parse(cluster.Spec.KubernetesService));
+            return kind == TrialKind.Forward ? NameQuery.RootFailureOf(reply.AsSpan(0, length))
+                : NameQuery.FailureOf(reply.AsSpan(0, length), IPAddress.Parse(cluster.Spec.KubernetesService));
         }
         catch (SocketException e)
         {
