@@ -72,7 +72,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--cgroup-driver", machine.HasSystemd ? "systemd" : null),
         ("--cni-conf-file", machine.HasPodNetwork ? ContainerdProcess.CniConfigFile(1, paths) : null),
         ("--cni-bin-dir", NodeFolders.HasCniFolders(machine) ? new NodeFolders(1, paths).CniPrograms : null),
-        ("--resolv-conf", machine.ResolvConf ?? "/etc/resolv.conf"));
+        ("--resolv-conf", MemberChecks.KubeletResolvConf(machine)));
 
     /// <summary>A runtime that the user runs pulls images itself, and reads the usual folder of CNI.</summary>
     private ProcessSpec WithRuntime(ProcessSpec kubelet) => machine.RuntimeEndpoint is null ? kubelet : WithFlags(kubelet,

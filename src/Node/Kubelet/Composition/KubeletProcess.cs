@@ -2,6 +2,7 @@ using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Certificates;
+using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Shutdown;
@@ -61,6 +62,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("claim statistics", loops.ClaimStats().RunAsync)
             .Add("volume expansion", _pods.Expansion.RunAsync)
             .Add("subPaths", _pods.SubPaths.RunAsync)
+            .Add("name servers", new DnsPodResolvers(_pods.Manager.List, _parts.Node, _parts.Paths, _parts.Time, _parts.Log).RunAsync)
             .Add("node lease", loops.Lease().RunAsync)
             .Add("runtime events", events.ListenAsync)
             .Add("relisting", events.RelistAsync)

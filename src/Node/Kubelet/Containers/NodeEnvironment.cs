@@ -35,7 +35,7 @@ public sealed record NodeEnvironment
     /// <summary><see cref="Sandbox"/> with the name servers that the node has now. After a boot, DHCP can provide them late.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public SandboxDefaults ReadSandbox() =>
-        File.Exists(ResolvConf) ? Sandbox with { NodeResolver = ResolverConfig.Parse(File.ReadAllText(ResolvConf)) } : Sandbox;
+        NodeResolverFile.Standard.Read(ResolvConf) is { } resolver ? Sandbox with { NodeResolver = resolver } : Sandbox;
 
     public PodFacts Facts(Pod pod, IReadOnlyList<string> podAddresses) =>
         new(pod.Spec?.HostNetwork == true ? Addresses : podAddresses, Addresses, Allocatable);

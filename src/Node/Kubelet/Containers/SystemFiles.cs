@@ -63,6 +63,7 @@ public sealed class SystemFiles(KubeletPaths paths, NodeEnvironment node)
 
         yield return (Hosts, HostsFile.ForPod(pod, context.PodAddresses, domain));
         yield return ("/etc/hostname", context.Sandbox.Hostname + "\n");
-        if (ResolverText(context.Sandbox.DnsConfig) is { Length: > 0 } resolver) yield return ("/etc/resolv.conf", resolver);
+        var resolver = ResolverText(context.Sandbox.DnsConfig);
+        if (resolver.Length > 0 || DnsPodResolvers.Includes(pod)) yield return ("/etc/resolv.conf", resolver);
     }
 }

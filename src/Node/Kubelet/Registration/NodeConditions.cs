@@ -65,7 +65,7 @@ public static class NodeConditions
                 ? Make("MemoryPressure", true, "KubeletHasInsufficientMemory", "kubelet has insufficient memory available")
                 : Make("MemoryPressure", false, "KubeletHasSufficientMemory", "kubelet has sufficient memory available"),
             pressures.HasFullDisk
-                ? Make("DiskPressure", true, "KubeletHasDiskPressure", "kubelet has disk pressure")
+                ? Make("DiskPressure", true, "KubeletHasDiskPressure", $"kubelet has disk pressure: it lacks {Lack(pressures)}")
                 : Make("DiskPressure", false, "KubeletHasNoDiskPressure", "kubelet has no disk pressure"),
             pressures.Pids
                 ? Make("PIDPressure", true, "KubeletHasInsufficientPID", "kubelet has insufficient PID available")
@@ -75,6 +75,9 @@ public static class NodeConditions
                 : Make("Ready", false, "KubeletNotReady", runtime.Problem),
         ];
     }
+
+    /// <summary>Unlike Kubernetes, the message says what the disk lacks. <c>mk status</c> shows it.</summary>
+    private static string Lack(NodePressures pressures) => !pressures.Files ? "space" : pressures.Disk ? "space and inodes" : "inodes";
 
     /// <summary>Whether something other than a heartbeat differs.</summary>
     public static bool Differ(IReadOnlyList<NodeCondition> a, IReadOnlyList<NodeCondition> b) =>
