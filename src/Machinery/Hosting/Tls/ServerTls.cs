@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Limits;
 using MiniKube.Machinery.Portability;
 
@@ -31,11 +32,20 @@ public static class ServerTls
     /// <summary>For a port that untrusted clients can reach. It limits their handshakes, too.</summary>
     /// <inheritdoc cref="Configure"/>
     public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
-        ClientCertificates clients)
+        ClientCertificates clients) => listen.UseTls(certificate, trust, clients, TlsSettings.Default);
+
+    /// <summary>For a port that untrusted clients can reach, with the versions and cipher suites that the flags ask for.</summary>
+    /// <inheritdoc cref="Configure"/>
+    public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
+        ClientCertificates clients, TlsSettings settings)
     {
         var (turn, recordTurn) = (new KeyedConcurrency(TlsInput.LargeHandshakes), new SemaphoreSlim(1));
         listen.Use(next => connection => TlsInput.ServeAsync(connection, next, turn, recordTurn));
-        listen.UseHttps(https => Configure(https, certificate, trust, clients));
+        listen.UseHttps(https =>
+        {
+            Configure(https, certificate, trust, clients);
+            settings.Apply(https);
+        });
         listen.Use(next => connection =>
         {
             connection.Features.Get<TlsInput>()!.End();
