@@ -9,4 +9,7 @@ internal static partial class ControllersLog
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Nothing more is created for {Key} because its namespace is being terminated")]
     public static partial void NamespaceTerminating(ILogger log, string key);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Still waiting for the cache of {Resource}, which cannot be listed: {Reason}")]
+    public static partial void RevisionUnknown(ILogger log, string resource, string reason);
 }

@@ -25,6 +25,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
     private readonly string _name = name;
     private WorkQueue<string>? _queue;
     private Action? _resync;
+    private OwnWrites? _ownWrites;
 
     protected KubeClient Client { get; } = context.ClientFor(name);
 
@@ -48,6 +49,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
         await Task.WhenAll(_synced.Select(wait => wait(cancellationToken)));
         await new LoopGroup(context.Time)
             .Add("workers", stop => ReconcileLoop.RunAsync(Queue, workers, ReconcileUnlessNamespaceTerminatesAsync, Log, stop))
+            .AddTask("undone writes", stop => _ownWrites?.RunAsync(context.Time, Log, stop) ?? Task.CompletedTask)
             .AddTask("background work", RunInBackgroundAsync)
             .RunAsync(cancellationToken);
     }
@@ -89,6 +91,16 @@ public abstract class KeyedController(ControllerContext context, string name, in
         where T : class, IKubeObject =>
         new(Client, Events, Watch<TOwner>(), Watch<T>(), selectorOf, finalizer, new Expectations(context.Time),
             context.Policy.NewCreationPolicy(context.Time), Queue);
+
+    /// <summary>After a reconcile has created, updated or patched objects of this kind with <see cref="Client"/>, its key is not reconciled
+    /// again before the cache shows that. Deletions are not waited for. Call this in the constructor.</summary>
+    protected void WaitForOwnWrites<T>()
+        where T : class, IKubeObject
+    {
+        _ownWrites ??= new OwnWrites(Client, Queue.Add, context.Metrics.Counter($"{_name.Replace('-', '_')}_stale_sync_skips_total",
+            "Syncs that were skipped because a cache did not show the controller's own writes yet.", "group", "resource"));
+        _ownWrites.Track(context.Watch<T>());
+    }
 
     /// <summary>Enqueues every object that is added, changed or deleted, and all of them on a <see cref="Resync{T}"/>.</summary>
     protected void EnqueueOnChange<T>(SharedInformer<T> informer)
@@ -162,7 +174,8 @@ public abstract class KeyedController(ControllerContext context, string name, in
             .With(step => step with { Name = _name, Kind = StepKind.Relay, Subject = null });
         try
         {
-            await ReconcileAsync(key, cancellationToken);
+            if (_ownWrites is null) await ReconcileAsync(key, cancellationToken);
+            else if (!await _ownWrites.TryReconcileAsync(key, ReconcileAsync, cancellationToken)) Queue.ContinueTrace(key);
         }
         catch (StatusException e) when (e.IsNamespaceTerminating)
         {

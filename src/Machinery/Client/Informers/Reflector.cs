@@ -23,6 +23,11 @@ public interface IReflectorSink<T>
 
     void Apply(WatchEvent<T> change);
 
+    /// <summary>A bookmark arrived: all changes up to this resourceVersion have been applied.</summary>
+    void Reached(string version)
+    {
+    }
+
     /// <summary>Listing or watching failed. The reflector tries again by itself.</summary>
     void Failed(Exception error)
     {
@@ -161,6 +166,7 @@ public sealed class Reflector<T>
         {
             if (change.Object.ResourceVersion is { Length: > 0 } version) _version = version;
             if (change.Type != WatchEventType.Bookmark) Apply(change);
+            else _sink.Reached(_version);
             _pause = FirstPause;
             _presence.Seen();
         }

@@ -12,6 +12,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
     where T : class, IKubeObject
 {
     private readonly ObjectCache<T> _cache = new();
+    private readonly CacheProgress _progress = new();
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _dispatch = new();
     private readonly List<Handler> _handlers = [];
@@ -61,11 +62,18 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
         lock (_dispatch) _deleteEventHandlers.Add(new Handler(null, null, deleted));
     }
 
+    /// <summary>Calls back once, when the cache has all changes up to this revision of the store: at once, or on the informer's loop. The
+    /// callback must not block or throw. After a restore of the store to an older revision, this can take any time.</summary>
+    public void WhenReached(long revision, Action reached) => _progress.WhenReached(revision, reached);
+
     public Task WaitForSyncAsync(CancellationToken cancellationToken) => _synced.Task.WaitAsync(cancellationToken);
 
     Task IInformer.RunAsync(CancellationToken cancellationToken) => _reflector.RunAsync(cancellationToken);
 
-    void IReflectorSink<T>.Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable)
+    void IReflectorSink<T>.Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable) =>
+        ((IReflectorSink<T>)this).Replace(items, unreadable, version: "");
+
+    void IReflectorSink<T>.Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable, string version)
     {
         lock (_dispatch)
         {
@@ -80,6 +88,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
             }
 
             foreach (var key in gone) Remove(key);
+            _progress.Advance(version, isList: true);
             if (HasSynced) _relisted?.Invoke();
         }
 
@@ -93,17 +102,23 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
         lock (_dispatch)
         {
             if (change.Type == WatchEventType.Deleted) Remove(change.Object.Key, change.IsUnreadable ? null : change.Object);
-            else Set(change.Object);
+            else Set(change.Object, isEvent: true);
+            _progress.Advance(change.Object.ResourceVersion);
         }
     }
 
+    void IReflectorSink<T>.Reached(string version) => _progress.Advance(version);
+
     private static bool IsSameVersion(T a, T b) => a.ResourceVersion == b.ResourceVersion && a.Uid == b.Uid;
 
-    private void Set(T item)
+    private void Set(T item, bool isEvent = false)
     {
         var known = _cache.Get(item.Key);
         if (known is not null && IsSameVersion(known, item)) return;
         _cache.Set(item);
+
+        // This comes before the handlers, so that the work that they start does not find the cache behind.
+        if (isEvent) _progress.Advance(item.ResourceVersion);
         if (known is not null && known.Uid != item.Uid)
         {
             // It was deleted and created again in the meantime: these are two objects, not one that changed.

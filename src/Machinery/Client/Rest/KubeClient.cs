@@ -16,8 +16,12 @@ public sealed class KubeClient : IAsyncDisposable
         Options = options;
         Config = config;
         _transport = new KubeTransport(config, options);
-        Raw = new RawClient(_transport, options);
+        Raw = new RawClient(_transport, options) { Written = (type, obj) => Written?.Invoke(type, obj) };
     }
+
+    /// <summary>Raised in the caller's flow for each create, update and patch of a <see cref="ResourceClient{T}"/> that returns the
+    /// object, with that object.</summary>
+    public event Action<ResourceType, IKubeObject>? Written;
 
     public KubeClientOptions Options { get; }
 

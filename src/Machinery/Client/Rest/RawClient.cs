@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.WebSockets;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Client.Rest;
@@ -31,6 +33,9 @@ public sealed class RawClient
 
     /// <summary>How many objects in lists and watches could not be decoded.</summary>
     public long UnreadableObjects => Interlocked.Read(ref _unreadable);
+
+    /// <summary>See <see cref="KubeClient.Written"/>.</summary>
+    internal Action<ResourceType, IKubeObject>? Written { get; init; }
 
     /// <summary>A client on the same connections that refuses whole responses, including errors, with a JSON value of over 32 KiB.
     /// Text from an untrusted server takes many times its size when it is decoded, escaped and quoted.</summary>

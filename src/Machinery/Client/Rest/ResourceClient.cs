@@ -143,8 +143,12 @@ public sealed class ResourceClient<T>
             await SendRawAsync(HttpMethod.Post, Type.Path(ns, name, subresource), ApiJson.Serialize(body), Json, null, cancellationToken));
 
     private async Task<T> SendAsync(HttpMethod method, string path, ReadOnlyMemory<byte> body, string? contentType,
-        CancellationToken cancellationToken) =>
-            _format.Decode(await SendRawAsync(method, path, body, contentType, _format.Accept, cancellationToken));
+        CancellationToken cancellationToken)
+    {
+        var obj = _format.Decode(await SendRawAsync(method, path, body, contentType, _format.Accept, cancellationToken));
+        if (method != HttpMethod.Get) _raw.Written?.Invoke(Type, obj);
+        return obj;
+    }
 
     private async Task<byte[]> SendRawAsync(HttpMethod method, string path, ReadOnlyMemory<byte> body, string? contentType, string? accept,
         CancellationToken cancellationToken) =>

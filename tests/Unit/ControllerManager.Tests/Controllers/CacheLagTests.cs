@@ -64,8 +64,10 @@ public sealed class CacheLagTests
         await using var world = new ControllerWorld();
         var other = await world.CreateAsync(WholePod("db-0") with { Metadata = Named("db-0") });
         await world.UntilCachedAsync<Pod>(_ => true);
+        await world.CreateAsync(new PersistentVolumeClaim { Metadata = Named("data-db-0") });
+        await world.UntilCachedAsync<PersistentVolumeClaim>(_ => true);
         await world.LagAsync("persistentvolumeclaims");
-        await world.CreateAsync(Database());
+        await world.CreateAsync(Database(whenDeleted: "Retain"));
         await world.UntilCachedAsync<StatefulSet>(s => s.Status is not null);
         await world.UntilCachedAsync<ControllerRevision>(_ => true);
         await world.UntilCollectorHasSeenPodsAsync();
@@ -80,9 +82,12 @@ public sealed class CacheLagTests
     [Fact]
     public async Task A_late_claim_follows_the_new_retention_policy()
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(paused: true);
         await world.LagAsync("persistentvolumeclaims");
         var set = await world.CreateAsync(Database());
+        var owned = Named("data-db-0") with { OwnerReferences = [ControllerReference.To(set)] };
+        await world.CreateAsync(new PersistentVolumeClaim { Metadata = owned });
+        world.Resume();
         await world.UntilCachedAsync<StatefulSet>(s => s.Status?.Replicas == 1);
         await world.PatchAsync(set, """{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenDeleted":"Retain"}}}""");
         await world.UntilCachedAsync<StatefulSet>(s => s.Status?.ObservedGeneration == 2);

@@ -239,7 +239,14 @@ public sealed class StorageFlowTests
     public async Task Claims_of_a_StatefulSet_are_deleted_when_their_pods_are_scaled_away(string? lagging)
     {
         await using var world = new ControllerWorld();
-        if (lagging is not null) await world.LagAsync(lagging);
+        if (lagging is not null)
+        {
+            // The controller would wait for claims that it has created itself.
+            await world.LagAsync(lagging);
+            await world.CreateAsync(Claim("data-db-0"));
+            await world.CreateAsync(Claim("data-db-1"));
+        }
+
         var set = await world.CreateAsync(new StatefulSet
         {
             Metadata = new ObjectMeta { Namespace = "default", Name = "db" },

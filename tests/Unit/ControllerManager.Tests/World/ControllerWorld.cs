@@ -61,6 +61,13 @@ internal sealed class ControllerWorld : IAsyncDisposable
         string[] Lines() => _context.Metrics.Render().Split('\n');
     }
 
+    /// <summary>Waits until the metrics have this series, with any value.</summary>
+    public async Task UntilSeriesAsync(string series)
+    {
+        for (var i = 0; i < 6000 && !_context.Metrics.Render().Contains(series, StringComparison.Ordinal); i++) await Task.Delay(10);
+        Assert.Contains(series, _context.Metrics.Render(), StringComparison.Ordinal);
+    }
+
     /// <summary>Holds back the events of a resource. The first lists are awaited, because they would bypass the lag.</summary>
     public async Task LagAsync(string plural)
     {

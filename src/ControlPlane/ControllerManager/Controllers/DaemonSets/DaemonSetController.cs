@@ -29,6 +29,8 @@ public sealed class DaemonSetController : KeyedController
         _revisions = WatchOwned<DaemonSet, ControllerRevision>(s => s.Spec?.Selector);
         _pods = WatchOwned<DaemonSet, Pod>(s => s.Spec?.Selector);
         _revisionWriter = new RevisionWriter(Client, Events);
+        WaitForOwnWrites<DaemonSet>();
+        WaitForOwnWrites<Pod>();
         EnqueueOnChange(sets);
         EnqueueOnFreedName(revisions);
         nodes.AddHandler(_ => EnqueueAll(), (old, now) => { if (Matters(old, now)) EnqueueAll(); }, _ => EnqueueAll());

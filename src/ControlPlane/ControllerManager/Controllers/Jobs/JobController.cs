@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -22,15 +21,15 @@ public sealed class JobController : KeyedController
     private readonly PodEndTimes _ends;
     private readonly JobMetrics _metrics;
 
-    /// <summary>By key, the version of a Job that the last write of its status replaced.</summary>
-    private readonly ConcurrentDictionary<string, string> _replaced = new(StringComparer.Ordinal);
-
     public JobController(ControllerContext context, PodEndTimes ends)
         : base(context, "job-controller", retries: new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1)))
     {
         var jobs = Watch<Job>();
         (_jobs, _ends, _metrics) = (jobs.Lister, ends, new JobMetrics(context.Metrics));
         _pods = WatchOwned<Job, Pod>(j => j.Spec?.Selector, JobPods.TrackingFinalizer);
+        // An older status does not count the pods that were released since, so their work would be done again.
+        WaitForOwnWrites<Job>();
+        WaitForOwnWrites<Pod>();
         EnqueueOnChange(jobs);
         jobs.AddHandler(updated: (_, job) => { if (job.IsBeingDeleted) EnqueueOrphans(job); }, deleted: EnqueueOrphans);
         Watch<Pod>().AddHandler(EnqueueIfOrphan, (_, pod) => EnqueueIfOrphan(pod));
@@ -43,11 +42,7 @@ public sealed class JobController : KeyedController
             await ReleaseOrphanAsync(key[PodPrefix.Length..], cancellationToken);
             return;
         }
-        var job = _jobs.Get(key);
-        // A replaced status does not count the pods that were released since, so their work would be done again.
-        if (_replaced.TryGetValue(key, out var version) && version == job?.ResourceVersion) return;
-        _replaced.TryRemove(key, out _);
-        if (job is null || !IsManagedHere(job)) return;
+        if (_jobs.Get(key) is not { } job || !IsManagedHere(job)) return;
         var began = SteadyNow;
         var (pods, upToDate) = await _pods.ClaimAsync(job, cancellationToken);
         var plan = JobPlan.For(job, pods, _ends, upToDate, Now);
@@ -61,8 +56,7 @@ public sealed class JobController : KeyedController
     {
         if (!Statuses.Same(job.Status, plan.Status))
         {
-            var written = await Client.Resource<Job>().UpdateStatusAsync(job with { Status = plan.Status }, cancellationToken);
-            if (written.ResourceVersion != job.ResourceVersion) _replaced[key] = job.ResourceVersion;
+            await Client.Resource<Job>().UpdateStatusAsync(job with { Status = plan.Status }, cancellationToken);
             _metrics.StatusWritten(job, plan.Status);
         }
         foreach (var (type, reason, message) in plan.Events) Events.Event(job, type, reason, message);

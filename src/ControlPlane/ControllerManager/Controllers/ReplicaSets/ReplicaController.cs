@@ -25,6 +25,8 @@ public abstract class ReplicaController<T> : KeyedController
         _sets = sets.Lister;
         _pods = WatchOwned<T, Pod>(set => ViewOf(set).Spec?.Selector);
         EnqueueOnChange(sets);
+        WaitForOwnWrites<T>();
+        WaitForOwnWrites<Pod>();
     }
 
     protected ILister<T> Sets => _sets;

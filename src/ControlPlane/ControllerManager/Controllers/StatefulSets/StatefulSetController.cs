@@ -30,6 +30,9 @@ public sealed class StatefulSetController : KeyedController
         _revisions = WatchOwned<StatefulSet, ControllerRevision>(s => s.Spec?.Selector);
         _pods = WatchOwned<StatefulSet, Pod>(s => s.Spec?.Selector);
         _revisionWriter = new RevisionWriter(Client, Events);
+        WaitForOwnWrites<StatefulSet>();
+        WaitForOwnWrites<Pod>();
+        WaitForOwnWrites<PersistentVolumeClaim>();
         EnqueueOnChange(sets);
         EnqueueOnFreedName(Watch<Pod>());
         EnqueueOnFreedName(Watch<ControllerRevision>());
