@@ -94,8 +94,9 @@ public static class ApiLimits
     /// large as its body. More is answered with 429.</summary>
     public const int UserBodyBytes = 12 * 1024 * 1024;
 
-    /// <summary>The watches, logs, sessions and other streams that one user may have open.</summary>
-    public const int UserStreams = 2000;
+    /// <summary>The watches, logs, sessions and other streams that one user may have open. Argo CD watches every kind, and
+    /// Crossplane's provider for AWS alone has over 2,000.</summary>
+    public const int UserStreams = 20_000;
 
     /// <summary>The requests of all users that are being forwarded to kubelets, pods and aggregated API servers. Together with the
     /// connections of clients, they stay below the smallest open-file limit, 8192.</summary>
@@ -106,10 +107,11 @@ public static class ApiLimits
 
     /// <summary>The requests of one user that are not complete, streams included. One whose body never arrives costs its client next to
     /// nothing.</summary>
-    public const int UserRequests = 2 * UserStreams;
+    public const int UserRequests = UserStreams + 4000;
 
     /// <summary>The memory of one user's HTTP/2 requests, with their headers, until their responses have been sent. Clients without
-    /// valid credentials count as one user. Beyond this, connections of the user are closed.</summary>
+    /// valid credentials count as one user. Beyond this, connections of the user are closed. Ordinary watches are counted separately.
+    /// </summary>
     public const int UserOpenBytes = 64 * 1024 * 1024;
 
     /// <summary>One user's part of the requests that a server works on at once, in each priority level.</summary>

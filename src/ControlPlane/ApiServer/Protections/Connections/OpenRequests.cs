@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Identity;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Limits;
@@ -22,7 +23,7 @@ public sealed class OpenRequests(long mostBytes)
     {
         Rule = "The memory of one user's HTTP/2 requests, with their headers, until their responses have been sent. Clients "
             + "without valid credentials count as one user. Beyond this, connections of the user are closed. Administrators"
-            + " are exempt.",
+            + " are exempt. Watches with ordinary headers are counted separately, with room for all of streams-per-user.",
         InKubernetes = "Only the streams of each connection are limited.",
     };
 
@@ -32,6 +33,9 @@ public sealed class OpenRequests(long mostBytes)
     /// <summary>How much of the bodies of a connection Kestrel buffers, whether or not they are read.</summary>
     internal const int ConnectionWindow = 1024 * 1024;
 
+    /// <summary>The most that an ordinary watch takes, with a token of a service account.</summary>
+    private const int WatchBytes = 16 * 1024;
+
     private const int UsualHeaderLength = 2 * 1024;
     private const int LargeBytes = 64 * 1024;
 
@@ -39,16 +43,16 @@ public sealed class OpenRequests(long mostBytes)
     private static readonly string[] PseudoHeaders = [":authority", ":method", ":path", ":protocol", ":scheme"];
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Client> _clients = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Key, bool OfWatches), Client> _clients = [];
 
     /// <param name="Body">What its body can take of the connection's window.</param>
     private readonly record struct Request(IConnectionLifetimeFeature Connection, long Bytes, long Body);
 
-    private sealed class Client(string key)
+    private sealed class Client((string Key, bool OfWatches) key)
     {
         private Dictionary<IConnectionLifetimeFeature, long>? _bodies;
 
-        public string Key => key;
+        public (string Key, bool OfWatches) Key => key;
 
         public LinkedList<Request> Small { get; } = [];
 
@@ -91,21 +95,23 @@ public sealed class OpenRequests(long mostBytes)
     public void Count(Exchange e)
     {
         if (!e.User.InGroup(UserInfo.Masters))
-            Add(e.Http, Callers.KeyOf(e.User));
+            Add(e.Http, Callers.KeyOf(e.User), mayWatch: e.User.Name != UserInfo.Anonymous.Name);
         if (!e.IsOpen && e.Http.Features.Get<PacedInput>() is { IsOfComponent: false } connection)
             connection.IsOfComponent = Callers.IsComponent(e.User);
     }
 
     /// <summary>Counts the request until it is complete. An HTTP/1.1 connection has one request at a time anyway.</summary>
     /// <param name="key">Identifies the client.</param>
-    public void Add(HttpContext http, string key)
+    /// <param name="mayWatch">Whether the client's ordinary watches are counted separately, because it may have very many.</param>
+    public void Add(HttpContext http, string key, bool mayWatch = false)
     {
         if (http.Features.Get<PacedInput>() is not { } input)
             return;
         long length = HeaderLength(http);
         var request = new LinkedListNode<Request>(new Request(
             http.Features.GetRequiredFeature<IConnectionLifetimeFeature>(), RequestBytes + (sizeof(char) * length), BodyLength(http)));
-        Client client = Enter(key, request, out List<IConnectionLifetimeFeature>? closing);
+        bool isWatch = mayWatch && request.Value is { Bytes: <= WatchBytes, Body: 0 } && IsWatch(http.Request);
+        Client client = Enter((key, isWatch), request, out List<IConnectionLifetimeFeature>? closing);
         int pending = 2; // the handler and the stream, which can end in either order
         input.Streams.WhenEnded(http.Features.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId, End);
         http.Response.OnCompleted(() =>
@@ -128,7 +134,10 @@ public sealed class OpenRequests(long mostBytes)
         }
     }
 
-    private Client Enter(string key, LinkedListNode<Request> request, out List<IConnectionLifetimeFeature>? closing)
+    private static bool IsWatch(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method) && request.QueryString.HasValue && ListQuery.Flag(request.Query, "watch");
+
+    private Client Enter((string Key, bool OfWatches) key, LinkedListNode<Request> request, out List<IConnectionLifetimeFeature>? closing)
     {
         closing = null;
         lock (_gate)
@@ -137,7 +146,8 @@ public sealed class OpenRequests(long mostBytes)
                 _clients[key] = client = new Client(key);
             (request.Value.Bytes + request.Value.Body > LargeBytes ? client.Large : client.Small).AddLast(request);
             client.Count(request.Value, 1);
-            while (client.Bytes > mostBytes && client.NextToClose is { } oldest)
+            long limit = key.OfWatches ? (long)WatchBytes * ApiLimits.UserRequests : mostBytes;
+            while (client.Bytes > limit && client.NextToClose is { } oldest)
             {
                 (closing ??= []).Add(oldest.Value.Connection);
                 Remove(client, oldest);

@@ -20,7 +20,7 @@ public sealed class RequestShares
 
     public static readonly Limit Streams = new("streams-per-user", ApiLimits.UserStreams, "streams")
     {
-        Rule = "The watches, logs and sessions of one user. A watch counts once more for each 128 characters of its label "
+        Rule = "The watches, logs and sessions of one user. A watch counts as ten more for each 128 characters of its label "
             + "selector, and each 512 of its field selector. More get 429. Administrators are exempt.",
         InKubernetes = "No limit.",
     };
@@ -68,7 +68,7 @@ public sealed class RequestShares
     /// <summary>How many streams a request counts as. The selectors of all watches are compared with each change on the one loop that
     /// updates all caches, so their total length is limited. A field selector with the longest usual name costs nothing extra.</summary>
     public static int WeightOfStream(IQueryCollection query) =>
-        1 + (ListQuery.Text(query, "labelSelector").Length / 128) + (ListQuery.Text(query, "fieldSelector").Length / 512);
+        1 + (10 * ((ListQuery.Text(query, "labelSelector").Length / 128) + (ListQuery.Text(query, "fieldSelector").Length / 512)));
 
     private static void Take(SharedBudget<string> budget, string key, long amount)
     {

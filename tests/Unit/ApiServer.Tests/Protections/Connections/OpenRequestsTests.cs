@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using MiniKube.ControlPlane.ApiServer.Protections.Connections;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.ApiServer.Tests.Protections.Connections;
 
@@ -62,6 +63,24 @@ public sealed class OpenRequestsTests
         Assert.Equal([requests[2]], requests.Where(r => r.IsAborted));
     }
 
+    [Theory]
+    [InlineData(true, "?watch=true", 1500, false)]
+    [InlineData(true, "?watch=true", 16_000, true)]
+    [InlineData(true, "?watch=false", 1500, true)]
+    [InlineData(false, "?watch=true", 1500, true)]
+    public void Only_the_ordinary_watches_of_a_known_user_have_more_room(bool mayWatch, string query, int headerLength, bool isAborted)
+    {
+        Request[] requests = [.. Enumerable.Range(0, isAborted ? 20 : ApiLimits.UserStreams).Select(_ => new Request())];
+
+        foreach (Request request in requests)
+        {
+            (request.Http.Request.Method, request.Http.Request.QueryString) = ("GET", new QueryString(query));
+            Add(_open, "a", request, connection: request, headerLength, mayWatch);
+        }
+
+        Assert.Equal(isAborted, requests.Any(r => r.IsAborted));
+    }
+
     private Request Add(string client)
     {
         var request = new Request();
@@ -69,15 +88,16 @@ public sealed class OpenRequestsTests
         return request;
     }
 
-    private static void Add(OpenRequests open, string client, Request request, Request connection)
+    private static void Add(OpenRequests open, string client, Request request, Request connection, int headerLength = 16_000,
+        bool mayWatch = false)
     {
         request.Http.Features.Set<IHttpRequestBodyDetectionFeature>(request);
         request.Http.Features.Set<IHttpResponseFeature>(request);
         request.Http.Features.Set<IConnectionLifetimeFeature>(connection);
         request.Http.Features.Set<IHttp2StreamIdFeature>(request);
         request.Http.Features.Set(new PacedInput(PipeReader.Create(Stream.Null), new ConnectionTurns()));
-        request.Http.Request.Headers["x"] = new string('y', 16_000);
-        open.Add(request.Http, client);
+        request.Http.Request.Headers["x"] = new string('y', headerLength);
+        open.Add(request.Http, client, mayWatch);
     }
 
     private sealed class Request : HttpResponseFeature, IConnectionLifetimeFeature, IHttp2StreamIdFeature, IHttpRequestBodyDetectionFeature

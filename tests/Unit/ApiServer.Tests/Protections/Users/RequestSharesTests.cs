@@ -47,6 +47,16 @@ public sealed class RequestSharesTests
         Assert.Equal(100, EnterAll(Requests.User("admin", UserInfo.Masters), tries: 100));
     }
 
+    [Theory]
+    [InlineData("system:serviceaccount:argocd:argocd-application-controller")]
+    [InlineData("system:kube-controller-manager")]
+    public void Two_instances_of_a_controller_can_watch_all_kinds_of_three_Crossplane_providers(string user)
+    {
+        const int Watches = 2 * 3 * 2065;
+
+        Assert.Equal(Watches, EnterAll(Requests.User(user), tries: Watches));
+    }
+
     [Fact]
     public void WatchesOfExtensionsDoNotUseUpTheShareOfAComponent()
     {
@@ -74,8 +84,8 @@ public sealed class RequestSharesTests
         static int Weight(string query) =>
             RequestShares.WeightOfStream(new DefaultHttpContext { Request = { QueryString = new QueryString(query) } }.Request.Query);
         Assert.Equal(1, Weight("?labelSelector=app=web&fieldSelector=metadata.name=" + new string('x', 253)));
-        Assert.Equal(101, Weight("?labelSelector=" + new string('x', 12_800)));
-        Assert.Equal(26, Weight("?fieldSelector=" + new string('x', 12_800)));
+        Assert.Equal(1001, Weight("?labelSelector=" + new string('x', 12_800)));
+        Assert.Equal(251, Weight("?fieldSelector=" + new string('x', 12_800)));
 
         using RequestShares.Share other = _shares.Open(Account("x"));
         using (RequestShares.Share heavy = _shares.Open(Account("x")))
@@ -145,7 +155,7 @@ public sealed class RequestSharesTests
 
         Assert.EndsWith("(MiniKube's limit request-memory-per-user: 12 MiB)",
             Assert.Throws<StatusException>(() => share.Receive(ApiLimits.UserBodyBytes + 1)).Message, StringComparison.Ordinal);
-        Assert.EndsWith("(MiniKube's limit streams-per-user: 2,000 streams)",
+        Assert.EndsWith("(MiniKube's limit streams-per-user: 20,000 streams)",
             Assert.Throws<StatusException>(() => share.EnterStream(ApiLimits.UserStreams + 1)).Message, StringComparison.Ordinal);
     }
 
