@@ -3,7 +3,7 @@ using MiniKube.Machinery.Hosting.Options;
 namespace MiniKube.ControlPlane.ApiServer.Configuration;
 
 /// <summary><c>--feature-gates</c>. Unlike Kubernetes, this server can switch only two features. Every other gate must be set to the
-/// state that it has.</summary>
+/// state that it has, or gets a warning.</summary>
 internal static class GateSettings
 {
     private const string Component = "kube";
@@ -19,6 +19,11 @@ internal static class GateSettings
             throw Invalid(string.Join("; ", problems));
         return wanted;
     }
+
+    /// <summary>Names the gates that are set to true although the feature is lacking.</summary>
+    public static IEnumerable<string> Warnings(IEnumerable<string> settings) => Read(settings)
+        .Where(gate => gate.Value && KnownGates.Tolerated.Contains(gate.Key))
+        .Select(gate => $"--feature-gates: {gate.Key}=true has no effect, because MiniKube lacks this feature or a part of it");
 
     /// <summary>Reads a boolean as Go does. Null if the text is not one.</summary>
     public static bool? ParseBool(string text) => text switch
@@ -49,7 +54,7 @@ internal static class GateSettings
             _ when KnownGates.On.Contains(name) => isEnabled ? null : $"{refusal}, feature is always enabled in MiniKube",
             _ when KnownGates.Off.Contains(name) || KnownGates.Missing.Contains(name) =>
                 isEnabled ? $"{refusal}, feature is not supported by MiniKube" : null,
-            _ when KnownGates.OfOthers.Contains(name) => null,
+            _ when KnownGates.OfOthers.Contains(name) || KnownGates.Tolerated.Contains(name) => null,
             "AllBeta" => $"{refusal}, beta features cannot be switched in MiniKube",
             _ => $"unrecognized feature gate: {name}",
         };

@@ -8,24 +8,22 @@ internal static class KnownGates
     /// <summary>The gates that can have either value. Kubernetes disables both by default.</summary>
     public const string MaxUnavailableStatefulSet = "MaxUnavailableStatefulSet", VolumeLimitScaling = "VolumeLimitScaling";
 
-    /// <summary>Kubernetes does not allow these to be disabled.</summary>
+    /// <summary>Features that are always enabled here, and that Kubernetes does not allow to be disabled.</summary>
     public static FrozenSet<string> LockedOn { get; } = Names("""
         APIServerTracing AggregatedDiscoveryRemoveBetaType AnonymousAuthConfigurableEndpoints AnyVolumeDataSource
-        AuthorizeNodeWithSelectors AuthorizeWithSelectors BtreeWatchCache CPUManagerPolicyOptions CRDValidationRatcheting
-        CSIServiceAccountTokenSecrets ConsistentListFromCache CustomResourceFieldSelectors DRAAdminAccess DeclarativeValidation
-        DisableAllocatorDualWrite DisableNodeKubeProxyVersion DynamicResourceAllocation ExecProbeTimeout ExternalServiceAccountTokenSigner
-        ImageMaximumGCAge ImageVolume InOrderInformers InPlacePodVerticalScaling JobBackoffLimitPerIndex JobManagedBy
-        JobPodReplacementPolicy JobSuccessPolicy KubeletCgroupDriverFromCRI KubeletFineGrainedAuthz KubeletPSI
-        KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletTracing LogarithmicScaleDown MatchLabelKeysInPodAffinity
-        MultiCIDRServiceAllocator MutableCSINodeAllocatableCount NFTablesProxyMode NodeInclusionPolicyInPodTopologySpread NodeLogQuery
-        NodeSwap OrderedNamespaceDeletion PodLifecycleSleepAction PodLifecycleSleepActionAllowZero PodObservedGenerationTracking
-        PodSchedulingReadiness PreferSameTrafficDistribution ProcMountType RecoverVolumeExpansionFailure RecursiveReadOnlyMounts
-        RelaxedDNSSearchValidation RelaxedEnvironmentVariableValidation ResilientWatchCacheInitialization RetryGenerateName
-        SELinuxChangePolicy SELinuxMountReadWriteOncePod SchedulerQueueingHints SeparateTaintEvictionController ServiceAccountTokenJTI
-        ServiceAccountTokenNodeBinding ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo SidecarContainers
-        StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf StructuredAuthenticationConfiguration
-        SupplementalGroupsPolicy SystemdWatchdog TopologyManagerPolicyOptions UserNamespacesSupport VolumeAttributesClass WinDSR
-        WinOverlay
+        AuthorizeNodeWithSelectors AuthorizeWithSelectors BtreeWatchCache CRDValidationRatcheting CSIServiceAccountTokenSecrets
+        ConsistentListFromCache CustomResourceFieldSelectors DRAAdminAccess DeclarativeValidation DisableAllocatorDualWrite
+        DisableNodeKubeProxyVersion DynamicResourceAllocation ExecProbeTimeout ImageMaximumGCAge ImageVolume InOrderInformers
+        InPlacePodVerticalScaling JobBackoffLimitPerIndex JobManagedBy JobPodReplacementPolicy JobSuccessPolicy KubeletCgroupDriverFromCRI
+        KubeletFineGrainedAuthz KubeletPSI KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletTracing LogarithmicScaleDown
+        MatchLabelKeysInPodAffinity MultiCIDRServiceAllocator MutableCSINodeAllocatableCount NFTablesProxyMode
+        NodeInclusionPolicyInPodTopologySpread OrderedNamespaceDeletion PodLifecycleSleepAction PodLifecycleSleepActionAllowZero
+        PodObservedGenerationTracking PodSchedulingReadiness PreferSameTrafficDistribution ProcMountType RecoverVolumeExpansionFailure
+        RecursiveReadOnlyMounts RelaxedDNSSearchValidation RelaxedEnvironmentVariableValidation ResilientWatchCacheInitialization
+        RetryGenerateName SchedulerQueueingHints SeparateTaintEvictionController ServiceAccountTokenJTI ServiceAccountTokenNodeBinding
+        ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo SidecarContainers StreamingCollectionEncodingToJSON
+        StreamingCollectionEncodingToProtobuf StructuredAuthenticationConfiguration SupplementalGroupsPolicy UserNamespacesSupport
+        VolumeAttributesClass
         """);
 
     /// <summary>Kubernetes does not allow these to be enabled.</summary>
@@ -35,19 +33,17 @@ internal static class KnownGates
 
     /// <summary>Features that are always enabled here, and by default in Kubernetes.</summary>
     public static FrozenSet<string> On { get; } = Names("""
-        APIResponseCompression AllowParsingUserUIDFromCertAuth AuthorizePodWebsocketUpgradeCreatePermission CRDObservedGenerationTracking
-        ClearingNominatedNodeNameAfterBinding ContainerRestartRules DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints
-        DRAExtendedResource DRAPartitionableDevices DRAPrioritizedList DRAResourceClaimDeviceStatus
-        DRAResourceClaimGranularStatusAuthorization DeclarativeValidationBeta DeploymentReplicaSetTerminatingReplicas EnvFiles
-        ExtendWebSocketsToKubelet HPAConfigurableTolerance HostnameOverride InPlacePodLevelResourcesVerticalScaling
-        InPlacePodVerticalScalingInitContainers KubeletServiceAccountTokenForCredentialProviders ListFromCacheSnapshot
-        MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge
-        MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NodeDeclaredFeatures
-        OpenAPIEnums PodDeletionCost PodLevelResources PodTopologyLabelsAdmission PortForwardWebsockets PreventStaticPodAPIReferences
+        APIResponseCompression AuthorizePodWebsocketUpgradeCreatePermission ClearingNominatedNodeNameAfterBinding ContainerRestartRules
+        DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource DRAPartitionableDevices DRAPrioritizedList
+        DRAResourceClaimDeviceStatus DRAResourceClaimGranularStatusAuthorization DeclarativeValidationBeta
+        DeploymentReplicaSetTerminatingReplicas EnvFiles ExtendWebSocketsToKubelet HPAConfigurableTolerance HostnameOverride
+        InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScalingInitContainers KubeletServiceAccountTokenForCredentialProviders
+        ListFromCacheSnapshot MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge
+        MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy OpenAPIEnums
+        PodDeletionCost PodLevelResources PodTopologyLabelsAdmission PortForwardWebsockets PreventStaticPodAPIReferences
         RelaxedServiceNameValidation RemoteRequestHeaderUID ResourceHealthStatus ResourceHealthStatusMessage
-        RestartAllContainersOnContainerExits ServiceAccountNodeAudienceRestriction ServiceCIDRStatusFieldWiping SizeBasedListCostEstimate
-        StorageNamespaceIndex StorageVersionHash StrictIPCIDRValidation StructuredAuthenticationConfigurationEgressSelector
-        StructuredAuthenticationConfigurationJWKSMetrics TokenRequestServiceAccountUIDValidation TranslateStreamCloseWebsocketRequests
+        RestartAllContainersOnContainerExits ServiceAccountNodeAudienceRestriction ServiceCIDRStatusFieldWiping StorageNamespaceIndex
+        StorageVersionHash StrictIPCIDRValidation TokenRequestServiceAccountUIDValidation TranslateStreamCloseWebsocketRequests
         UnauthenticatedHTTP2DOSMitigation WatchCacheInitializationPostStartHook WatchList
         """);
 
@@ -66,6 +62,15 @@ internal static class KnownGates
     public static FrozenSet<string> Missing { get; } = Names("""
         APIServerIdentity ComponentFlagz ComponentStatusz ConstrainedImpersonation ContextualLogging DetectCacheInconsistency
         LoggingBetaOptions UnknownVersionInteroperabilityProxy
+        """);
+
+    /// <summary>Features that MiniKube lacks, wholly or in part, and that Kubernetes enables by default. Unlike those that are
+    /// <see cref="Missing"/>, they can be set to true, with a warning, because test suites and configurations name them.</summary>
+    public static FrozenSet<string> Tolerated { get; } = Names("""
+        AllowParsingUserUIDFromCertAuth CPUManagerPolicyOptions CRDObservedGenerationTracking ExternalServiceAccountTokenSigner
+        NodeDeclaredFeatures NodeLogQuery NodeSwap SELinuxChangePolicy SELinuxMountReadWriteOncePod SizeBasedListCostEstimate
+        StructuredAuthenticationConfigurationEgressSelector StructuredAuthenticationConfigurationJWKSMetrics SystemdWatchdog
+        TopologyManagerPolicyOptions WinDSR WinOverlay
         """);
 
     /// <summary>Gates of other components and of clients. kube-apiserver accepts either value, which has no effect on its API.</summary>

@@ -26,6 +26,9 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
     private const string TokensInAttributes = "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, "
         + "set to true to prevent possible logging of tokens in volume attributes";
 
+    private const string NoContextMounts = "spec.seLinuxMount: MiniKube does not mount volumes with the option \"context\", "
+        + "so the field has no effect";
+
     public override bool AllowUnconditionalUpdate => false;
 
     /// <summary>The generation counts the changes of the spec, so a new driver has none.</summary>
@@ -35,11 +38,15 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
             obj.Metadata.Generation = (old.Metadata.Generation ?? 0) + 1;
     }
 
-    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) =>
-        obj.As<CSIDriver>().Spec is { TokenRequests: { Count: > 0 } requests, ServiceAccountTokenInSecrets: null }
-        && !requests.SequenceEqual(old?.As<CSIDriver>().Spec?.TokenRequests ?? [])
-            ? [TokensInAttributes]
-            : [];
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old)
+    {
+        var (spec, before) = (obj.As<CSIDriver>().Spec, old?.As<CSIDriver>().Spec);
+        if (spec is { TokenRequests: { Count: > 0 } requests, ServiceAccountTokenInSecrets: null }
+            && !requests.SequenceEqual(before?.TokenRequests ?? []))
+            yield return TokensInAttributes;
+        if (spec?.SeLinuxMount == true && before?.SeLinuxMount != true)
+            yield return NoContextMounts;
+    }
 
     protected override void Validate(RequestContext c, CSIDriver obj, FieldErrors errors)
     {
