@@ -65,4 +65,7 @@ internal static partial class ApiLog
 
     [LoggerMessage(120, LogLevel.Warning, "--runtime-config: api/all enables the stable APIs; this server has no alpha or beta versions")]
     public static partial void OnlyStableApis(ILogger log);
+
+    [LoggerMessage(121, LogLevel.Warning, "{Warning}")]
+    public static partial void FlagWarning(ILogger log, string warning);
 }

@@ -31,6 +31,9 @@ internal static partial class HostingLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "cannot write --trace-file {path}, so steps are dropped: {reason}")]
     public static partial void TraceNotWritten(ILogger log, string path, string reason);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{warning}")]
+    public static partial void FlagWarning(ILogger log, string warning);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Serving health and metrics on {address}")]
     public static partial void Serving(ILogger log, string address);
 }

@@ -22,6 +22,7 @@ internal static class ChangedFlags
     private static string? Text(object? value) => value switch
     {
         bool isOn => isOn ? "true" : "false",
+        TimeSpan span => GoDuration.Format(span),
         IEnumerable<string> items => string.Join(',', items),
         _ => Convert.ToString(value, CultureInfo.InvariantCulture),
     };

@@ -11,8 +11,8 @@ using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-/// <summary>The settings of admission plugins: the policy of PodSecurity, the credentials that are sent to webhooks, and what needs a
-/// quota.</summary>
+/// <summary>The settings of admission plugins: the policy of PodSecurity, the credentials that are sent to webhooks, what needs a
+/// quota, and the rates of events.</summary>
 public sealed record AdmissionConfiguration(
     PodSecurityConfiguration PodSecurity, WebhookCredentials Mutating, WebhookCredentials Validating, LimitedResource[] LimitedResources)
 {
@@ -21,12 +21,14 @@ public sealed record AdmissionConfiguration(
 
     private static readonly AdmissionConfiguration Default = new(new(), WebhookCredentials.None, WebhookCredentials.None, []);
 
+    internal IReadOnlyList<EventLimit> EventLimits { get; init; } = [];
+
     /// <param name="path">Empty for the defaults.</param>
     /// <exception cref="ConfigurationException">The file cannot be read, or contains a setting that would have no effect.</exception>
     public static AdmissionConfiguration Load(string path, TimeProvider time) => path.Length == 0 ? Default
         : ConfigurationFile.Load(Flag, path, AdmissionJson.Default.Document, file =>
         {
-            file.Expect(nameof(AdmissionConfiguration), Version);
+            file.Expect(nameof(AdmissionConfiguration), Version, "apiserver.k8s.io/v1alpha1");
             RequireUnique(file.Plugins.Select(plugin => plugin.Name), "plugins");
             string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
             return file.Plugins.Aggregate(Default, (all, plugin) => plugin.Name switch
@@ -35,6 +37,8 @@ public sealed record AdmissionConfiguration(
                 MutatingWebhooks.PluginName => all with { Mutating = CredentialsOf(plugin, folder, time) },
                 ValidatingWebhooks.PluginName => all with { Validating = CredentialsOf(plugin, folder, time) },
                 ResourceQuotaPlugin.PluginName => all with { LimitedResources = LimitedResourcesOf(plugin, folder) },
+                EventRateLimit.PluginName =>
+                    all with { EventLimits = plugin.Read(folder, AdmissionJson.Default.EventRateSettings)?.Validated() ?? [] },
                 _ => throw new ConfigurationException($"plugin \"{plugin.Name}\" is unknown or takes no configuration"),
             });
         });
@@ -42,7 +46,9 @@ public sealed record AdmissionConfiguration(
     private static PodSecurityConfiguration PodSecurityOf(Plugin plugin, string folder)
     {
         PodSecurityConfiguration settings = plugin.Read(folder, AdmissionJson.Default.PodSecurityConfiguration) ?? new();
-        Require(settings is { ApiVersion: PodSecurityConfiguration.ApiGroup + "/v1", Kind: nameof(PodSecurityConfiguration) }, plugin.Name,
+        const string Group = PodSecurityConfiguration.ApiGroup;
+        bool isKnown = settings.ApiVersion is $"{Group}/v1" or $"{Group}/v1beta1" or $"{Group}/v1alpha1"; // they have the same fields
+        Require(isKnown && settings.Kind == nameof(PodSecurityConfiguration), plugin.Name,
             $"expected PodSecurityConfiguration of {PodSecurityConfiguration.ApiGroup}/v1, got {settings.Kind} of {settings.ApiVersion}");
         _ = settings.Policy; // validates the defaults
         return settings;
@@ -106,5 +112,6 @@ public sealed record AdmissionConfiguration(
 [JsonSerializable(typeof(AdmissionConfiguration.Document))]
 [JsonSerializable(typeof(AdmissionConfiguration.WebhookSettings))]
 [JsonSerializable(typeof(AdmissionConfiguration.QuotaSettings))]
+[JsonSerializable(typeof(EventRateSettings))]
 [JsonSerializable(typeof(PodSecurityConfiguration))]
 internal sealed partial class AdmissionJson : JsonSerializerContext;

@@ -2,7 +2,8 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-/// <summary>The admission flags. All plugins but <see cref="OwnerPermissions"/> are enabled by default; unknown names are refused.</summary>
+/// <summary>The admission flags. All plugins but <see cref="OwnerPermissions"/> and <see cref="EventRateLimit"/> are enabled by default;
+/// unknown names are refused.</summary>
 public sealed record AdmissionOptions
 {
     [Flag("enable-admission-plugins", "Admission plugins to enable in addition to the default ones.")]
@@ -12,7 +13,8 @@ public sealed record AdmissionOptions
     public string[] Disabled { get; init; } = [];
 
     [Flag("admission-control-config-file",
-        "File with the admission control configuration: the settings of PodSecurity and ResourceQuota, and credentials for webhooks.")]
+        "File with the admission control configuration: the settings of PodSecurity, EventRateLimit and ResourceQuota, "
+        + "and credentials for webhooks.")]
     public string ConfigFile { get; init; } = "";
 
     [Flag("default-not-ready-toleration-seconds",

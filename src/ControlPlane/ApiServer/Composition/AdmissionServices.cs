@@ -28,6 +28,8 @@ public static class AdmissionServices
         (DefaultTolerationSeconds.PluginName, s => new DefaultTolerationSeconds(
             s.GetRequiredService<AdmissionOptions>().NotReadyTolerationSeconds,
             s.GetRequiredService<AdmissionOptions>().UnreachableTolerationSeconds)),
+        (EventRateLimit.PluginName, s => new EventRateLimit(
+            s.GetRequiredService<AdmissionConfiguration>().EventLimits, s.GetRequiredService<TimeProvider>())),
         (RuntimeClassPlugin.PluginName, _ => new RuntimeClassPlugin()),
         (PodTopologyLabels.PluginName, _ => new PodTopologyLabels()),
         (DefaultStorageClass.PluginName, _ => new DefaultStorageClass()),
@@ -82,7 +84,7 @@ public static class AdmissionServices
     /// <summary>Plugins of Kubernetes that this server lacks, so they may only be disabled.</summary>
     private static readonly string[] MissingPlugins =
     [
-        "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "EventRateLimit", "ExtendedResourceToleration", "ImagePolicyWebhook",
+        "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "ExtendedResourceToleration", "ImagePolicyWebhook",
         "LimitPodHardAntiAffinityTopology", "NamespaceAutoProvision", "NamespaceExists", "NodeDeclaredFeatureValidator", "PodNodeSelector",
         "PodTolerationRestriction",
     ];
@@ -104,7 +106,7 @@ public static class AdmissionServices
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
         foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
         {
-            if (name == OwnerPermissions.PluginName && !options.Enabled.Contains(name)) continue;
+            if (name is OwnerPermissions.PluginName or EventRateLimit.PluginName && !options.Enabled.Contains(name)) continue;
             if (protections) services.AddSingleton(s => Protect(make(s), s));
             else if (!OwnPlugins.Contains(name) || options.Enabled.Contains(name)) services.AddSingleton(make);
         }

@@ -35,6 +35,8 @@ public static class ApiServerHost
         TimeProvider time = TimeProvider.System;
         using var storage = new StorageParts(options, time, logs);
         ILogger log = logs.CreateLogger("apiserver");
+        foreach (string warning in options.Warnings())
+            ApiLog.FlagWarning(log, warning);
         var health = new HealthChecks();
         MetricRegistry metrics = storage.Metrics;
         using var lifetime = new ServerLifetime();

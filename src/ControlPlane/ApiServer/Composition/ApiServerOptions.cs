@@ -38,6 +38,12 @@ public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOption
     [Flag("tls-private-key-file", "File containing the private key of the certificate.")]
     public string TlsPrivateKeyFile { get; init; } = "";
 
+    [Flag("tls-min-version", TlsSettings.MinVersionHelp)]
+    public string TlsMinVersion { get; init; } = "";
+
+    [Flag("tls-cipher-suites", TlsSettings.CipherSuitesHelp)]
+    public string[] TlsCipherSuites { get; init; } = [];
+
     [Flag("cert-dir",
         "The directory with apiserver.crt and apiserver.key. A self-signed certificate is generated there if they do not exist. "
         + "If --tls-cert-file and --tls-private-key-file are provided, this flag is ignored.")]
@@ -92,6 +98,14 @@ public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOption
         + "unless it is 0.")]
     public int MaxMutatingRequestsInFlight { get; init; } = 200;
 
+    [Flag("request-timeout",
+        "The longest time that a request may take, except for watches and other streams. If it is not set, a create, update or patch "
+        + "has two minutes, and other requests have no limit.")]
+    public TimeSpan? RequestTimeout { get; init; }
+
+    [Flag("event-ttl", "Amount of time to retain events. If 0, they do not expire.")]
+    public TimeSpan EventTtl { get; init; } = TimeSpan.FromHours(1);
+
     [Flag("shutdown-delay-duration",
         "Time to delay the termination. During that time the server keeps serving requests normally, but /readyz returns failure, so that load balancers can remove it.")]
     public TimeSpan ShutdownDelay { get; init; } = TimeSpan.Zero;
@@ -145,8 +159,15 @@ public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOption
         if (ControlPlaneEndpoint.Length > 0 && !(IPEndPoint.TryParse(ControlPlaneEndpoint, out IPEndPoint? endpoint)
             && endpoint is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }))
             throw new FlagException("--control-plane-endpoint must be an IPv4 address and a port, such as 10.0.0.1:6443");
+        if (RequestTimeout == TimeSpan.Zero)
+            throw new FlagException("--request-timeout must be greater than 0");
+        TlsSettings.Parse(TlsMinVersion, TlsCipherSuites);
         GateSettings.Read(FeatureGates);
         ApiEnablement.Parse(RuntimeConfig);
         Fixed.Check();
     }
+
+    /// <summary>What the server logs about flags that are valid.</summary>
+    internal IEnumerable<string> Warnings() =>
+        TlsSettings.Parse(TlsMinVersion, TlsCipherSuites).Warnings.Concat(GateSettings.Warnings(FeatureGates));
 }

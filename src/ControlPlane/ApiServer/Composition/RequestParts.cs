@@ -49,7 +49,10 @@ public static class RequestParts
         ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services, metrics, time), authorizer,
             services.GetRequiredService<ServerLifetime>(), readers, time);
         var resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
-            flows, new RequestCosts(storage.Caches), reach with { IsStrict = options.Protections });
+            flows, new RequestCosts(storage.Caches), reach with { IsStrict = options.Protections })
+        {
+            RequestTimeout = options.RequestTimeout,
+        };
         var size = new StoreSizeMetric(storage.Client.SizeAsync, metrics, time);
         var paths = new PathRequests(health, new VersionHandler(),
             Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health, size)),

@@ -42,6 +42,7 @@ public sealed class StorageParts : IDisposable
         {
             Extend = steps => ExtendWrites(gated.Extend(steps)),
             Guard = Space,
+            TimeToLive = options.EventTtl,
         };
         Reader = new CacheReader(Caches, Registry);
         Compactor = new Compactor(Client, options.Store.CompactionInterval, options.Store.HistoryRetention, time, log);

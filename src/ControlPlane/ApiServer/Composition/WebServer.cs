@@ -13,6 +13,7 @@ using MiniKube.ControlPlane.ApiServer.Protections.Connections;
 using MiniKube.ControlPlane.ApiServer.Tuning;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
@@ -71,7 +72,8 @@ public static class WebServer
                 return ServeAsync(next, connection, log);
             });
             listen.Use(CorkedOutput.Cork);
-            listen.UseTls(certificate, authorities, ClientCertificates.Requested);
+            listen.UseTls(certificate, authorities, ClientCertificates.Requested,
+                TlsSettings.Parse(options.TlsMinVersion, options.TlsCipherSuites));
             if (options.Protections)
                 listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
             listen.Use(new GatheredOutput(time).Gather);

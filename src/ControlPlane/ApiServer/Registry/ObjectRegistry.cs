@@ -32,6 +32,9 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
 
     public IPutGuard? Guard { get; init; }
 
+    /// <summary>Replaces the time to live of the resources that have one, which are the Events. With zero, they do not expire.</summary>
+    public TimeSpan? TimeToLive { get; init; }
+
     /// <summary>The object as the store has it now, or null.</summary>
     public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken) =>
         await ReadAsync(resource, ns, name, cancellationToken) is var (plain, revision)
@@ -110,7 +113,9 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
             .About(StepRecord.KindOf(resource.Group, resource.Kind), ns, name);
         try
         {
-            long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;
+            long lease = resource.TimeToLive is { } usual && (TimeToLive ?? usual) is { Ticks: > 0 } ttl
+                ? await TakeLeaseAsync(ttl, value.Length, cancellationToken)
+                : 0;
             WriteResult result = expected == 0
                 ? await PutNewAsync(c, key, value, lease, parent, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid))
                 : await client.PutAsync(key, expected, value, lease, CancellationToken.None);

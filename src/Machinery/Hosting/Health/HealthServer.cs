@@ -29,6 +29,9 @@ public sealed record HealthServerOptions
     /// <summary>Null with TLS makes a self-signed certificate.</summary>
     public Func<X509Certificate2>? Certificate { get; init; }
 
+    /// <summary>The versions of TLS and the cipher suites.</summary>
+    public TlsSettings Handshakes { get; init; } = TlsSettings.Default;
+
     /// <summary>Authorities of the clients that may read metrics; null lets anyone who reaches the port.</summary>
     public Func<X509Certificate2Collection>? ClientTrust { get; init; }
 
@@ -43,16 +46,20 @@ public sealed record HealthServerOptions
 
     /// <summary>The options that a component's flags ask for. Certificates are reloaded when their files change.</summary>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
-    /// <exception cref="FlagException">A certificate was given without its key, or a key without its certificate.</exception>
+    /// <exception cref="FlagException">A certificate lacks its key, a key its certificate, or a value is not supported.</exception>
     public static HealthServerOptions From(SecureServingFlags flags, int port, ILogger log)
     {
         SecureServingFlags.CheckPair(flags.CertFile, flags.KeyFile);
+        if (flags.Profiling) throw new FlagException("only --profiling=false is supported");
+        var handshakes = TlsSettings.Parse(flags.MinVersion, flags.CipherSuites);
+        foreach (var warning in handshakes.Warnings) HostingLog.FlagWarning(log, warning);
         var certificate = flags is { CertFile: { } cert, KeyFile: { } key } ? new ReloadingCertificate(cert, key, log: log) : null;
         var trust = flags.ClientCaFile is { } authorities ? new ReloadingTrust(authorities, log: log) : null;
         return new HealthServerOptions
         {
             Address = flags.BindAddress,
             Port = port,
+            Handshakes = handshakes,
             Certificate = certificate is null ? null : () => certificate.Current,
             ClientTrust = trust is null ? null : () => trust.Current,
         };
@@ -144,7 +151,7 @@ public sealed class HealthServer : IAsyncDisposable
         }
 
         var clients = options.ClientTrust is null ? ClientCertificates.None : ClientCertificates.Requested;
-        listen.UseTls(certificate, options.ClientTrust, clients);
+        listen.UseTls(certificate, options.ClientTrust, clients, options.Handshakes);
     }
 
     private static async Task HandleAsync(HttpContext http, HealthServerOptions options, HealthChecks checks, MetricRegistry? metrics,

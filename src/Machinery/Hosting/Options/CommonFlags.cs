@@ -53,6 +53,15 @@ public sealed record SecureServingFlags
     [Flag("client-ca-file", "File with the authorities whose clients may read metrics. If it is not set, everybody who can connect may.")]
     public string? ClientCaFile { get; init; }
 
+    [Flag("tls-min-version", TlsSettings.MinVersionHelp)]
+    public string? MinVersion { get; init; }
+
+    [Flag("tls-cipher-suites", TlsSettings.CipherSuitesHelp)]
+    public IReadOnlyList<string> CipherSuites { get; init; } = [];
+
+    [Flag("profiling", "Only false is supported.", Hidden = true)]
+    public bool Profiling { get; init; }
+
     /// <summary>One file alone would be ignored, and a self-signed certificate served.</summary>
     /// <exception cref="FlagException">Only one of the two is given.</exception>
     public static void CheckPair(string? certFile, string? keyFile)

@@ -22,6 +22,7 @@ public sealed class SuiteFlagsTests : IDisposable
     [InlineData("--runtime-config=api/all=true,api/alpha=false,api/legacy=true,resource.k8s.io/v1,resource.k8s.io/v1beta1=false")]
     [InlineData("--emulated-version=1.36")]
     [InlineData("--profiling=false")]
+    [InlineData("--feature-gates=NodeDeclaredFeatures=false,NodeSwap=true")]
     public void The_state_that_the_server_has_is_accepted(string flag) => Assert.Null(Record.Exception(Bind(flag).Validate));
 
     [Theory]
@@ -42,6 +43,9 @@ public sealed class SuiteFlagsTests : IDisposable
     [InlineData("--runtime-config=apps=false", "runtime-config invalid key apps")]
     [InlineData("--runtime-config=apps/v1=no", "invalid value apps/v1=no")]
     [InlineData("--watch-cache=false", "only --watch-cache=true is supported")]
+    [InlineData("--request-timeout=0", "--request-timeout must be greater than 0")]
+    [InlineData("--tls-min-version=1.3", "unknown tls version \"1.3\"")]
+    [InlineData("--tls-cipher-suites=AES", "Cipher suite AES not supported")]
     public void Any_other_state_is_refused_by_name(string flag, string pattern) =>
         Assert.Matches(pattern, Assert.Throws<FlagException>(Bind(flag).Validate).Message);
 
@@ -51,6 +55,15 @@ public sealed class SuiteFlagsTests : IDisposable
     [InlineData("api/all=false,v1=true,api/v1=false,/v1/pods=true", "pods")]
     public void The_most_specific_key_decides_what_is_served(string config, string served) => Assert.Equal(served,
         string.Join(' ', ResourceTable.All.Where(ApiEnablement.Parse(config.Split(',')).IsEnabled).Select(r => r.Resource)));
+
+    [Theory]
+    [InlineData("NodeDeclaredFeatures=true", true)]
+    [InlineData("SELinuxChangePolicy=true", true)]
+    [InlineData("NodeDeclaredFeatures=false", false)]
+    [InlineData("WatchList=true", false)]
+    public void Enabling_a_feature_that_is_lacking_gets_a_warning(string gate, bool warns) => Assert.Equal(
+        warns ? $"--feature-gates: {gate} has no effect, because MiniKube lacks this feature or a part of it" : null,
+        Bind($"--feature-gates={gate}").Warnings().SingleOrDefault());
 
     [Fact]
     public void A_plugin_that_the_server_lacks_can_only_be_disabled()

@@ -33,6 +33,21 @@ public sealed class RequestDeadlineTests
         Assert.Equal(seconds, RequestDeadline.Of(request)?.TotalSeconds);
     }
 
+    [Theory]
+    [InlineData("GET", "pods", "", 300.0)]
+    [InlineData("DELETE", "pods/a", "?timeout=10m", 300.0)]
+    [InlineData("POST", "pods", "", 300.0)]
+    [InlineData("GET", "pods", "?timeout=5s", 5.0)]
+    [InlineData("GET", "pods", "?watch=true", null)]
+    [InlineData("GET", "pods/a/log", "", null)]
+    public void The_flag_limits_every_request_but_a_stream(string method, string path, string query, double? seconds)
+    {
+        var request = new DefaultHttpContext().Request;
+        (request.Method, request.Path, request.QueryString) = (method, $"/api/v1/namespaces/default/{path}", new QueryString(query));
+
+        Assert.Equal(seconds, RequestDeadline.Of(request, TimeSpan.FromMinutes(5))?.TotalSeconds);
+    }
+
     [Fact]
     public async Task A_response_that_is_ready_after_the_deadline_is_sent()
     {

@@ -15,11 +15,16 @@ internal static class RequestDeadline
     /// <summary>Stops CEL rules whose cost is underestimated, but allows for slow uploads and webhooks.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(2);
 
+    /// <summary>A timer cannot wait much longer.</summary>
+    private static readonly TimeSpan MaxConfigured = TimeSpan.FromDays(49);
+
+    /// <param name="configured">The limit of all requests that are not long-running; null for the defaults.</param>
     /// <returns>Null if the request has no timeout.</returns>
     /// <exception cref="StatusException">400.</exception>
-    public static TimeSpan? Of(HttpRequest request)
+    public static TimeSpan? Of(HttpRequest request, TimeSpan? configured = null)
     {
-        TimeSpan? limit = request.Method is "POST" or "PUT" or "PATCH" ? LongestWrite : null;
+        TimeSpan? limit = configured > MaxConfigured ? MaxConfigured
+            : configured ?? (request.Method is "POST" or "PUT" or "PATCH" ? LongestWrite : null);
         string text = request.QueryString.HasValue ? ListQuery.Text(request.Query, "timeout") : "";
         if ((text.Length == 0 && limit is null) || IsLongRunning(request))
             return null;

@@ -21,12 +21,15 @@ public sealed class ResourceRequests(
     /// <summary>The time that Kubernetes allows for a request, including its body.</summary>
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
+    /// <summary><c>--request-timeout</c>, if it is set.</summary>
+    public TimeSpan? RequestTimeout { get; init; }
+
     /// <summary>An aggregated server can upgrade any request. Until it does, <see cref="AggregatedRequests"/> limits the time.</summary>
     internal bool IsAggregatedUpgrade(HttpRequest request) => request.Headers.Upgrade.Count > 0
         && RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info) && aggregated.Find(info) is not null;
 
     public Task LimitTimeAsync(Exchange e, Handler next) =>
-        !IsAggregatedUpgrade(e.Http.Request) && RequestDeadline.Of(e.Http.Request) is { } timeout
+        !IsAggregatedUpgrade(e.Http.Request) && RequestDeadline.Of(e.Http.Request, RequestTimeout) is { } timeout
             ? RequestDeadline.RunAsync(e.Http, timeout, reach.Time, () => next(e), e.Trace)
             : next(e);
 

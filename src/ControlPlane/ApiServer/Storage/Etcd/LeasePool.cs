@@ -1,10 +1,11 @@
 namespace MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 
 /// <summary>Leases for objects that expire by themselves. Objects written within a minute of each other share one, so that many events do
-/// not need many leases. An object lives at least for its time to live and at most a minute longer.</summary>
+/// not need many leases. An object lives at least for its time to live and at most a minute longer. As in Kubernetes, a time to
+/// live below 20 minutes has a twentieth of it instead of the minute.</summary>
 public sealed class LeasePool(StoreClient client, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan Reuse = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxReuse = TimeSpan.FromMinutes(1);
     private const int MaxObjects = 1000;
 
     /// <summary>The objects of a lease are deleted in one revision, which watchers have to hold in memory as a whole.</summary>
@@ -20,12 +21,13 @@ public sealed class LeasePool(StoreClient client, TimeProvider time) : IDisposab
     /// <summary>A lease that expires no earlier than <paramref name="ttl"/> from now.</summary>
     public async Task<long> TakeAsync(TimeSpan ttl, int bytes, CancellationToken cancellationToken)
     {
+        TimeSpan reuse = ttl / 20 < MaxReuse ? ttl / 20 : MaxReuse;
         await _gate.WaitAsync(cancellationToken);
         try
         {
-            if (_lease == 0 || ttl != _granted || _used >= MaxObjects || _bytes >= MaxBytes || time.GetElapsedTime(_since) >= Reuse)
+            if (_lease == 0 || ttl != _granted || _used >= MaxObjects || _bytes >= MaxBytes || time.GetElapsedTime(_since) >= reuse)
             {
-                _lease = await client.GrantLeaseAsync(ttl + Reuse, cancellationToken);
+                _lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(Math.Ceiling((ttl + reuse).TotalSeconds)), cancellationToken);
                 (_granted, _since, _used, _bytes) = (ttl, time.GetTimestamp(), 0, 0);
             }
             _used++;
