@@ -3,7 +3,6 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Machinery.Limits;
 using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
@@ -13,14 +12,15 @@ internal sealed class EventRateLimit : IValidatingAdmission
 {
     public const string PluginName = "EventRateLimit";
 
-    private readonly (string Type, KeyedRate<string> Rate)[] _limits;
+    private readonly (string Type, Func<string, bool> TryTake)[] _limits;
 
+    /// <param name="newBuckets">Makes the buckets of a limit. The result takes a token for a key, if there is one.</param>
     /// <exception cref="ConfigurationException">There are no limits.</exception>
-    public EventRateLimit(IReadOnlyList<EventLimit> limits, TimeProvider time)
+    public EventRateLimit(IReadOnlyList<EventLimit> limits, Func<EventLimit, Func<string, bool>> newBuckets)
     {
         Require(limits.Count > 0, $"admission plugin \"{PluginName}\"",
             "limits: must not be empty; set them in the file of --admission-control-config-file");
-        _limits = [.. limits.Select(l => (l.Type, new KeyedRate<string>(null, l.Burst, TimeSpan.FromSeconds(1) / l.Qps, time)))];
+        _limits = [.. limits.Select(l => (l.Type, newBuckets(l)))];
     }
 
     public string Name => PluginName;
@@ -33,10 +33,10 @@ internal sealed class EventRateLimit : IValidatingAdmission
 
         // A refused event still takes a token from the other limits.
         List<string> reached = [];
-        foreach (var (type, rate) in _limits)
+        foreach (var (type, tryTake) in _limits)
         {
             var key = KeyOf(type, attributes);
-            if (!rate.TryTake(key)) reached.Add($"limit reached on type {type} for key {key}");
+            if (!tryTake(key)) reached.Add($"limit reached on type {type} for key {key}");
         }
 
         if (reached.Count == 0) return default;

@@ -11,6 +11,7 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -28,8 +29,7 @@ public static class AdmissionServices
         (DefaultTolerationSeconds.PluginName, s => new DefaultTolerationSeconds(
             s.GetRequiredService<AdmissionOptions>().NotReadyTolerationSeconds,
             s.GetRequiredService<AdmissionOptions>().UnreachableTolerationSeconds)),
-        (EventRateLimit.PluginName, s => new EventRateLimit(
-            s.GetRequiredService<AdmissionConfiguration>().EventLimits, s.GetRequiredService<TimeProvider>())),
+        (EventRateLimit.PluginName, s => EventRates(s.GetRequiredService<AdmissionConfiguration>(), s.GetRequiredService<TimeProvider>())),
         (RuntimeClassPlugin.PluginName, _ => new RuntimeClassPlugin()),
         (PodTopologyLabels.PluginName, _ => new PodTopologyLabels()),
         (DefaultStorageClass.PluginName, _ => new DefaultStorageClass()),
@@ -122,6 +122,9 @@ public static class AdmissionServices
             s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
         return services;
     }
+
+    internal static EventRateLimit EventRates(AdmissionConfiguration configuration, TimeProvider time) => new(configuration.EventLimits,
+        limit => new KeyedRate<string>(null, limit.Burst, TimeSpan.FromSeconds(1) / limit.Qps, time).TryTake);
 
     /// <summary>Adds the rules that MiniKube has beyond those of a plugin of Kubernetes.</summary>
     private static IAdmissionPlugin Protect(IAdmissionPlugin plugin, IServiceProvider services)

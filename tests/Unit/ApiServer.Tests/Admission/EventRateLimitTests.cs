@@ -77,6 +77,6 @@ public sealed class EventRateLimitTests : IDisposable
                 kind: Configuration
                 limits: {{limits}}
             """);
-        return new EventRateLimit(AdmissionConfiguration.Load(_file, _time).EventLimits, _time);
+        return AdmissionServices.EventRates(AdmissionConfiguration.Load(_file, _time), _time);
     }
 }
