@@ -22,6 +22,7 @@ public sealed partial class PortabilityTests
         ["ProcessMetrics.cs"] = "leaves out three metrics",
         ["RegularFiles.cs"] = "opens the file through .NET",
         ["SandboxCalls.cs"] = "is not used, because the library then runs programs without namespaces",
+        ["TlsSettings.cs"] = "refuses cipher suites, and TLS 1.3 as the minimum",
         ["WakeSignal.cs"] = "waits on a monitor",
         ["WindowsTimeZones.cs"] = "is not needed",
     };

@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Node.Kubelet.Volumes.Protections;
@@ -6,8 +5,8 @@ namespace MiniKube.Node.Kubelet.Volumes.Protections;
 /// <summary>The limits on the ConfigMaps, and on the Secrets, that the kubelet caches for a namespace.</summary>
 public static class ObjectLimits
 {
-    /// <summary>ConfigMaps and Secrets together leave the kubelet a tenth of a user's watches.</summary>
-    public static readonly Limit Watches = new("watched-objects", ApiLimits.UserStreams * 45 / 100 / 2, "objects")
+    /// <summary>ConfigMaps and Secrets together leave the kubelet a tenth of the 2,000 watches that older API servers allow.</summary>
+    public static readonly Limit Watches = new("watched-objects", 450, "objects")
     {
         Rule = "The ConfigMaps, and separately the Secrets, of one namespace that a node watches. Half of the watches of other "
             + "namespaces count, so a node has at most twice as many. The rest are polled about once a minute and read for each new "
