@@ -32,6 +32,9 @@ public sealed record SandboxRecord
 /// <summary>One container of a pod as the runtime reports it, dead ones included.</summary>
 public sealed record ContainerRecord
 {
+    /// <summary>The <see cref="Reason"/> if the kernel has killed it for lack of memory.</summary>
+    public const string OomKilled = "OOMKilled";
+
     public required string Id { get; init; }
 
     /// <summary>The name of its runtime, which precedes the ID in a pod's status.</summary>
@@ -70,6 +73,9 @@ public sealed record ContainerRecord
 
     /// <summary>The requests and limits that the runtime has been given for it; null when unknown.</summary>
     public ResourceRequirements? Resources { get; init; }
+
+    /// <summary>Whom its first process was started as; null when unknown.</summary>
+    public Cri.LinuxContainerUser? User { get; init; }
 
     /// <summary>The kubelet has killed it in order to start it again, so its exit code does not decide that.</summary>
     public bool IsReplaced { get; init; }

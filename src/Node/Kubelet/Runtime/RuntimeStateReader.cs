@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using MiniKube.Machinery.Api;
@@ -9,27 +10,42 @@ namespace MiniKube.Node.Kubelet.Runtime;
 /// <param name="isStale">Whether an address is no longer the node's. Its sandbox is read as having none, and is therefore replaced.</param>
 public sealed class RuntimeStateReader(IContainerRuntime runtime, Func<string, bool> isStale)
 {
+    private readonly ConcurrentDictionary<string, KnownPod> _pods = new(StringComparer.Ordinal);
     private string? _runtimeName;
 
+    /// <summary>Asked once for each container whose status has no user.</summary>
+    internal Func<string, CancellationToken, Task<Cri.LinuxContainerUser?>> ReadUser { get; init; } =
+        (_, _) => Task.FromResult<Cri.LinuxContainerUser?>(null);
+
+    /// <summary>Reads the cgroup of a pod's container, given its ID, or that of the pod for null.</summary>
+    internal Func<Pod, string?, OomCounts?> CountOomKills { get; init; } = (_, _) => null;
+
+    /// <summary>Calls for the same pod must not overlap.</summary>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
-    public async Task<PodRuntimeState> ReadAsync(string podUid, CancellationToken cancellationToken)
+    public async Task<PodRuntimeState> ReadAsync(Pod pod, CancellationToken cancellationToken)
     {
+        var known = _pods.GetOrAdd(pod.Uid, _ => new KnownPod(new OomKills(id => CountOomKills(pod, id)), []));
         _runtimeName ??= (await runtime.VersionAsync(cancellationToken)).RuntimeName;
         var sandboxes = new List<SandboxRecord>();
-        foreach (var listed in await runtime.ListPodSandboxesAsync(podUid, cancellationToken))
+        foreach (var listed in await runtime.ListPodSandboxesAsync(pod.Uid, cancellationToken))
         {
             if (await runtime.PodSandboxStatusAsync(listed.Id, cancellationToken) is not { } status) continue;
             var sandbox = Sandbox(status);
             sandboxes.Add(sandbox.Addresses.Any(isStale) ? sandbox with { Addresses = [] } : sandbox);
         }
         var containers = new List<ContainerRecord>();
-        foreach (var listed in await runtime.ListContainersAsync(podUid, cancellationToken))
+        foreach (var listed in await runtime.ListContainersAsync(pod.Uid, cancellationToken))
         {
-            if (await runtime.ContainerStatusAsync(listed.Id, cancellationToken) is { } status)
-                containers.Add(Container(status, listed.PodSandboxId) with { RuntimeName = _runtimeName });
+            if (await runtime.ContainerStatusAsync(listed.Id, cancellationToken) is not { } status) continue;
+            if (!known.Users.TryGetValue(status.Id, out var user))
+                user = known.Users[status.Id] = status.User?.Linux ?? await ReadUser(status.Id, cancellationToken);
+            containers.Add(Container(status, listed.PodSandboxId) with { RuntimeName = _runtimeName, User = user });
         }
-        return new PodRuntimeState { Sandboxes = sandboxes, Containers = containers };
+        foreach (var removed in known.Users.Keys.Except(containers.Select(c => c.Id)).ToList()) known.Users.Remove(removed);
+        return new PodRuntimeState { Sandboxes = sandboxes, Containers = known.OomKills.Mark(containers) };
     }
+
+    public void ForgetPod(string podUid) => _pods.TryRemove(podUid, out _);
 
     public static SandboxRecord Sandbox(Cri.PodSandboxStatus status)
     {
@@ -82,4 +98,7 @@ public sealed class RuntimeStateReader(IContainerRuntime runtime, Func<string, b
     }
 
     private static DateTimeOffset? FromNanoseconds(long value) => value <= 0 ? null : DateTimeOffset.UnixEpoch.AddTicks(value / 100);
+
+    /// <param name="Users">By container ID.</param>
+    private sealed record KnownPod(OomKills OomKills, Dictionary<string, Cri.LinuxContainerUser?> Users);
 }

@@ -1,16 +1,25 @@
+using MiniKube.Node.Kubelet.Runtime;
+
 namespace MiniKube.Node.Kubelet.Stats;
 
 public sealed partial class KernelCounters
 {
     private bool IsUnified => File.Exists($"{cgroups}/cgroup.controllers");
 
-    public CgroupDetails DetailsOf(string path) => IsUnified ? UnifiedDetails(cgroups + path) : LegacyDetails(path);
+    public CgroupDetails DetailsOf(string path) => IsUnified ? UnifiedDetails(path) : LegacyDetails(path);
 
     /// <summary>Finds the cgroup of a container or a sandbox, whose name depends on the runtime and the cgroup driver.</summary>
     /// <returns>A path that does not exist if it has no cgroup.</returns>
     public string ContainerPath(string podPath, string id) =>
         ((string[])[$"cri-containerd-{id}.scope", $"crio-{id}.scope", $"crio-{id}"]).Select(name => $"{podPath}/{name}")
             .FirstOrDefault(path => Directory.Exists(IsUnified ? cgroups + path : $"{cgroups}/memory{path}"), $"{podPath}/{id}");
+
+    /// <param name="id">A container of the pod; null for the whole pod.</param>
+    /// <returns>Null if there is no such cgroup, and with version 1, whose counters leave out descendants.</returns>
+    internal OomCounts? OomCountsOf(string podPath, string? id) =>
+        Table($"{cgroups}{(id is null ? podPath : ContainerPath(podPath, id))}/memory.events") is { Count: > 0 } events
+            ? new OomCounts(events.GetValueOrDefault("oom_kill"), events.GetValueOrDefault("oom_group_kill"))
+            : null;
 
     /// <summary>The interfaces in the network namespace of a process, without loopback and the links to pods.</summary>
     public IReadOnlyList<LinkCounters> LinksOf(string process) =>
@@ -26,8 +35,16 @@ public sealed partial class KernelCounters
 
     private static long? Find(Dictionary<string, long> table, string name) => table.TryGetValue(name, out var value) ? value : null;
 
-    private CgroupDetails UnifiedDetails(string folder)
+    /// <summary>With systemd, crun runs a container in a cgroup below its scope. That one has the exact limits, and is the one that the
+    /// kernel throttles.</summary>
+    private string UnifiedFolder(string path) =>
+        path.EndsWith(".scope", StringComparison.Ordinal) && File.Exists($"{cgroups}{path}/container/memory.stat")
+            ? $"{cgroups}{path}/container"
+            : cgroups + path;
+
+    private CgroupDetails UnifiedDetails(string path)
     {
+        var folder = UnifiedFolder(path);
         var (cpu, memory, events) = (Table($"{folder}/cpu.stat"), Table($"{folder}/memory.stat"), Table($"{folder}/memory.events"));
         var limit = Array.ConvertAll(Words(Text($"{folder}/cpu.max")), Number);
         return new CgroupDetails
@@ -45,7 +62,7 @@ public sealed partial class KernelCounters
             MemoryLimitHits = Find(events, "max"),
             OomKills = Find(events, "oom_kill"),
             Threads = Number(Text($"{folder}/pids.current")),
-            Disks = [.. UnifiedDisks(folder)],
+            Disks = [.. UnifiedDisks(cgroups + path)],
         };
     }
 

@@ -13,7 +13,7 @@ public sealed partial class KernelCounters(string cgroups = "/sys/fs/cgroup", st
     public DateTimeOffset BootTime => DateTimeOffset.FromUnixTimeSeconds(Table($"{proc}/stat").GetValueOrDefault("btime"));
 
     /// <returns>Null if the cgroup does not exist.</returns>
-    public Counters? OfCgroup(string path) => IsUnified ? Unified(cgroups + path) : Legacy(path);
+    public Counters? OfCgroup(string path) => IsUnified ? Unified(UnifiedFolder(path)) : Legacy(path);
 
     /// <returns>Null if the process does not exist.</returns>
     public (Counters Counters, DateTimeOffset Started)? OfProcess(int id)

@@ -68,6 +68,7 @@ public static class ContainerStatuses
             ContainerID = IdOf(record),
             RestartCount = record.RestartCount,
             LastState = ended ?? new ContainerState(),
+            User = UserOf(record),
         };
         var waiting = inputs.Waiting.Get(container.Name);
         switch (record.Phase)
@@ -114,23 +115,33 @@ public static class ContainerStatuses
 
     private static string IdOf(ContainerRecord record) => $"{record.RuntimeName}://{record.Id}";
 
+    /// <summary>An image can name IDs that the API does not allow. The whole status would be refused with them.</summary>
+    private static ContainerUser? UserOf(ContainerRecord record)
+    {
+        if (record.User is not { } user || user.SupplementalGroups.Append(user.Uid).Append(user.Gid).Any(id => id is < 0 or > int.MaxValue))
+            return null;
+        IReadOnlyList<long>? groups = user.SupplementalGroups.Count > 0 ? [.. user.SupplementalGroups] : null;
+        return new ContainerUser { Linux = new LinuxContainerUser { Uid = user.Uid, Gid = user.Gid, SupplementalGroups = groups } };
+    }
+
     private static ContainerState Waiting(string reason, string? message) =>
         new() { Waiting = new ContainerStateWaiting { Reason = reason, Message = string.IsNullOrEmpty(message) ? null : message } };
 
     private static ContainerStateTerminated Terminated(ContainerRecord record, ContainerStatus? previous) => new()
     {
         ExitCode = record.ExitCode,
-        Reason = record.Reason.Length > 0 ? record.Reason : record.ExitCode == 0 ? "Completed" : "Error",
-        Message = ReportedMessage(record, previous) ?? (record.Message.Length > 0 ? record.Message : null),
+        Reason = Reported(record, previous)?.Reason == ContainerRecord.OomKilled ? ContainerRecord.OomKilled
+            : record.Reason.Length > 0 ? record.Reason : record.ExitCode == 0 ? "Completed" : "Error",
+        Message = Reported(record, previous)?.Message ?? (record.Message.Length > 0 ? record.Message : null),
         StartedAt = record.StartedAt,
         FinishedAt = record.FinishedAt,
         ContainerID = IdOf(record),
     };
 
-    // The files with the messages are removed when the pod ends.
-    private static string? ReportedMessage(ContainerRecord record, ContainerStatus? previous) =>
+    // The files with the messages, and the cgroup that counts OOM kills, are removed when the pod ends.
+    private static ContainerStateTerminated? Reported(ContainerRecord record, ContainerStatus? previous) =>
         new[] { previous?.State?.Terminated, previous?.LastState?.Terminated }
-            .FirstOrDefault(end => end?.FinishedAt is not null && end.ContainerID == IdOf(record))?.Message;
+            .FirstOrDefault(end => end?.FinishedAt is not null && end.ContainerID == IdOf(record));
 
     private static ContainerStateTerminated Lost(ContainerStatus previous) =>
         Lost(previous.ContainerID, previous.State?.Running?.StartedAt);

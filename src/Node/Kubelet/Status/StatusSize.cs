@@ -40,6 +40,7 @@ internal static class StatusSize
         Image = "",
         ImageID = "",
         VolumeMounts = null,
+        User = null,
         AllocatedResourcesStatus = null,
         State = WithoutMessage(status.State),
         LastState = WithoutMessage(status.LastState),

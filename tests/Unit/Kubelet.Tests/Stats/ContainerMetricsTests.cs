@@ -56,6 +56,23 @@ public sealed class ContainerMetricsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task With_crun_and_systemd_the_figures_are_those_of_the_cgroup_below_the_scope()
+    {
+        const string scope = PodCgroup + "/cri-containerd-c-2.scope";
+        WriteUnified(scope);
+        WriteUnified($"{scope}/container");
+        Write($"{scope}/cpu.stat", "usage_usec 3000000\nnr_periods 60\nnr_throttled 1\nthrottled_usec 5000");
+        Write($"{scope}/cpu.max", "60000 100000");
+        Write($"{scope}/memory.events", "oom_kill 0");
+        Write($"{scope}/memory.swap.max", "4096");
+        Write($"{scope}/container/memory.swap.max", "0");
+        File.Delete($"{_top}/{scope}/container/io.stat");
+        var text = await Stats().CadvisorMetricsAsync(default);
+        Assert.All(Expected, e => Assert.Equal(e.Value, text.Series("container_" + e.Name, Main, $"id=/{scope}")));
+        Assert.Equal(0, new KernelCounters(_top).OfCgroup("/" + scope)!.SwapLimit);
+    }
+
+    [Fact]
     public async Task A_container_without_a_CPU_limit_has_no_series_for_throttling()
     {
         WriteUnified($"{PodCgroup}/c-2");
