@@ -13,8 +13,10 @@ public sealed class FolderNode(string data) : Node.NodeBase
 
     public event Action<string>? Called;
 
+    public long MaxVolumes { get; set; } = 100;
+
     public override Task<NodeGetInfoResponse> NodeGetInfo(NodeGetInfoRequest request, ServerCallContext context) =>
-        Task.FromResult(new NodeGetInfoResponse { NodeId = Environment.MachineName, MaxVolumesPerNode = 100 });
+        Task.FromResult(new NodeGetInfoResponse { NodeId = Environment.MachineName, MaxVolumesPerNode = MaxVolumes });
 
     public override Task<NodeGetCapabilitiesResponse> NodeGetCapabilities(NodeGetCapabilitiesRequest request, ServerCallContext context)
     {

@@ -23,6 +23,13 @@ public sealed class RunningDriver : IAsyncDisposable
         remove => _node.Called -= value;
     }
 
+    /// <summary>How many volumes the driver says that the node can have.</summary>
+    public long MaxVolumes
+    {
+        get => _node.MaxVolumes;
+        set => _node.MaxVolumes = value;
+    }
+
     /// <param name="file">The name of the socket.</param>
     public static async Task<RunningDriver> StartAsync(string registry, string data, string file = Name + "-reg.sock")
     {

@@ -50,9 +50,9 @@ public static class VolumeTypes
     [
         new EmptyDirType(services.Paths),
         new HostPathType(services.Paths.Standard),
-        new DiskType(services.Paths),
-        new LocalType(NodePressures.IsScarceAt),
-        new LoopType(services.Paths),
+        new ShownInPodFolder(new DiskType(services.Paths), services.Paths),
+        new ShownInPodFolder(new LocalType(NodePressures.IsScarceAt), services.Paths),
+        new ShownInPodFolder(new LoopType(services.Paths), services.Paths),
         new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time),
             new ProjectedMemory(services.Paths)),
         new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),

@@ -14,6 +14,7 @@ internal static partial class Posix
     private const ulong BindMount = 4096;
     private const ulong ReadOnlyMount = 1;
     private const ulong Remount = 32;
+    private const ulong PrivateMount = 1 << 18;
 
     /// <summary>Sets owner and group; −1 leaves one as it is.</summary>
     public static void ChangeOwner(string path, long uid, long gid) =>
@@ -55,6 +56,9 @@ internal static partial class Posix
     /// <summary>Shows a file or folder at a second place too, which must exist and be of the same kind.</summary>
     public static void Bind(string source, string target) =>
         Check(Mount(CheckPath(source), CheckPath(target), null, BindMount, null), "mount", target);
+
+    /// <summary>Stops a mount from sharing the mounts below it with any other.</summary>
+    public static void MakeMountPrivate(string path) => Check(Mount("none", CheckPath(path), null, PrivateMount, null), "mount", path);
 
     /// <summary>The file system that a path is in: whether it is the root of a container, how many files it can have, and how many more.
     /// </summary>
@@ -127,7 +131,7 @@ internal static partial class Posix
     }
 
     /// <summary>Resolves links such as a linked --root-dir. The last component is not touched, as it may be a mount that hangs.</summary>
-    private static string AsInMountTable(string path) =>
+    public static string AsInMountTable(string path) =>
         Path.GetDirectoryName(path) is { Length: > 0 } parent ? Path.Join(RealPath(parent), Path.GetFileName(path)) : path;
 
     private static void Check(int result, string call, string path)

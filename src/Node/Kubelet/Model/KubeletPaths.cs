@@ -89,6 +89,10 @@ public sealed class KubeletPaths(string root, string logRoot)
 
     public string Volume(string uid, string plugin, string name) => Path.Combine(Pod(uid), "volumes", Escape(plugin), Step(name));
 
+    /// <summary>A link to the device of a block volume.</summary>
+    public string VolumeDevice(string uid, string plugin, string name) =>
+        Path.Combine(Pod(uid), "volumeDevices", Escape(plugin), Step(name));
+
     public string MemoryVolume(string uid, string plugin, string name) => Path.Combine(PodInMemory(uid), Escape(plugin), Step(name));
 
     /// <summary>Resolved environments of a pod's containers, for restarts while the API server is away.</summary>

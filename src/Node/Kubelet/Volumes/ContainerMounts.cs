@@ -23,6 +23,7 @@ public static class ContainerMounts
                 ContainerPath = mount.MountPath.StartsWith('/') ? mount.MountPath : "/" + mount.MountPath,
                 HostPath = HostPath(volume, mount, environment, subPaths),
                 Readonly = mount.ReadOnly == true || volume.ReadOnly,
+                SelinuxRelabel = volume.NeedsRelabel,
                 Propagation = mount.MountPropagation switch
                 {
                     "HostToContainer" => Cri.MountPropagation.PropagationHostToContainer,

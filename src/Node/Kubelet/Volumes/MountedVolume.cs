@@ -9,6 +9,9 @@ public sealed record MountedVolume(string HostPath, bool ReadOnly = false, DateT
     /// <summary>Whether its content comes from the API, so that it is published again whenever the pod is looked at.</summary>
     public bool FollowsApi { get; init; }
 
+    /// <summary>Whether the runtime is to give its files the SELinux label of the container.</summary>
+    public bool NeedsRelabel { get; init; }
+
     /// <summary>Why the volume could not be updated, or null. It is still usable with its previous content.</summary>
     public string? Warning { get; init; }
 

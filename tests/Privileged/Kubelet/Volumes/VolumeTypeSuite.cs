@@ -28,10 +28,11 @@ public sealed partial class VolumeTypeSuite : IAsyncLifetime
     private readonly WorkerWorld _world = new();
     private readonly List<string> _calls = [];
     private RunningDriver? _driver;
+    private string? _root;
 
     private string Data => Path.Combine(_folder, "data");
 
-    private KubeletPaths Paths => new(Path.Combine(_folder, "kubelet"), Path.Combine(_folder, "logs"));
+    private KubeletPaths Paths => new(_root ?? Path.Combine(_folder, "kubelet"), Path.Combine(_folder, "logs"));
 
     public static TheoryData<string> Names => new(VolumeSamples.All.Keys);
 

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Node.Kubelet.Model;
@@ -16,7 +17,8 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Fun
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
     /// <returns>What the driver's controller wants its part on the node to know.</returns>
-    /// <exception cref="VolumeException">It cannot be attached, or not soon.</exception>
+    /// <exception cref="VolumeException">It cannot be attached, or not soon. Its inner exception has the driver's error code, if any.
+    /// </exception>
     /// <exception cref="ObjectUnavailableException">The attachment cannot be read, or the use of the volume cannot be reported.</exception>
     public async Task<IReadOnlyDictionary<string, string>> WaitAsync(string driver, string handle, CancellationToken cancellationToken)
     {
@@ -30,7 +32,8 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Fun
             var status = attachment?.Status;
             if (isProtected && status?.Attached == true) return status.AttachmentMetadata ?? new Dictionary<string, string>();
             if (status is { Attached: not true, AttachError: { } error })
-                throw new VolumeException(error.Message ?? "the volume cannot be attached");
+                throw new VolumeException(error.Message ?? "the volume cannot be attached",
+                    error.ErrorCode is { } code ? new RpcException(new((StatusCode)code, "")) : null);
             var isLate = time.GetSteadyNow() + pause > end;
             if (isLate && status?.Attached == true)
                 throw new ObjectUnavailableException("the node status does not list the volume in volumesInUse and volumesAttached yet");

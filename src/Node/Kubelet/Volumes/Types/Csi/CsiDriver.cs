@@ -72,6 +72,13 @@ public sealed class CsiDriver : IDisposable
         }
     }
 
+    /// <summary>Asks again how many volumes the node can have. The rest of <see cref="Info"/> cannot change.</summary>
+    internal async Task UpdateLimitAsync(CancellationToken cancellationToken)
+    {
+        var now = await CallAsync(o => _node.NodeGetInfoAsync(new CsiV1.NodeGetInfoRequest(), o), cancellationToken, ConnectTimeout);
+        Info = new CsiV1.NodeGetInfoResponse(Info) { MaxVolumesPerNode = now.MaxVolumesPerNode };
+    }
+
     /// <summary>A path of the node as requests must name it. A driver that has registered with a socket in <c>/var/lib/kubelet</c>
     /// has the kubelet's folder mounted there.</summary>
     public string PathOf(string path) => _view.ToStandard(path);
@@ -105,9 +112,10 @@ public sealed class CsiDriver : IDisposable
 
     public void Dispose() => _channel.Dispose();
 
-    private async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> start, CancellationToken cancellationToken)
+    private async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> start, CancellationToken cancellationToken,
+        TimeSpan? timeout = null)
     {
-        var deadline = (_time.GetUtcNow() + _timeout).UtcDateTime;
+        var deadline = (_time.GetUtcNow() + (timeout ?? _timeout)).UtcDateTime;
         try
         {
             using var call = start(new CallOptions(deadline: deadline, cancellationToken: cancellationToken));

@@ -8,6 +8,9 @@ public sealed class CsiDrivers
     private readonly ConcurrentDictionary<string, CsiDriver> _drivers = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource _searched = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Raised when a driver has told again how many volumes the node can have.</summary>
+    internal event Action? LimitUpdated;
+
     public IReadOnlyList<CsiDriver> List() => [.. _drivers.Values.OrderBy(d => d.Name, StringComparer.Ordinal)];
 
     /// <summary>Waits for the first search for drivers, so that a restarted kubelet does not take running ones for absent.</summary>
@@ -32,6 +35,21 @@ public sealed class CsiDrivers
         if (!_drivers.TryRemove(KeyValuePair.Create(driver.Name, driver))) return false;
         driver.Dispose();
         return true;
+    }
+
+    /// <returns>Why the driver's limit stays as it is; null if it has answered.</returns>
+    internal async Task<string?> UpdateLimitAsync(CsiDriver driver, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await driver.UpdateLimitAsync(cancellationToken);
+        }
+        catch (VolumeException e)
+        {
+            return $"{driver.Name}: {e.Message}";
+        }
+        LimitUpdated?.Invoke();
+        return null;
     }
 
     /// <summary>All drivers that were there when the kubelet started have been asked.</summary>

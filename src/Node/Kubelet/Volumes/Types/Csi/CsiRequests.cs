@@ -15,7 +15,7 @@ public static class CsiRequests
     {
         var capability = new CsiV1.VolumeCapability
         {
-            AccessMode = new CsiV1.VolumeCapability.Types.AccessMode { Mode = Mode(volume.AccessMode, knowsSingleWriter) },
+            AccessMode = new CsiV1.VolumeCapability.Types.AccessMode { Mode = Mode(volume.AccessModes[0], knowsSingleWriter) },
         };
         if (volume.IsBlock)
         {
@@ -54,7 +54,7 @@ public static class CsiRequests
         {
             "None" => false,
             "File" => true,
-            _ => volume.FsType.Length > 0 && volume.AccessMode == "ReadWriteOnce",
+            _ => volume.FsType.Length > 0 && volume.AccessModes.Any(mode => mode is "ReadWriteOnce" or "ReadWriteOncePod"),
         };
     }
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Grpc.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Volumes.Claims;
@@ -56,6 +57,8 @@ public sealed class CsiType(
     {
         var target = Target(context.Pod.Uid, context.Source);
         var wasMounted = Posix.IsMountPoint(target);
+        if (context.Source.IsBlock)
+            StandardVolumePaths.LinkWithinPod(paths.VolumeDevice(context.Pod.Uid, TypeName, context.Source.SpecName), target);
         try
         {
             var use = await UseAsync(context, cancellationToken);
@@ -103,6 +106,7 @@ public sealed class CsiType(
     {
         Meter = driver.HasStats ? new VolumeMeter(() => MeasureAsync(volume, target))
             : volume.IsBlock ? null : VolumeMeter.OfFileSystem(target),
+        NeedsRelabel = !volume.IsReadOnly && SeLinux.HasLabels(target),
         Expand = volume.IsEphemeral ? null : (bytes, token) => ExpandAsync(volume, target, bytes, token),
     };
 
@@ -142,9 +146,25 @@ public sealed class CsiType(
         CsiRequests.CheckLifecycle(volume, spec);
         var attachment = volume.IsEphemeral || spec?.AttachRequired == false
             ? new Dictionary<string, string>()
-            : await attachments.WaitAsync(volume.Driver, volume.Handle, cancellationToken);
+            : await AttachmentAsync(volume, driver, spec, cancellationToken);
         var capability = CsiRequests.Capability(volume, driver.KnowsSingleWriter, driver.MountsForGroup ? context.FsGroup : null);
         return new Use(volume, driver, spec ?? new CSIDriverSpec(), capability, new Dictionary<string, string>(attachment));
+    }
+
+    private async Task<IReadOnlyDictionary<string, string>> AttachmentAsync(CsiVolume volume, CsiDriver driver, CSIDriverSpec? spec,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await attachments.WaitAsync(volume.Driver, volume.Handle, cancellationToken);
+        }
+        catch (VolumeException e) when (e.InnerException is RpcException { StatusCode: StatusCode.ResourceExhausted }
+            && spec?.NodeAllocatableUpdatePeriodSeconds > 0)
+        {
+            // The scheduler has relied on a limit that is too high. If this update fails, the periodic one reports it.
+            await drivers.UpdateLimitAsync(driver, cancellationToken);
+            throw new VolumeException(e.Message, new AttachLimitException());
+        }
     }
 
     private async Task<CsiV1.NodePublishVolumeRequest> DescribeAsync(VolumeContext context, Use use, string target,

@@ -21,7 +21,8 @@ public sealed record CsiVolume
 
     public bool IsBlock { get; init; }
 
-    public string AccessMode { get; init; } = "ReadWriteOnce";
+    /// <summary>Never empty. The driver is told the first.</summary>
+    public IReadOnlyList<string> AccessModes { get; init; } = ["ReadWriteOnce"];
 
     public IReadOnlyList<string> MountOptions { get; init; } = [];
 
@@ -44,7 +45,7 @@ public sealed record CsiVolume
             FsType = csi.FsType ?? "",
             IsReadOnly = source.IsReadOnly,
             IsBlock = source.IsBlock,
-            AccessMode = persistent.Spec.AccessModes is [var first, ..] ? first : "ReadWriteOnce",
+            AccessModes = persistent.Spec.AccessModes is { Count: > 0 } modes ? modes : ["ReadWriteOnce"],
             MountOptions = persistent.Spec.MountOptions ?? [],
             Attributes = csi.VolumeAttributes ?? new Dictionary<string, string>(),
             StageSecret = csi.NodeStageSecretRef,

@@ -31,7 +31,10 @@ public sealed class PluginRegistrations(
     private readonly Dictionary<string, Registered> _registered = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _failures = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
+    private readonly Channel<bool> _wake =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private bool _reported;
+    private bool _hasNewLimits;
 
     /// <param name="Created">Tells a socket from a later one of the same name.</param>
     /// <param name="Driver">Null for a plugin that was refused, or has another type.</param>
@@ -42,13 +45,31 @@ public sealed class PluginRegistrations(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var wake = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+        drivers.LimitUpdated += OnLimitUpdated;
+        try
+        {
+            await WatchAsync(cancellationToken);
+        }
+        finally
+        {
+            drivers.LimitUpdated -= OnLimitUpdated;
+        }
+    }
+
+    private void OnLimitUpdated()
+    {
+        Volatile.Write(ref _hasNewLimits, true);
+        _wake.Writer.TryWrite(true);
+    }
+
+    private async Task WatchAsync(CancellationToken cancellationToken)
+    {
         KubeletPaths.MakePrivate(paths.PluginRegistry);
         using var watcher = new FileSystemWatcher(paths.PluginRegistry);
-        watcher.Created += (_, _) => wake.Writer.TryWrite(true);
-        watcher.Deleted += (_, _) => wake.Writer.TryWrite(true);
-        watcher.Renamed += (_, _) => wake.Writer.TryWrite(true);
-        watcher.Error += (_, _) => { if (watcher.EnableRaisingEvents) wake.Writer.TryWrite(true); }; // A failed start must wait.
+        watcher.Created += (_, _) => _wake.Writer.TryWrite(true);
+        watcher.Deleted += (_, _) => _wake.Writer.TryWrite(true);
+        watcher.Renamed += (_, _) => _wake.Writer.TryWrite(true);
+        watcher.Error += (_, _) => { if (watcher.EnableRaisingEvents) _wake.Writer.TryWrite(true); }; // A failed start must wait.
         for (var retry = FirstRetry; ; retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry)
         {
             var isWatching = TryStart(watcher);
@@ -57,7 +78,7 @@ public sealed class PluginRegistrations(
             await Task.Delay(BetweenLooks, time, cancellationToken);
             using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             if (!settled) pause.CancelAfter(retry);
-            Task woken = wake.Reader.ReadAsync(pause.Token).AsTask();
+            Task woken = _wake.Reader.ReadAsync(pause.Token).AsTask();
             await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -89,6 +110,7 @@ public sealed class PluginRegistrations(
         var settled = waiting.Count <= MostDrivers && !results.Contains(false);
         drivers.CompleteSearch();
         foreach (var handler in Handlers) handler.CompleteSearch();
+        if (Interlocked.Exchange(ref _hasNewLimits, false)) _reported = false;
         if (!_reported) settled &= await TryReportAsync(cancellationToken);
         return settled;
     }

@@ -31,7 +31,7 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
                 break;
             case "Memory" when !Posix.IsMountPoint(folder):
                 Directory.CreateDirectory(folder);
-                var size = source.SizeLimit is { } limit ? Amount.Units(limit) : 0;
+                var size = MemorySize(context.Pod, source, context.Facts.Allocatable);
                 Posix.MountMemory(folder, size, mode | UnixFileMode.StickyBit, context.FsGroup ?? 0); // as in Kubernetes
                 break;
             case { } medium when medium.Split('-')[0] == "HugePages":
@@ -44,7 +44,10 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
             case not (null or "" or "Memory"):
                 throw new VolumeException($"unknown storage medium \"{source.Medium}\"");
         }
-        return Task.FromResult(new MountedVolume(folder));
+        // The volumes of a pod with a disk of its own are on that disk.
+        var standard = paths.Volume(context.Pod.Uid, Name, context.Source.Name);
+        if (standard != folder) StandardVolumePaths.LinkWithinPod(Path.GetDirectoryName(standard)!, Path.GetDirectoryName(folder)!);
+        return Task.FromResult(new MountedVolume(folder) { NeedsRelabel = true });
     }
 
     public Task UnpublishAsync(VolumeRecord record, CancellationToken cancellationToken)
@@ -53,6 +56,16 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
         VolumeFolders.Remove(folder);
         VolumeFolders.Remove(folder + ".new");
         return Task.CompletedTask;
+    }
+
+    /// <summary>The least of the node's allocatable memory, the pod's memory limit and the volume's own; 0 if there is none.</summary>
+    internal static long MemorySize(Pod pod, EmptyDirVolumeSource source, IReadOnlyDictionary<string, Quantity> allocatable)
+    {
+        long?[] limits =
+        [
+            Amount.Units(allocatable, "memory"), CgroupLimits.ForPod(pod).MemoryBytes, source.SizeLimit is { } own ? Amount.Units(own) : 0,
+        ];
+        return limits.Where(limit => limit > 0).Min() ?? 0;
     }
 
     /// <summary>The size that the medium names, or the only one that the pod requests.</summary>

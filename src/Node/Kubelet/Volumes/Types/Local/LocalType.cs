@@ -7,7 +7,9 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Local;
 /// <param name="isScarce">Whether the disk of a folder has little space left.</param>
 public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
 {
-    public string Name => "kubernetes.io/local-volume";
+    public const string TypeName = "kubernetes.io/local-volume";
+
+    public string Name => TypeName;
 
     public bool Handles(ResolvedVolume volume) => volume.Persistent?.Spec?.Local is not null && !volume.IsDiskImage;
 
@@ -29,6 +31,7 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
                 context.MayBeInUse ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy, cancellationToken);
         return new MountedVolume(path, source.IsReadOnly)
         {
+            NeedsRelabel = !source.IsReadOnly,
             Meter = source is { IsBlock: false, FolderLimit: null } ? VolumeMeter.OfFileSystem(path) : null,
         };
     }

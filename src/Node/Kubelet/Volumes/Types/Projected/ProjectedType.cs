@@ -40,7 +40,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
         // Running containers have mounted the folder that an older kubelet has made.
         if (Directory.Exists(paths.Projected) && !Directory.Exists(folder))
             folder = paths.ProjectedVolume(context.Pod.Namespace, context.Pod.Uid, context.Source.Name);
-        var mounted = new MountedVolume(folder, ReadOnly: true) { FollowsApi = true };
+        var mounted = new MountedVolume(folder, ReadOnly: true) { FollowsApi = true, NeedsRelabel = true };
         try
         {
             return await UpdateAsync(context, mounted, cancellationToken);
