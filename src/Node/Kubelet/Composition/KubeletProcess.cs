@@ -56,6 +56,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .AddTask("first list of pods", _pods.Source.RunAsync)
             .AddTask("disk of images", token => _parts.Room.FindImagesAsync(_parts.Runtime, _parts.Time, token))
             .Add("plugins", loops.Plugins().RunAsync)
+            .Add("CSI volume limits", loops.VolumeLimits().RunAsync)
             .Add("DRA drivers", _pods.Dra.RunAsync)
             .Add("device plugins", _pods.DevicePlugins.RegistrationServer.RunAsync)
             .Add("pod resources", _pods.DevicePlugins.PodResourcesServer.RunAsync)

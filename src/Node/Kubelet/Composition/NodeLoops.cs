@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Certificates;
@@ -31,6 +32,8 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     {
         Handlers = [pods.Dra.Drivers, pods.DevicePlugins.Registrar],
     };
+
+    public CsiVolumeLimits VolumeLimits() => new(pods.Drivers, parts.Informers.For<CSIDriver>().Lister.Get, parts.Time, parts.Log);
 
     public NodeLease Lease() => new(parts.Client, Settings.NodeName, () => pods.Agent.ExistingNode, parts.Time, parts.Log);
 

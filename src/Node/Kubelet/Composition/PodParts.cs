@@ -16,6 +16,7 @@ using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.StaticPods;
+using MiniKube.Node.Kubelet.Stats;
 using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Claims;
@@ -204,7 +205,11 @@ internal sealed class PodParts : IAsyncDisposable
             Runtime = runtime,
             PodRuntime = podRuntime,
             Guards = guards,
-            State = new RuntimeStateReader(runtime, Cni.IsStale),
+            State = new RuntimeStateReader(runtime, Cni.IsStale)
+            {
+                ReadUser = runtime.ContainerUserAsync,
+                CountOomKills = (pod, id) => new KernelCounters().OomCountsOf(CgroupOf(pod), id),
+            },
             Volumes = Volumes,
             Devices = new PodDevices([Dra.Claims, DevicePlugins.Source], token => CdiSupport.RequireAsync(runtime, token)),
             Starter = new ContainerStarter(Images, new QueuedSubPaths(SubPaths, starts), NewConfigGenerator(guards), podRuntime,
@@ -246,5 +251,6 @@ internal sealed class PodParts : IAsyncDisposable
     {
         Images.ForgetPod(uid);
         _tokens.ForgetPod(uid);
+        Services.State.ForgetPod(uid);
     }
 }

@@ -19,6 +19,8 @@ public sealed class ContainerConfigGenerator(
 {
     private readonly EnvironmentCheckpoint _checkpoint = new(paths);
 
+    internal bool HasSeLinux { get; init; } = SeLinux.IsEnabled;
+
     /// <exception cref="ContainerConfigException">The container cannot be created as it is specified.</exception>
     /// <exception cref="ObjectUnavailableException">A referenced object cannot be read now.</exception>
     /// <exception cref="DeviceException">The container cannot be given its devices.</exception>
@@ -35,6 +37,7 @@ public sealed class ContainerConfigGenerator(
         var mounts = ContainerMounts.Build(container, context.Volumes.ByName, values, subPaths).ToList();
         mounts.AddRange(new SystemFiles(paths, node).Write(context, container));
         var message = TerminationFile(context, container, restartCount, mounts);
+        foreach (var mount in mounts) mount.SelinuxRelabel &= HasSeLinux;
         Directory.CreateDirectory(Path.Combine(context.Sandbox.LogDirectory, container.Name));
         var config = ContainerConfigs.Build(new ContainerInputs
         {
@@ -105,7 +108,7 @@ public sealed class ContainerConfigGenerator(
         var file = Path.Combine(folder.FullName, $"{restartCount}-{Random.Shared.Next():x8}");
         File.WriteAllBytes(file, []);
         File.SetUnixFileMode(file, (UnixFileMode)0b110_110_110);
-        mounts.Add(new Cri.Mount { ContainerPath = path, HostPath = file });
+        mounts.Add(new Cri.Mount { ContainerPath = path, HostPath = file, SelinuxRelabel = true });
         return file;
     }
 }

@@ -24,7 +24,7 @@ public sealed class SystemFiles(KubeletPaths paths, NodeEnvironment node)
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
             if (path == Hosts || IsLost(file, text)) Write(file, text);
             var isReadOnly = path != Hosts && container.SecurityContext?.ReadOnlyRootFilesystem == true;
-            mounts.Add(new Cri.Mount { ContainerPath = path, HostPath = file, Readonly = isReadOnly });
+            mounts.Add(new Cri.Mount { ContainerPath = path, HostPath = file, Readonly = isReadOnly, SelinuxRelabel = true });
         }
         return mounts;
     }

@@ -36,7 +36,7 @@ public sealed class ContainerKillerTests
         var (stops, ended) = (0, new TaskCompletionSource());
         world.Runtime.Stopping = _ => Interlocked.Increment(ref stops) == 1 ? ended.Task : Task.CompletedTask;
 
-        var state = await world.Services().State.ReadAsync(pod.Uid, default);
+        var state = await world.Services().State.ReadAsync(pod, default);
         var kill = world.Services().Killer.KillContainersAsync(pod, state, 30, default);
 
         Assert.Equal((1, true), (stops, world.Runtime.Calls.Contains("exec proxy drain")));
