@@ -77,7 +77,7 @@ shut_down() { # seconds unit-of-kubelet node mk kubeconfig
   kubelet=$(systemctl show --property=MainPID --value "$2")
   [ "${kubelet:-0}" != 0 ] || return 0
   signal=RTMIN+6
-  ! timeout 15 "$4" get nodes --kubeconfig "$5" --no-headers | awk -v own="$3" '$1 != own && $2 == "Ready"' | grep -q . || signal=RTMIN+5
+  ! timeout 20 "$4" get nodes --kubeconfig "$5" --no-headers | awk -v own="$3" '$1 != own && $2 == "Ready"' | grep -q . || signal=RTMIN+5
   kill -s CONT "$kubelet"
   kill -s "$signal" "$kubelet"
   deadline=$(($(uptime_seconds) + $1))
