@@ -30,6 +30,9 @@ public sealed class ImagePuller(
 
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
 
+    /// <summary>The node's own credentials, in the order in which they are tried.</summary>
+    internal IReadOnlyList<INodeKeyring> Keyrings { get; init; } = [];
+
     /// <exception cref="StartException">It is not there, and why.</exception>
     public async Task<PresentImage> EnsureAsync(Pod pod, Container container, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken)
@@ -40,7 +43,7 @@ public sealed class ImagePuller(
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
         var image = await FindAsync(subject, name, cancellationToken);
         if (image is not null && policy != "Always" && await pulls.IsRecordedAsync(image, cancellationToken)
-            && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
+            && await access.AllowsAsync(pod, name, image.Id, () => ProofsAsync(pod, name, cancellationToken)))
         {
             events.Event(subject, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
             step?.Say($"Finds the image {text} on the node, so it need not be pulled.");
@@ -130,24 +133,47 @@ public sealed class ImagePuller(
         backOff.Forget(key);
     }
 
-    private async Task<IReadOnlyList<Cri.AuthConfig>> CredentialsAsync(Pod pod, ImageName name, CancellationToken cancellationToken) =>
-        PullSecrets.For(name, await SecretsAsync(pod, cancellationToken));
+    private async Task<IReadOnlyList<Cri.AuthConfig>> ProofsAsync(Pod pod, ImageName name, CancellationToken cancellationToken) =>
+    [
+        .. PullSecrets.For(name, await SecretsAsync(pod, cancellationToken)),
+        .. (await NodeCredentialsAsync(pod, name, cancellationToken)).Select(c => c.Account).OfType<Cri.AuthConfig>(),
+    ];
 
+    private async Task<List<NodeCredential>> NodeCredentialsAsync(Pod pod, ImageName name, CancellationToken cancellationToken)
+    {
+        var found = new List<NodeCredential>();
+        foreach (var keyring in Keyrings) found.AddRange(await keyring.FindAsync(pod, name, cancellationToken));
+        return found;
+    }
+
+    /// <summary>Tries the pod's pull secrets, and then the node's credentials. Unlike Kubernetes, it then tries without credentials if the
+    /// pod has none, so that an expired <c>docker login</c> of root does not block public images.</summary>
     private async Task<Cri.Image> PullWithCredentialsAsync(PullAttempt pull, CancellationToken cancellationToken)
     {
-        RuntimeException? last = null;
-        foreach (var credentials in await CredentialsAsync(pull.Pod, pull.Name, cancellationToken))
+        RuntimeException? failure = null;
+        var secrets = PullSecrets.For(pull.Name, await SecretsAsync(pull.Pod, cancellationToken));
+        foreach (var credentials in secrets)
+        {
+            if (await TryAsync(pull with { Credentials = credentials }) is { } image) return image;
+        }
+        foreach (var source in await NodeCredentialsAsync(pull.Pod, pull.Name, cancellationToken))
+        {
+            if (await TryAsync(pull with { Credentials = source.Auth, Source = source }) is { } image) return image;
+        }
+        return (secrets.Count == 0 ? await TryAsync(pull) : null) ?? throw failure!;
+
+        async Task<Cri.Image?> TryAsync(PullAttempt attempt)
         {
             try
             {
-                return await pulls.PullAsync(pull with { Credentials = credentials }, cancellationToken);
+                return await pulls.PullAsync(attempt, cancellationToken);
             }
             catch (RuntimeException e)
             {
-                last = e;
+                if (failure is null || attempt.Credentials is not null) failure = e;
+                return null;
             }
         }
-        return last is null ? await pulls.PullAsync(pull, cancellationToken) : throw last;
     }
 
     private async Task<IReadOnlyList<Secret>> SecretsAsync(Pod pod, CancellationToken cancellationToken)

@@ -26,9 +26,13 @@ public static class PullSecrets
     };
 
     /// <summary>The credentials that fit the image, the most exact registry entry first. Unreadable secrets count as empty.</summary>
-    public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets)
+    public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets) =>
+        Choose(image, secrets.SelectMany(s => Candidates(image, s)));
+
+    /// <summary>The entries that fit the image, the most exact key first.</summary>
+    internal static IReadOnlyList<T> Choose<T>(ImageName image, IEnumerable<(RegistryKey Key, T Auth)> all)
     {
-        var entries = secrets.SelectMany(s => Candidates(image, s)).ToList();
+        var entries = all.Where(e => Fits(e.Key, image)).ToList();
         var matches = entries.FindAll(e => e.Key.Matches(image)) is [_, ..] exact ? exact : entries;
         // In this order, a path precedes its prefixes, and a name precedes a wildcard.
         return [.. matches.OrderByDescending(m => m.Key.ToString(), StringComparer.Ordinal).Select(m => m.Auth).Take(MaxCredentials)];
@@ -37,24 +41,29 @@ public static class PullSecrets
     public static byte[] ContentOf(Secret secret) =>
         secret.Data?.GetValueOrDefault(".dockerconfigjson") ?? secret.Data?.GetValueOrDefault(".dockercfg") ?? [];
 
-    private static List<(RegistryKey Key, Cri.AuthConfig Auth)> Candidates(ImageName image, Secret secret)
+    /// <summary>The entries for an image in a <c>config.json</c> or a <c>.dockercfg</c>; null if the content is neither.</summary>
+    internal static List<(RegistryKey Key, Cri.AuthConfig Auth)>? Read(ImageName image, byte[] content, bool isConfigJson)
     {
-        if (ContentOf(secret) is not { Length: > 0 } content) return [];
         try
         {
             using var document = JsonDocument.Parse(content);
-            var entries = secret.Data!.ContainsKey(".dockerconfigjson") ? Field(document.RootElement, "auths") : document.RootElement;
+            var entries = isConfigJson ? Field(document.RootElement, "auths") : document.RootElement;
+            if (entries.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null) return [];
             return [.. from entry in entries.EnumerateObject()
                        let key = RegistryKey.Parse(entry.Name)
-                       where entry.Value.ValueKind == JsonValueKind.Object
-                           && (key.Matches(image) || (key.IsDockerHub && image.Registry == "docker.io"))
+                       where entry.Value.ValueKind == JsonValueKind.Object && Fits(key, image)
                        select (key, Auth(entry.Value))];
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            return [];
+            return null;
         }
     }
+
+    private static List<(RegistryKey Key, Cri.AuthConfig Auth)> Candidates(ImageName image, Secret secret) =>
+        ContentOf(secret) is { Length: > 0 } content ? Read(image, content, secret.Data!.ContainsKey(".dockerconfigjson")) ?? [] : [];
+
+    private static bool Fits(RegistryKey key, ImageName image) => key.Matches(image) || (key.IsDockerHub && image.Registry == "docker.io");
 
     private static Cri.AuthConfig Auth(JsonElement entry)
     {

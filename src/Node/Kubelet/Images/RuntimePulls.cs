@@ -27,13 +27,13 @@ public sealed class RuntimePulls(IImageService images, ImageAccess access) : IIm
     public async Task<Cri.Image> PullAsync(PullAttempt pull, CancellationToken cancellationToken)
     {
         await SettleAsync(cancellationToken);
-        var pending = pull.Credentials is null ? null : await BeginAsync(pull.Name, cancellationToken);
+        var pending = pull.Proof is null ? null : await BeginAsync(pull.Name, cancellationToken);
         try
         {
             var reference = await images.PullImageAsync(pull.Name.ToString(), pull.Credentials, pull.Sandbox, cancellationToken);
             var image = await images.ImageStatusAsync(reference, cancellationToken)
                 ?? await images.ImageStatusAsync(pull.Name.ToString(), cancellationToken) ?? new Cri.Image { Id = reference };
-            access.Pulled(pull.Pod, pull.Name, image.Id, pull.Credentials);
+            access.Pulled(pull.Pod, pull.Name, image.Id, pull.Proof);
             if (pending is not null) Remove(pending);
             return image;
         }

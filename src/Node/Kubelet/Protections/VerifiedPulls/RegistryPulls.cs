@@ -56,8 +56,8 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
             if (known is null || names.Except([exactName, .. known.RepoTags]).Any())
                 await shares.RequireMemoryAsync(owner, cancellationToken);
             var id = known?.Id ?? await AddAsync(owner, repository, digest, cancellationToken);
-            var isPublic = repository.IsAnonymous || await IsPublicAsync(pull, digest, cancellationToken);
-            access.Pulled(pull.Pod, pull.Name, id, isPublic ? null : pull.Credentials);
+            var isPublic = pull.Proof is null || repository.IsAnonymous || await IsPublicAsync(pull, digest, cancellationToken);
+            access.Pulled(pull.Pod, pull.Name, id, isPublic ? null : pull.Proof);
             return await _names.NameImageAsync(known is null ? id : exactName, names, ImageShares.Labels(owner), cancellationToken);
         }
         catch (Exception e)

@@ -164,7 +164,8 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     {
         var request = response.RequestMessage!;
         var (url, code) = (request.RequestUri!, (int)response.StatusCode);
-        var cause = credentials is null ? $"the pod has no pull secret for {image.Registry}" : "the pod's pull secret was rejected";
+        var cause = credentials is null ? $"the pod has no pull secret for {image.Registry}"
+            : "the node's login or the pod's pull secret was rejected";
         var hint = code is 401 or 403 ? $"pull access denied, repository does not exist or {cause}: " : "";
         var explanation = await RegistryErrors.ExplainAsync(response, Origin(url) == Origin(host.Url), cancellationToken);
         return new HttpRequestException(
