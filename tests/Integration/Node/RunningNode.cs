@@ -44,14 +44,16 @@ public sealed class RunningNode : IAsyncDisposable
     /// <param name="spec">The pod's spec as YAML, indented by two. It runs on the node's network.</param>
     /// <param name="runc">A program to use in place of runc.</param>
     /// <param name="prepare">Gets a channel to containerd before the kubelet starts.</param>
+    /// <param name="logins">The <c>config.json</c> in the kubelet's folder.</param>
     public static async Task<RunningNode> StartAsync(string spec, TimeProvider? time = null, string runc = "runc",
-        Func<GrpcChannel, Task>? prepare = null)
+        Func<GrpcChannel, Task>? prepare = null, string logins = "{}")
     {
         var node = new RunningNode();
         try
         {
             await node.StartContainerdAsync(runc);
             if (prepare is not null) await prepare(node._channel!);
+            await File.WriteAllTextAsync(Directory.CreateDirectory(node._folder["kubelet"]).FullName + "/config.json", logins);
             node.StartKubelet(spec, time ?? TimeProvider.System);
             return node;
         }

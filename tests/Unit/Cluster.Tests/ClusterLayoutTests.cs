@@ -97,7 +97,7 @@ public sealed class ClusterLayoutTests
     }
 
     [Fact]
-    public void Runtimes_leave_the_volumes_of_an_image_in_the_writable_layer() =>
+    public void Runtimes_leave_the_volumes_of_an_image_to_the_kubelet() =>
         Assert.Contains("ignore_image_defined_volumes = true", ContainerdProcess.Config(1, Paths), StringComparison.Ordinal);
 
     [Fact]

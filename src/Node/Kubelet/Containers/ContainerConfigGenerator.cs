@@ -19,6 +19,9 @@ public sealed class ContainerConfigGenerator(
 {
     private readonly EnvironmentCheckpoint _checkpoint = new(paths);
 
+    /// <summary>Null leaves the <c>VOLUME</c>s of images to the runtime.</summary>
+    internal ImageVolumes? ImageVolumes { get; init; }
+
     internal bool HasSeLinux { get; init; } = SeLinux.IsEnabled;
 
     /// <exception cref="ContainerConfigException">The container cannot be created as it is specified.</exception>
@@ -37,6 +40,9 @@ public sealed class ContainerConfigGenerator(
         var mounts = ContainerMounts.Build(container, context.Volumes.ByName, values, subPaths).ToList();
         mounts.AddRange(new SystemFiles(paths, node).Write(context, container));
         var message = TerminationFile(context, container, restartCount, mounts);
+        mounts = [.. edits.Mounts.Where(added => !mounts.Exists(own => own.ContainerPath == added.ContainerPath)), .. mounts];
+        if (ImageVolumes is not null)
+            mounts.AddRange(await ImageVolumes.CreateAsync(context, container, image.Reference, mounts, cancellationToken));
         foreach (var mount in mounts) mount.SelinuxRelabel &= HasSeLinux;
         Directory.CreateDirectory(Path.Combine(context.Sandbox.LogDirectory, container.Name));
         var config = ContainerConfigs.Build(new ContainerInputs
@@ -49,7 +55,7 @@ public sealed class ContainerConfigGenerator(
             ImageUser = image.User,
             RestartCount = restartCount,
             Environment = [.. edits.Environment.Where(variable => !values.ContainsKey(variable.Key)), .. environment],
-            Mounts = [.. edits.Mounts.Where(added => !mounts.Exists(own => own.ContainerPath == added.ContainerPath)), .. mounts],
+            Mounts = mounts,
             Devices = [.. edits.Devices, .. ContainerMounts.Devices(container, context.Volumes.ByName)],
             TerminationMessageFile = message,
             NodeMemoryBytes = node.MemoryBytes,
