@@ -113,6 +113,19 @@ public sealed class GuardedRuntimesTests : IDisposable
     }
 
     [Fact]
+    public async Task The_runtime_of_NVIDIA_runs_the_guarded_crun()
+    {
+        GuardedRuntimes.Write(1, _paths);
+        var result = await Tool.RunAsync("sh", ["-c", $"""
+            cd {_paths.Root}; mkdir rootfs; ln -s /etc rootfs/dev; ln -s /bin/echo crun
+            printf '#!/bin/sh\nexec runc "$@"' >nvidia-container-runtime; chmod +x nvidia-container-runtime
+            PATH=$PWD:$PATH handler={GuardedRuntimes.FileOf(1, _paths, "nvidia")}
+            echo $($handler state id; $handler --log log create --bundle . id; cut -d'"' -f8 log)
+            """]);
+        Assert.Equal("state id /dev must not be a symbolic link in the image", result.Output.Trim());
+    }
+
+    [Fact]
     public async Task A_shim_whose_folder_was_removed_uses_the_lock_of_the_sandbox()
     {
         GuardedRuntimes.Write(1, _paths);

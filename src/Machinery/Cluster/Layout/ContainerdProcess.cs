@@ -36,13 +36,14 @@ public static class ContainerdProcess
     /// the CPU time.</param>
     /// <param name="shims">Further handlers.</param>
     public static string Config(int n, ClusterPaths paths, string? runtime = null, IReadOnlyList<RuntimeShim>? shims = null) =>
-        Config(n, paths, RuntimeMachine.Read() with { Shims = shims ?? [] }, runtime);
+        Config(n, paths, RuntimeMachine.Read() with { Shims = shims ?? [], Nvidia = NvidiaRuntimes.None }, runtime);
 
     internal static string Config(int n, ClusterPaths paths, RuntimeMachine machine, string? runtime = null)
     {
         runtime ??= GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Crun);
         var node = paths.Node(n);
         var handlers = new[] { runtime, GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Runc) }
+            .Concat(machine.Nvidia.Handlers.Select(handler => GuardedRuntimes.FileOf(n, paths, handler)))
             .DistinctBy(Path.GetFileName).Select(program => Handler(node, program, machine.HasSystemd))
             .Concat(machine.Shims.Select(shim => Handler(shim, GuardedRuntimes.RunscOptionsOf(n, paths))));
         var hasOwnCni = machine.HasOwnCni;
@@ -68,8 +69,8 @@ public static class ContainerdProcess
 
             [plugins."io.containerd.grpc.v1.cri"]
               sandbox_image = "{Images.PauseImage.Name}"
-              # The agents of other CNI plugins look for the namespaces of pods in /var/run/netns.
-              netns_mounts_under_state_dir = {(hasOwnCni ? "false" : "true")}
+              # The agents of Istio and of other CNI plugins look for the namespaces of pods in /var/run/netns.
+              netns_mounts_under_state_dir = {(hasOwnCni || machine.IsWholeMachine ? "false" : "true")}
               restrict_oom_score_adj = {(machine.MayLowerOomScores ? "false" : "true")}
               # The defaults of containerd 2: containers without root can bind ports below 1024, and ping.
               enable_unprivileged_ports = true
@@ -78,7 +79,7 @@ public static class ContainerdProcess
               enable_cdi = true
               # Any image can claim to be a checkpoint. Versions without this option ignore it.
               enable_criu = false
-              # Nothing would measure what is copied or written to a VOLUME of an image.
+              # The kubelet creates the VOLUMEs of an image, where they count as the ephemeral storage of the pod.
               ignore_image_defined_volumes = true
               stream_server_address = "127.0.0.1"
               stream_server_port = "0"
@@ -88,7 +89,7 @@ public static class ContainerdProcess
                 conf_template = "{(hasOwnCni ? "" : node + "/cni.template")}"
               [plugins."io.containerd.grpc.v1.cri".containerd]
                 snapshotter = "overlayfs"
-                default_runtime_name = "{Path.GetFileName(runtime)}"
+                default_runtime_name = "{machine.Nvidia.Default ?? Path.GetFileName(runtime)}"
             {string.Join('\n', handlers)}
               [plugins."io.containerd.grpc.v1.cri".registry]
                 config_path = "{RegistryFolder(n, paths)}"

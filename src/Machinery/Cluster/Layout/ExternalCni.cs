@@ -16,6 +16,7 @@ public static partial class ExternalCni
     {
         RegularFiles.Replace(TemplateFile, Template(paths, mtu));
         MachineNetwork.UpdatePodMtu(ConfigFile, mtu);
+        BandwidthPlugin.Update(OwnCni.Programs, TemplateFile, ConfigFile);
     }
 
     /// <summary>The template for our containerd as plain JSON. Machines have only IPv4, so each of its loops runs once.</summary>

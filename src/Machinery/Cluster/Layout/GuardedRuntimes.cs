@@ -20,7 +20,11 @@ public static class GuardedRuntimes
     /// <summary>The options of gVisor's shim.</summary>
     public static string RunscOptionsOf(int n, ClusterPaths paths) => RuntimeNames.RunscOptionsOf(n, paths);
 
-    public static void Write(int n, ClusterPaths paths) => RuntimeGuards.Write(n, paths);
+    public static void Write(int n, ClusterPaths paths)
+    {
+        RuntimeGuards.Write(n, paths);
+        NvidiaRuntimes.Write(n, paths);
+    }
 
     /// <inheritdoc cref="RuntimeGuards.ArrangeMounts"/>
     public static void ArrangeMounts(string runtime, string bundle) => RuntimeGuards.ArrangeMounts(runtime, bundle);

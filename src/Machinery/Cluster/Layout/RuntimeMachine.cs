@@ -10,6 +10,11 @@ internal sealed record RuntimeMachine(string CniFolder, bool MayLowerOomScores, 
     /// <summary>Whether systemd manages the cgroups of containers.</summary>
     public bool HasSystemd { get; init; }
 
+    /// <summary>Whether the node is the whole machine, and so does not share <c>/var/run/netns</c> with other nodes.</summary>
+    public bool IsWholeMachine { get; init; }
+
+    public NvidiaRuntimes Nvidia { get; init; } = NvidiaRuntimes.None;
+
     /// <summary>Whether the user installs the CNI plugin.</summary>
     public bool HasOwnCni { get; init; }
 
@@ -20,5 +25,8 @@ internal sealed record RuntimeMachine(string CniFolder, bool MayLowerOomScores, 
     public static RuntimeMachine Container { get; } = new("/usr/lib/cni", MayLowerOomScores: false, []) { HasNodeCniPrograms = true };
 
     public static RuntimeMachine Read() => new(DebianPackages.CniFolder(File.Exists) ?? Container.CniFolder,
-        KernelChecks.OfMachine.MayLowerOomScores, RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? ""));
+        KernelChecks.OfMachine.MayLowerOomScores, RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? ""))
+    {
+        Nvidia = NvidiaRuntimes.Find(Environment.GetEnvironmentVariable("PATH") ?? "", "/etc/containerd"),
+    };
 }

@@ -77,7 +77,7 @@ internal static partial class RuntimeGuards
     }
 
     /// <summary>Replaces the file atomically, because a running node may be using it.</summary>
-    private static void Replace(string file, string text)
+    public static void Replace(string file, string text)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         RegularFiles.Replace(file, text, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
