@@ -3,6 +3,7 @@ using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Devices;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Images.Credentials;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
@@ -37,6 +38,7 @@ internal sealed class PodParts : IAsyncDisposable
     private readonly HttpProber _http = new();
     private readonly CniRecords _cniRecords;
     private readonly ImageRepair? _repair;
+    private readonly ProcessAlias? _alias;
 
     public PodParts(KubeletParts parts)
     {
@@ -69,6 +71,7 @@ internal sealed class PodParts : IAsyncDisposable
         Source = new ApiPodSource(parts.Informers, parts.Settings.NodeName, Manager, Checkpoint, parts.Time, parts.Log);
         if (parts.Settings.StaticPodPath is { Length: > 0 } folder)
             Manifests = new StaticPodSource(folder, parts.Settings.NodeName, Manager, parts.Runtime, parts.Time, parts.Log);
+        if (parts.Settings.HasStandardPaths) _alias = ProcessAlias.TryStart(parts.Log);
     }
 
     public ApiPodSource Source { get; }
@@ -111,6 +114,7 @@ internal sealed class PodParts : IAsyncDisposable
     {
         await _objects.DisposeAsync();
         _http.Dispose();
+        _alias?.Dispose();
         DevicePlugins.Dispose();
     }
 
@@ -141,9 +145,20 @@ internal sealed class PodParts : IAsyncDisposable
             : new RuntimePulls(_parts.Runtime, access);
         if (pulls is RegistryPulls) pulls = new MeasuredPulls(pulls, _parts.RuntimeMetrics);
         var slots = new PullSlots { Waits = Waits() };
-        return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, slots, access, pulls);
+        return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, slots, access, pulls)
+        {
+            Keyrings = [new DockerConfigFiles(DockerConfigFiles.StandardFiles(_parts.Paths.Root), _parts.Log), NewCredentialProviders()],
+        };
 
         bool HasRoom(DiskUsage reserve) => NodePressures.HasRoomForImages(_parts.Room.Read(), _parts.Settings.Thresholds, reserve);
+    }
+
+    private CredentialProviders NewCredentialProviders()
+    {
+        var accounts = new PodAccounts(_parts.Client.Resource<ServiceAccount>().GetAsync, _tokens);
+        var program = new ProviderProgram(_parts.Metrics, _parts.Time);
+        var providers = _parts.Settings.CredentialProviders.Select(c => new CredentialProvider(c, program, accounts, _parts.Time));
+        return new CredentialProviders([.. providers], _parts.Events, _parts.Log);
     }
 
     private IReadOnlyList<IPodGuard> NewGuards()
@@ -195,7 +210,9 @@ internal sealed class PodParts : IAsyncDisposable
         var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
         var (probes, ids, links) = (new ProbeResults(), new RuntimeIdIndex(), new ContainerLogLinks(runtime, _parts.Paths, _parts.Log));
         var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time) { Waits = Waits() };
-        IPodRuntime podRuntime = new QueuedRuntime(new FixedImageNames(new PodRuntime(runtime), _parts.Channel, time), starts);
+        var cniFolder = Path.GetDirectoryName(_parts.Settings.CniConfFile) ?? StandardPaths.CniConfiguration;
+        var shaped = new BandwidthLimits(new PodRuntime(runtime), cniFolder, events);
+        IPodRuntime podRuntime = new QueuedRuntime(new FixedImageNames(shaped, _parts.Channel, time), starts);
         if (_repair is not null) podRuntime = new CheckedSandboxes(podRuntime, runtime, _repair);
         var probers = NewProbers(starts);
         var hooks = new HookRunner(probers, time);
@@ -245,7 +262,10 @@ internal sealed class PodParts : IAsyncDisposable
     }
 
     private ContainerConfigGenerator NewConfigGenerator(IReadOnlyList<IPodGuard> guards) =>
-        new(new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _parts.Paths, _parts.Node, guards);
+        new(new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _parts.Paths, _parts.Node, guards)
+        {
+            ImageVolumes = new(new ImageConfigs(_parts.Channel, _parts.Time).ReadAsync, _parts.Snapshots, _parts.Paths, _parts.Events),
+        };
 
     private void ForgetPod(string uid)
     {
