@@ -19,7 +19,7 @@ x-node: &node
   command: node
   cap_add: [ALL]
   cap_drop: [SYS_RESOURCE]
-  security_opt: ["seccomp=unconfined", "apparmor=unconfined"]
+  security_opt: ["seccomp=unconfined", "apparmor=unconfined", "label=disable"] # SELinux would deny a node its cgroups
   device_cgroup_rules: ["a *:* rwm"]
   tmpfs: [/run, /tmp]
 
@@ -56,7 +56,7 @@ services:
     cpu_shares: 8192 # not a limit: on a busy machine, `mk` must get enough time to observe all other containers
     pid: host
     cap_add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE]
-    security_opt: ["apparmor=unconfined"]
+    security_opt: ["apparmor=unconfined", "label=disable"]
     device_cgroup_rules: ["b 7:* rwm", "c 10:237 rwm"] # loop devices
     working_dir: /clone
     volumes:

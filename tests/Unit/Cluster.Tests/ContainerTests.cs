@@ -42,6 +42,10 @@ public sealed partial class ContainerTests : IDisposable
     }
 
     [Fact]
+    public void SELinux_does_not_confine_the_nodes() =>
+        Assert.Matches(@"x-node:.*\n(  .*\n)*  security_opt: .*label=disable", ComposeFile);
+
+    [Fact]
     public void No_container_has_a_CPU_limit() => Assert.DoesNotMatch("cpu(?!_shares)", ComposeFile);
 
     [Fact]
