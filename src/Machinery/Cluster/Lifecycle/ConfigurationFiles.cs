@@ -22,8 +22,8 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         if (_spec.HasResolver)
             RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(_spec.Network.ControlPlane));
         var machine = cluster.Nodes.PrepareRuntime();
-        var shims = machine.Shims;
-        if (shims.Count > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", shims.Select(s => s.Name))}");
+        string[] handlers = [.. machine.Shims.Select(s => s.Name), .. machine.Nvidia.Describe()];
+        if (handlers.Length > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", handlers)}");
         foreach (var n in _spec.NodeNumbers)
             await cluster.Nodes.ConfigureAsync(n, mtu => WriteNodeAsync(n, machine, mtu, cancellationToken), progress)
                 .ConfigureAwait(false);
@@ -52,6 +52,7 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"),
             mtu is null ? ContainerdProcess.CniTemplate(n, _paths) : ContainerdProcess.CniTemplate(n, _paths, mtu.Value));
         if (mtu is not null) MachineNetwork.UpdatePodMtu(ContainerdProcess.CniConfigFile(n, _paths), mtu.Value);
+        BandwidthPlugin.Update(machine.CniFolder, Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniConfigFile(n, _paths));
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, machine),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);

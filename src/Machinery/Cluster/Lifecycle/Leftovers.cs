@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -92,7 +93,7 @@ internal static partial class Leftovers
     {
         var mounts = MountsOfPods(paths, MountTable.Read().Select(m => m.Point)).Reverse().ToList();
         foreach (var mount in mounts) _ = Umount(mount, DetachLazily);
-        return mounts.Count;
+        return mounts.Count + PodNetworkNamespaces.Remove(paths, file => Umount(file, DetachLazily) == 0);
     }
 
     [LibraryImport("libc", EntryPoint = "umount2", StringMarshalling = StringMarshalling.Utf8)]

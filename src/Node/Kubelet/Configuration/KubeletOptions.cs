@@ -12,6 +12,9 @@ public sealed record KubeletOptions
     [FlagGroup]
     public TracingFlags Tracing { get; init; } = new();
 
+    [FlagGroup]
+    public CredentialProviderFlags CredentialProviders { get; init; } = new();
+
     /// <summary>The field <c>tracing</c> of the file, which has no flag.</summary>
     public TraceExport? TraceExport { get; init; }
 

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Images.Credentials;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
 
@@ -26,6 +27,8 @@ public sealed record KubeletSettings
 
     /// <summary>Null if the runtime pulls images.</summary>
     public string? RegistryConfigDir { get; init; }
+
+    internal IReadOnlyList<ProviderConfig> CredentialProviders { get; init; } = [];
 
     public string? CniConfFile { get; init; }
 
@@ -145,6 +148,7 @@ public sealed record KubeletSettings
             RootDir = root,
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
+            CredentialProviders = flags.CredentialProviders.Load(),
             CniConfFile = flags.CniConfFile,
             CniBinDir = flags.CniBinDir,
             HasStandardPaths = flags.StandardPaths,

@@ -18,10 +18,11 @@ internal sealed class MachineNodes(LocalCluster cluster) : HostNodes(cluster)
 
     public override RuntimeMachine PrepareRuntime()
     {
-        var runtime = _machine.RuntimeEndpoint is not null ? RuntimeMachine.Read() with { Shims = [], HasOwnCni = true }
+        var runtime = _machine.RuntimeEndpoint is not null
+            ? RuntimeMachine.Read() with { Shims = [], Nvidia = NvidiaRuntimes.None, HasOwnCni = true }
             : base.PrepareRuntime() with { HasSystemd = _machine.HasSystemd, HasOwnCni = !_machine.HasPodNetwork };
         if (runtime.HasOwnCni) OwnCni.Prepare(runtime.CniFolder);
-        return runtime;
+        return runtime with { IsWholeMachine = true };
     }
 
     public override Task ConfigureAsync(int node, Func<int?, Task> write, Progress progress)
