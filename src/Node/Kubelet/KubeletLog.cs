@@ -45,6 +45,15 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "failed to measure the node's available resources: {Problem}")]
     public static partial void NodeNotMeasured(this ILogger log, string problem);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "{File} cannot be read, so the node reports no event SystemOOM: {Problem}")]
+    public static partial void NoKernelLog(this ILogger log, string file, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "--make-iptables-util-chains: {Problem}")]
+    public static partial void IptablesChainsFailed(this ILogger log, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
+    public static partial void TlsWarning(this ILogger log, string warning);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "lease was not renewed: {Problem}")]
     public static partial void LeaseFailed(this ILogger log, string problem);
 

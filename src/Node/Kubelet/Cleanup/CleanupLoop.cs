@@ -4,10 +4,10 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Cleanup;
 
-/// <summary>Once a minute: orphans, logs, images when the disk is too full, and the access records of removed images.</summary>
-public sealed class CleanupLoop(
-    OrphanCollector orphans, LogRotation logs, ContainerLogLinks links, ImageCollector images, ImagePuller puller, Task podsKnown,
-    Func<bool> diskPressure, TimeProvider time, ILogger log)
+/// <summary>Once a minute: orphans, logs, unused images, and the access records of removed images.</summary>
+internal sealed class CleanupLoop(
+    OrphanCollector orphans, LogRotation logs, ContainerLogLinks links, ImageCleanup images, ImagePuller puller, Task podsKnown,
+    TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
@@ -18,7 +18,7 @@ public sealed class CleanupLoop(
             if (podsKnown.IsCompletedSuccessfully) await TryAsync(() => orphans.RunOnceAsync(cancellationToken));
             await TryAsync(() => logs.RunOnceAsync(cancellationToken));
             await TryAsync(() => links.RepairAsync(cancellationToken));
-            await TryAsync(() => images.RunOnceAsync(diskPressure, cancellationToken));
+            await TryAsync(() => images.RunOnceAsync(cancellationToken));
             await TryAsync(() => puller.ForgetRemovedImagesAsync(cancellationToken));
             await Task.WhenAny(podsKnown.IsCompleted ? Task.Delay(Period, time, cancellationToken) : podsKnown,
                 Task.Delay(Period, time, cancellationToken));

@@ -4,12 +4,15 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Cleanup;
 
-/// <summary>Removes unused images when the disk usage exceeds a threshold, starting with the least recently used. Thread-safe.</summary>
+/// <summary>Removes unused images, starting with the least recently used. Unlike Kubernetes, it keeps imported images, because they
+/// cannot be pulled again. Thread-safe.</summary>
 public sealed class ImageCollector(IContainerRuntime runtime, IImageService images, string pauseImage, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan MinimumAge = TimeSpan.FromMinutes(2);
     private readonly Dictionary<string, DateTimeOffset> _lastUsed = new(StringComparer.Ordinal);
     private readonly KeyedLocks _locks = new();
+
+    /// <summary>An image that was used or first seen more recently is kept.</summary>
+    public TimeSpan MinimumAge { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <param name="underPressure">Asked before each removal: whether room is still wanted.</param>
     /// <returns>Whether an image was removed.</returns>
@@ -17,17 +20,21 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     public Task<bool> RunOnceAsync(Func<bool> underPressure, CancellationToken cancellationToken) =>
         RemoveAsync(_ => true, _ => underPressure(), cancellationToken);
 
-    /// <summary>Makes room for a pull. Keeps imported images, because they cannot be pulled again.</summary>
+    /// <summary>Removes the images that have been unused for longer than this, counted from the kubelet's start at the earliest.</summary>
+    public Task RemoveOlderThanAsync(TimeSpan age, CancellationToken cancellationToken) =>
+        RemoveAsync(image => time.GetSteadyNow() - _lastUsed[image.Id] > age, _ => true, cancellationToken);
+
+    /// <summary>Makes room for a pull.</summary>
     /// <returns>Whether there is room now.</returns>
     public async Task<bool> MakeRoomAsync(Func<bool> hasRoom, CancellationToken cancellationToken)
     {
-        if (!hasRoom()) await RemoveAsync(image => !IsImported(image), _ => !hasRoom(), cancellationToken);
+        if (!hasRoom()) await RemoveAsync(_ => true, _ => !hasRoom(), cancellationToken);
         return hasRoom();
     }
 
     /// <returns>Whether one of these images was unused, and has been removed.</returns>
     public Task<bool> RemoveOnePulledAsync(Func<Cri.Image, bool> includes, CancellationToken cancellationToken) =>
-        RemoveAsync(image => includes(image) && !IsImported(image), removed => !removed, cancellationToken);
+        RemoveAsync(includes, removed => !removed, cancellationToken);
 
     /// <summary>Checks each tag, because any tenant can add a digest by pulling a copy of the image.</summary>
     private static bool IsImported(Cri.Image image) => image.RepoTags.Any(tag => ImageName.Parse(tag)?.RepoDigestOf(image) is null);
@@ -49,10 +56,11 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
             else _lastUsed.TryAdd(image.Id, now);
         }
         foreach (var gone in _lastUsed.Keys.Except(all.Select(i => i.Id)).ToArray()) _lastUsed.Remove(gone);
-        foreach (var image in all.Where(i => !i.Pinned && !i.RepoTags.Contains(pauseImage) && mayRemove(i)).OrderBy(i => _lastUsed[i.Id]))
+        var removable = all.Where(i => !i.Pinned && !i.RepoTags.Contains(pauseImage) && !IsImported(i) && mayRemove(i));
+        foreach (var image in removable.OrderBy(i => _lastUsed[i.Id]))
         {
             if (!needsMore(removed)) break;
-            if (_lastUsed[image.Id] > now - MinimumAge) continue;
+            if (_lastUsed[image.Id] == now || now - _lastUsed[image.Id] < MinimumAge) continue; // now: it is in use, or new
             await images.RemoveImageAsync(image.Id, cancellationToken);
             removed = true;
             log.CleanedUp("image", image.RepoTags.FirstOrDefault() ?? image.Id);

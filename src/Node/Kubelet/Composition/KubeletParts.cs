@@ -33,18 +33,19 @@ public sealed class KubeletParts : IAsyncDisposable
             new KubeClientOptions { UserAgent = "kubelet/" + NodeBuilder.Version, TimeProvider = time, LoggerFactory = logs });
         Informers = new InformerFactory(Client, logs, time);
         Recorder = new EventRecorder(Client, "kubelet", settings.NodeName, time, logs.CreateLogger<EventRecorder>());
-        Events = new LoggedEvents(Recorder, Log);
+        var (qps, burst) = (settings.Hardening.EventQps, settings.Hardening.EventBurst);
+        Events = new LoggedEvents(qps > 0 ? new PacedEvents(Recorder, qps, burst, time) : Recorder, Log);
         Channel = CriRuntime.Connect(settings.RuntimeEndpoint);
         RuntimeMetrics = new RuntimeMetrics(Metrics, time);
         Runtime = new CriRuntime(Channel, time, RuntimeMetrics);
-        var pids = NodeRoomReader.ReadPidLimits(settings.NodesOnMachine);
+        var pids = ReadPidLimits(settings);
         Pids = pids with { OnePod = settings.PodMaxPids ?? pids.OnePod };
         IPodCgroups cgroups = settings.CgroupDriver == CgroupDriver.Systemd
             ? new SystemdPodCgroups(CgroupFiles, new SystemdSlices(), Log)
             : CgroupFiles;
         Cgroups = new MeasuredCgroups(cgroups, name => CgroupFiles.Exists(settings.CgroupDriver.PathOf(name)), Metrics, time);
         Node = Describe(settings, Facts, Pids) with { HasCgroupV2 = CgroupFiles.Unified, CanLimitSwap = SwapController.IsAvailable() };
-        _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
+        _podLimits = NodeBuilder.PodLimits(settings, Facts, pids.AllPods);
         Room = new NodeRoomReader(
             settings.RootDir, Node.MemoryBytes, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));
     }
@@ -89,20 +90,26 @@ public sealed class KubeletParts : IAsyncDisposable
 
     public NodeRoomReader Room { get; }
 
-    /// <summary>What all pods together may use, and what is kept free of it before pods are ended.</summary>
-    private long PodMemory => Amount.Units(Node.Allocatable["memory"]) + Settings.Thresholds.Memory.Of(Node.MemoryBytes);
-
     public MetricRegistry Metrics { get; } = new();
 
     public HealthChecks Health { get; } = new();
 
     /// <summary>Limits all pods together, so that they cannot take what the node's own processes need.</summary>
-    public void LimitPods() => Cgroups.Ensure(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
+    /// <returns>False if the kernel has refused the memory limit, because the pods use more.</returns>
+    public bool LimitPods() => Cgroups.Ensure(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
 
     public async ValueTask DisposeAsync()
     {
         Channel.Dispose();
         await Client.DisposeAsync();
+    }
+
+    private static PidLimits ReadPidLimits(KubeletSettings settings)
+    {
+        var (reserved, max) = (settings.Reserved.Of(Reservations.Pids), NodeRoomReader.PidsMax());
+        if (reserved > 0 && reserved >= max)
+            throw NodeBuilder.TooMuchReserved(Reservations.Pids, Amount.FromUnits(reserved), Amount.FromUnits(max));
+        return NodeRoomReader.ReadPidLimits(settings.NodesOnMachine, settings.Reserved.IsEnforced ? reserved : 0);
     }
 
     private static NodeEnvironment Describe(KubeletSettings settings, MachineFacts facts, PidLimits pids) => new()
@@ -115,7 +122,11 @@ public sealed class KubeletParts : IAsyncDisposable
         MaxPids = pids.OnePod,
         Sandbox = new SandboxDefaults(
             settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain, ResolverConfig.Empty,
-            settings.CgroupDriver),
+            settings.CgroupDriver)
+        {
+            UnsafeSysctls = settings.Hardening.UnsafeSysctls,
+            SeccompDefault = settings.Hardening.SeccompDefault,
+        },
         ResolvConf = settings.ResolvConf,
     };
 }

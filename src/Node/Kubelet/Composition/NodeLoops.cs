@@ -55,14 +55,25 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
             Devices = pods.Services.Devices,
         },
         new LogRotation(parts.Runtime, Settings.LogMaxBytes, Settings.LogMaxFiles, parts.Time), pods.Services.LogLinks,
-        pods.UnusedImages, pods.Images, Task.WhenAll(pods.Source.Synced, pods.Manifests?.Tried ?? Task.CompletedTask), HasFullDisk,
-        parts.Time, parts.Log);
+        new ImageCleanup(pods.UnusedImages, Settings.Images, () => parts.Room.Read().ImageDisk, HasFullDisk,
+            message => pods.Agent.Warn("FreeDiskSpaceFailed", message)),
+        pods.Images, Task.WhenAll(pods.Source.Synced, pods.Manifests?.Tried ?? Task.CompletedTask), parts.Time, parts.Log);
+
+    /// <summary>The work on the machine itself. It ends if there is nothing to watch.</summary>
+    public Task RunMachineAsync(CancellationToken cancellationToken)
+    {
+        var ownCgroup = Settings.NodesOnMachine > 1 ? Settings.CgroupDriver.PathOf(CgroupPath.Kubepods(Settings.CgroupRoot)) : null;
+        var kills = new OomWatcher(ownCgroup, message => pods.Agent.Warn("SystemOOM", message), parts.Time, parts.Log);
+        var loops = new LoopGroup(parts.Time).AddTask("OOM kills", kills.RunAsync).AddTask("limits of all pods", LimitPodsAsync);
+        if (Settings.Hardening.MakesIptablesChains) loops = loops.Add("iptables", new IptablesChains(parts.Time, parts.Log).RunAsync);
+        return loops.RunAsync(cancellationToken);
+    }
 
     public EvictionLoop Eviction() => new(
         pods.Manager,
         new PodUsageReader(parts.Runtime, parts.Cgroups, Settings.CgroupRoot, parts.Paths, parts.Log, parts.Snapshots.WritableLayerAsync,
             new BackgroundWalks<PodUsage>(parts.Time, parts.Log)),
-        Pressures, cancellationToken => pods.UnusedImages.RunOnceAsync(HasFullDisk, cancellationToken), parts.Time, parts.Log,
+        pods.Agent.Measure, cancellationToken => pods.UnusedImages.RunOnceAsync(HasFullDisk, cancellationToken), parts.Time, parts.Log,
         new OverfullVolumes(pods.Manager, pods.Volumes, new StorageObjects(parts.Client), parts.Time, parts.Log));
 
     public OverfullLogs LogLimits() => new(pods.Manager, parts.Paths, parts.Time);
@@ -99,7 +110,11 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
         return new StatsSummary(reader, Amount.Milli(NodeBuilder.Capacity(Settings, parts.Facts)["cpu"]) / 1e3, parts.Node.MemoryBytes);
     }
 
-    private NodePressures Pressures() => NodePressures.Judge(parts.Room.Read(), Settings.Thresholds);
+    /// <summary>Cgroup v1 refuses a new reservation until enough pods have been evicted.</summary>
+    private async Task LimitPodsAsync(CancellationToken cancellationToken)
+    {
+        while (!parts.LimitPods()) await Task.Delay(TimeSpan.FromSeconds(10), parts.Time, cancellationToken);
+    }
 
-    private bool HasFullDisk() => Pressures().HasFullDisk;
+    private bool HasFullDisk() => pods.Agent.Measure().HasFullDisk;
 }

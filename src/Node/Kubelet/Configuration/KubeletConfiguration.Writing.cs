@@ -53,13 +53,44 @@ public sealed partial class KubeletConfiguration
         ("shutdownGracePeriodCriticalPods", GoDuration.Format(s.ShutdownCriticalGrace)),
         ("tracing.endpoint", s.TraceExport?.Endpoint.GetComponents(UriComponents.HostAndPort, UriFormat.Unescaped)),
         ("tracing.samplingRatePerMillion", s.TraceExport?.SamplingRatePerMillion),
-        ("evictionHard", new JsonObject(new Dictionary<string, JsonNode?>(StringComparer.Ordinal)
-        {
-            ["memory.available"] = s.Thresholds.Memory.Text,
-            ["nodefs.available"] = s.Thresholds.NodeDisk.Text,
-            ["nodefs.inodesFree"] = s.Thresholds.Inodes.Text,
-            ["imagefs.available"] = s.Thresholds.ImageDisk.Text,
-            ["imagefs.inodesFree"] = s.Thresholds.ImageInodes.Text,
-        }.Where(t => t.Value is not null))),
+        .. ResourceFields(s),
+        .. HardeningFields(s.Hardening),
     ];
+
+    private static (string Path, JsonNode? Value)[] ResourceFields(KubeletSettings s) =>
+    [
+        ("kubeReserved", Map(s.Reserved.Kube, amount => amount.Text)),
+        ("systemReserved", Map(s.Reserved.System, amount => amount.Text)),
+        ("enforceNodeAllocatable", Strings([s.Reserved.IsEnforced ? "pods" : "none"])),
+        ("evictionHard", Map(s.Thresholds.Texts, text => text) ?? new JsonObject()),
+        ("evictionSoft", Map(s.Eviction.Soft.Texts, text => text)),
+        ("evictionSoftGracePeriod", Map(s.Eviction.SoftGracePeriods, period => GoDuration.Format(period))),
+        ("evictionMaxPodGracePeriod", s.Eviction.MaxPodGraceSeconds),
+        ("evictionMinimumReclaim", Map(s.Eviction.MinimumReclaim.Texts, text => text)),
+        ("evictionPressureTransitionPeriod", GoDuration.Format(s.Eviction.TransitionPeriod)),
+        ("mergeDefaultEvictionSettings", s.Eviction.MergesDefaults),
+        ("imageGCHighThresholdPercent", s.Images.HighPercent),
+        ("imageGCLowThresholdPercent", s.Images.LowPercent),
+        ("imageMinimumGCAge", GoDuration.Format(s.Images.MinimumAge)),
+        ("imageMaximumGCAge", GoDuration.Format(s.Images.MaximumAge)),
+    ];
+
+    private static (string Path, JsonNode? Value)[] HardeningFields(HardeningSettings s) =>
+    [
+        ("allowedUnsafeSysctls", Strings(s.UnsafeSysctls)),
+        ("seccompDefault", s.SeccompDefault),
+        ("protectKernelDefaults", s.ProtectsKernelDefaults),
+        ("streamingConnectionIdleTimeout", GoDuration.Format(s.StreamIdleTimeout)),
+        ("tlsMinVersion", s.TlsMinVersion),
+        ("tlsCipherSuites", Strings(s.TlsCipherSuites)),
+        ("makeIPTablesUtilChains", s.MakesIptablesChains),
+        ("eventRecordQPS", s.EventQps),
+        ("eventBurst", s.EventBurst),
+    ];
+
+    private static JsonArray? Strings(IReadOnlyList<string> items) =>
+        items.Count == 0 ? null : new JsonArray([.. items.Select(item => (JsonNode)item)]);
+
+    private static JsonObject? Map<T>(IReadOnlyDictionary<string, T> entries, Func<T, string> text) =>
+        entries.Count == 0 ? null : new JsonObject(entries.Select(e => KeyValuePair.Create(e.Key, (JsonNode?)text(e.Value))));
 }

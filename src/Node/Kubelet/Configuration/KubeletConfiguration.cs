@@ -83,7 +83,9 @@ public sealed partial class KubeletConfiguration
             ContainerLogMaxFiles = Or(flags.ContainerLogMaxFiles, Number("containerLogMaxFiles")),
             ShutdownGracePeriod = Or(flags.ShutdownGracePeriod, Span("shutdownGracePeriod")),
             ShutdownGracePeriodCriticalPods = Or(flags.ShutdownGracePeriodCriticalPods, Span("shutdownGracePeriodCriticalPods")),
-            EvictionHard = Or(flags.EvictionHard, Pairs("evictionHard", '<')),
+            EvictionHard = Or(flags.EvictionHard, HardThresholds()),
+            Resources = Complete(flags.Resources),
+            Hardening = Complete(flags.Hardening),
             TraceExport = Or(flags.TraceExport, Tracing()),
         };
         return Unread(_root, "").ToList() is { Count: > 0 } problems ? throw new FormatException(string.Join("; ", problems)) : options;

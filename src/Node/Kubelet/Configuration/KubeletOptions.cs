@@ -15,6 +15,12 @@ public sealed record KubeletOptions
     [FlagGroup]
     public CredentialProviderFlags CredentialProviders { get; init; } = new();
 
+    [FlagGroup]
+    public ResourceFlags Resources { get; init; } = new();
+
+    [FlagGroup]
+    public HardeningFlags Hardening { get; init; } = new();
+
     /// <summary>The field <c>tracing</c> of the file, which has no flag.</summary>
     public TraceExport? TraceExport { get; init; }
 
@@ -113,7 +119,8 @@ public sealed record KubeletOptions
     public int? MaxPods { get; init; }
 
     [Flag("pod-max-pids",
-        "Number of processes and threads that a pod can have. The default, -1, is the larger of 1024 and 1/16 of what all pods can have.")]
+        "Number of processes and threads that a pod can have. The default, -1, is 1/16 of what all pods can have, but at least 4096, "
+        + "or 1024 if the node has few.")]
     public int? PodMaxPids { get; init; }
 
     [Flag("nodes-on-machine", "Number of nodes that share this machine's kernel. Their pods get equal shares of its process IDs.")]

@@ -101,6 +101,14 @@ public sealed record KubeletSettings
 
     public EvictionThresholds Thresholds { get; init; } = EvictionThresholds.Default;
 
+    public EvictionPolicy Eviction { get; init; } = new();
+
+    public ImagePolicy Images { get; init; } = new();
+
+    public Reservations Reserved { get; init; } = Reservations.None;
+
+    public HardeningSettings Hardening { get; init; } = new();
+
     public long LogMaxBytes { get; init; }
 
     public int LogMaxFiles { get; init; }
@@ -117,6 +125,7 @@ public sealed record KubeletSettings
         if (flags.Kubeconfig.Length == 0) throw new FlagException("--kubeconfig is required");
         var settings = Of(WithFile(flags), machineName);
         SecureServingFlags.CheckPair(settings.TlsCertFile, settings.TlsKeyFile);
+        if (settings.Hardening.ProtectsKernelDefaults) KernelDefaults.Require();
         if (settings.ResolvConf is not ("" or DefaultResolvConf) && !File.Exists(settings.ResolvConf))
             throw new FlagException($"--resolv-conf: {settings.ResolvConf} does not exist");
         return settings.ShutdownCriticalGrace <= settings.ShutdownGrace && settings.ShutdownCriticalGrace >= TimeSpan.Zero
@@ -182,6 +191,10 @@ public sealed record KubeletSettings
             Capacity = NodeFlags.Capacity(flags.Capacity),
             UserNamespaceIds = HostIds(flags.UserNamespaceIds),
             Thresholds = EvictionThresholds.Parse(flags.EvictionHard),
+            Eviction = flags.Resources.ToEvictionPolicy(),
+            Images = flags.Resources.ToImagePolicy(),
+            Reserved = flags.Resources.ToReservations(),
+            Hardening = flags.Hardening.ToSettings(),
             LogMaxBytes = NodeFlags.Bytes("container-log-max-size", flags.ContainerLogMaxSize ?? "10Mi"),
             LogMaxFiles = flags.ContainerLogMaxFiles ?? 5,
             ShutdownGrace = flags.ShutdownGracePeriod ?? TimeSpan.Zero,

@@ -1,4 +1,5 @@
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Containers;
@@ -7,7 +8,14 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <param name="LogRoot">Folder below which each pod has a folder of logs.</param>
 public sealed record SandboxDefaults(
     string LogRoot, string CgroupRoot, IReadOnlyList<string> ClusterDns, string ClusterDomain, ResolverConfig NodeResolver,
-    CgroupDriver CgroupDriver = CgroupDriver.Cgroupfs);
+    CgroupDriver CgroupDriver = CgroupDriver.Cgroupfs)
+{
+    /// <summary>The sysctls that pods may set besides the safe ones: names, and prefixes that end in <c>*</c>.</summary>
+    public IReadOnlyList<string> UnsafeSysctls { get; init; } = [];
+
+    /// <summary>Whether a container that names no seccomp profile gets the runtime's.</summary>
+    public bool SeccompDefault { get; init; }
+}
 
 /// <summary>Makes the CRI description of a pod's sandbox. Pure.</summary>
 public static class SandboxConfig
@@ -100,7 +108,7 @@ public static class SandboxConfig
         if (context?.FsGroup is { } fsGroup) linux.SecurityContext.SupplementalGroups.Add(fsGroup);
         linux.SecurityContext.SupplementalGroups.AddRange(context?.SupplementalGroups ?? []);
         linux.SecurityContext.SelinuxOptions = SecurityContexts.Labels(context?.SeLinuxOptions);
-        foreach (var sysctl in context?.Sysctls ?? []) linux.Sysctls[sysctl.Name] = sysctl.Value;
+        foreach (var sysctl in context?.Sysctls ?? []) linux.Sysctls[SysctlAllowlist.Normalize(sysctl.Name)] = sysctl.Value;
         return linux;
     }
 

@@ -11,10 +11,11 @@ public static class SecurityContexts
 
     /// <param name="seccompProfiles">The folder of the profiles that pods can name.</param>
     /// <param name="users">The user namespace of the pod, if it has one.</param>
+    /// <param name="seccompDefault">Whether a container that names no seccomp profile gets the runtime's.</param>
     /// <exception cref="ContainerConfigException">The user namespace is missing, runAsNonRoot is demanded and the container would run as
     /// root, or the seccomp profile cannot be named.</exception>
     public static Cri.LinuxContainerSecurityContext Build(Pod pod, Container container, ImageUser image, string seccompProfiles,
-        Cri.UserNamespace? users = null)
+        Cri.UserNamespace? users = null, bool seccompDefault = false)
     {
         var podContext = pod.Spec?.SecurityContext;
         var own = container.SecurityContext;
@@ -25,7 +26,7 @@ public static class SecurityContexts
             NoNewPrivs = own?.AllowPrivilegeEscalation == false,
             NamespaceOptions = SandboxConfig.Namespaces(pod.Spec!, users),
             Capabilities = Capabilities(own?.Capabilities),
-            Seccomp = Seccomp(own, podContext, seccompProfiles),
+            Seccomp = Seccomp(own, podContext, seccompProfiles, seccompDefault),
             Apparmor = AppArmor(own?.AppArmorProfile ?? podContext?.AppArmorProfile),
             SelinuxOptions = Labels(own?.SeLinuxOptions ?? podContext?.SeLinuxOptions),
         };
@@ -41,11 +42,12 @@ public static class SecurityContexts
         return result;
     }
 
-    /// <summary>The profile in force: the container's, else the pod's, else unconfined.</summary>
+    /// <summary>The profile in force: the container's, else the pod's, else the node's default.</summary>
     /// <exception cref="ContainerConfigException">The profile does not lie in the folder.</exception>
-    public static Cri.SecurityProfile Seccomp(SecurityContext? own, PodSecurityContext? pod, string profiles)
+    public static Cri.SecurityProfile Seccomp(SecurityContext? own, PodSecurityContext? pod, string profiles, bool seccompDefault = false)
     {
         var profile = own?.SeccompProfile ?? pod?.SeccompProfile;
+        if (profile is null && seccompDefault) profile = new SeccompProfile { Type = "RuntimeDefault" };
         return profile?.Type switch
         {
             "RuntimeDefault" => new Cri.SecurityProfile { ProfileType = Cri.SecurityProfile.Types.ProfileType.RuntimeDefault },

@@ -32,7 +32,13 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     /// rounds is assumed to have filled the disk.</summary>
     private const int MeasuringRounds = 30;
 
+    /// <summary>How long a soft eviction may take beyond the pod's grace period before the next one begins.</summary>
+    private const int CleanUpSeconds = 30;
+
     private int _fullDiskRounds;
+
+    /// <summary>The last soft eviction, and when it began.</summary>
+    private (Pod Pod, PodFailure Failure, long Began)? _soft;
 
     /// <summary>The rounds since the disk became full that have tried to measure all pods.</summary>
     private int _measuringRounds;
@@ -72,6 +78,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
 
         // The runtime needs a moment to free the space of what was removed.
         if (_fullDiskRounds == 1 || (pressure.HasFullDisk && await TryFreeDiskAsync(cancellationToken))) pressure = pressure.WithoutDisk();
+        if (WaitsForSoftEviction(pressure)) pressure = new NodePressures(Memory: false, Disk: false, Pids: false);
         var active = pods.List().Where(p => EvictionPlan.MayRun(p) && !EvictionPlan.IsCritical(p)).ToArray();
         usages.KeepOnly(active);
         var candidates = pressure.IsAny ? active : [.. active.Where(EvictionPlan.LimitsDisk)];
@@ -87,7 +94,23 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
             pods.Evict(usage.Pod, failure);
             evicted = true;
         }
-        if (!evicted && Choose(found, pressure) is var (pod, reason)) pods.Evict(pod, reason);
+        if (evicted || Choose(found, pressure) is not var (pod, reason)) return;
+        pods.Evict(pod, reason);
+        if (reason.IsSoft) _soft = (pod, reason, time.GetTimestamp());
+    }
+
+    /// <summary>A pod frees nothing during its grace period, so no other pod is evicted meanwhile. Unlike in Kubernetes, a hard
+    /// threshold ends that grace period.</summary>
+    private bool WaitsForSoftEviction(NodePressures pressure)
+    {
+        if (_soft is not var (pod, failure, began)) return false;
+        var seconds = time.GetElapsedTime(began).TotalSeconds - CleanUpSeconds;
+        var isEnding = seconds < Math.Min(pod.GracePeriodSeconds, failure.MaxGraceSeconds) && pods.List().Any(p => p.Uid == pod.Uid
+            && (p.Status?.ContainerStatuses ?? []).Concat(p.Status?.InitContainerStatuses ?? []).Any(c => c.State?.Running is not null));
+        var isUrgent = pressure is { IsAny: true, MaxGraceSeconds: null };
+        if (isEnding && isUrgent) pods.Evict(pod, failure with { IsSoft = false });
+        if (!isEnding || isUrgent) _soft = null;
+        return isEnding;
     }
 
     /// <returns>The usages, in which pods that have been unmeasured for too long count as the largest.</returns>

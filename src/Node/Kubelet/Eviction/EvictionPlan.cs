@@ -1,4 +1,5 @@
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Planning;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
@@ -7,14 +8,11 @@ public static class EvictionPlan
 {
     private const string Disk = "ephemeral-storage";
 
-    private const int CriticalPriority = 2_000_000_000;
-
     // Fixed thresholds: a pod that hides files controls the size of the shortage, and could make another pod appear responsible.
     private const long ManyBytes = 1L << 30, ManyFiles = 100_000;
 
-    /// <summary>Whether the pod keeps the cluster running. It is never evicted.</summary>
-    public static bool IsCritical(Pod pod) =>
-        (pod.Spec?.Priority ?? 0) >= CriticalPriority || StaticManifest.IsStatic(pod);
+    /// <inheritdoc cref="PodAdmission.IsCritical"/>
+    public static bool IsCritical(Pod pod) => PodAdmission.IsCritical(pod);
 
     /// <summary>Whether there is something to evict. A pod that is being deleted runs for as long as its own grace period says.</summary>
     public static bool MayRun(Pod pod) => pod is { IsTerminal: false, Status: { StartTime: not null, Reason: not PodFailure.Evicted } };
@@ -71,6 +69,7 @@ public static class EvictionPlan
         var first = pods.OrderByDescending(u => Excess(u) > 0).ThenBy(u => u.Pod.Spec?.Priority ?? 0)
             .ThenByDescending(u => namespaces[u.Pod.Namespace].Sum()).ThenByDescending(Excess).FirstOrDefault();
         var failure = Evicted(signal, $"The node was low on resource: {resource}. ") with { IsDisruption = true };
+        if (pressures.MaxGraceSeconds is { } grace) failure = failure with { IsSoft = true, MaxGraceSeconds = grace };
         return first is null ? null : (first.Pod, failure);
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 
@@ -18,6 +19,21 @@ public sealed record NodeRoom(long MemoryAvailable, long MemoryTotal, long DiskA
 
     /// <summary>The disk of the runtime's images and writable layers; null if they are on the kubelet's disk.</summary>
     public DiskRoom? Images { get; init; }
+
+    /// <summary>The disk that has the images, whichever it is.</summary>
+    public DiskRoom ImageDisk => Images ?? new DiskRoom(DiskAvailable, DiskTotal, FilesAvailable, FilesTotal);
+
+    /// <returns>The amounts of an eviction signal; null if the machine has no such limit.</returns>
+    internal (long Available, long Total)? Of(string signal) => signal switch
+    {
+        EvictionSignals.Memory => (MemoryAvailable, MemoryTotal),
+        EvictionSignals.NodeDisk => (DiskAvailable, DiskTotal),
+        EvictionSignals.ImageDisk => (ImageDisk.Available, ImageDisk.Total),
+        EvictionSignals.NodeInodes when FilesTotal > 0 => (FilesAvailable, FilesTotal),
+        EvictionSignals.ImageInodes when ImageDisk.FilesTotal > 0 => (ImageDisk.FilesAvailable, ImageDisk.FilesTotal),
+        EvictionSignals.Pids when PidsMax > 0 => (PidsMax - PidsUsed, PidsMax),
+        _ => null,
+    };
 }
 
 /// <summary>The free and total bytes and files of a disk.</summary>
@@ -41,11 +57,14 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
 
     private const long PullMarginBytes = 512L << 20, PullMarginFiles = 20_000;
 
-    /// <summary>Less than a fifth of the disk is left, and less than 20 GiB.</summary>
+    /// <summary>Less than a fifth of the disk is left, and less than 20 GiB; or the disk is near a threshold in percent.</summary>
     public bool IsDiskScarce { get; init; }
 
     /// <summary>The images have a disk of their own, and that is full.</summary>
     public bool IsImageDisk { get; init; }
+
+    /// <summary>If only soft thresholds are met, the longest grace period of an evicted pod. Otherwise null.</summary>
+    public long? MaxGraceSeconds { get; init; }
 
     public bool HasFullDisk => Disk || Files;
 
@@ -54,19 +73,21 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     public NodePressures WithoutDisk() => this with { Disk = false, Files = false };
 
     /// <summary>Pure: the verdict on what was measured.</summary>
-    public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds)
+    public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds) =>
+        Of(room, thresholds, signal => room.Of(signal) is var (available, total) && thresholds[signal].IsUnder(available, total));
+
+    /// <param name="isMet">Whether the threshold of a signal is met.</param>
+    internal static NodePressures Of(NodeRoom room, EvictionThresholds hard, Func<string, bool> isMet)
     {
-        var images = room.Images ?? new DiskRoom(room.DiskAvailable, room.DiskTotal, room.FilesAvailable, room.FilesTotal);
-        var lacksImageSpace = thresholds.ImageDisk.IsUnder(images.Available, images.Total);
-        var lacksImageFiles = images.FilesTotal > 0 && thresholds.ImageInodes.IsUnder(images.FilesAvailable, images.FilesTotal);
+        var (lacksImageSpace, lacksImageFiles) = (isMet(EvictionSignals.ImageDisk), isMet(EvictionSignals.ImageInodes));
+        var lacksPids = (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidLimits.UnderPressure)
+            || room.PodPidsUsed > PidLimits.UnderPressure;
         return new NodePressures(
-            thresholds.Memory.IsUnder(room.MemoryAvailable, room.MemoryTotal),
-            thresholds.NodeDisk.IsUnder(room.DiskAvailable, room.DiskTotal) || lacksImageSpace,
-            (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidLimits.UnderPressure) || room.PodPidsUsed > PidLimits.UnderPressure,
-            (room.FilesTotal > 0 && thresholds.Inodes.IsUnder(room.FilesAvailable, room.FilesTotal)) || lacksImageFiles)
+            isMet(EvictionSignals.Memory), isMet(EvictionSignals.NodeDisk) || lacksImageSpace, isMet(EvictionSignals.Pids) || lacksPids,
+            isMet(EvictionSignals.NodeInodes) || lacksImageFiles)
         {
             IsImageDisk = room.Images is not null && (lacksImageSpace || lacksImageFiles),
-            IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal),
+            IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal, hard),
         };
     }
 
@@ -81,13 +102,16 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     }
 
     /// <summary>Whether the disk of a folder is so full that volumes must not exceed the size of their claims.</summary>
-    public static bool IsScarceAt(string folder)
+    public static bool IsScarceAt(string folder, EvictionThresholds hard)
     {
         var disk = new DriveInfo(folder);
-        return IsScarce(disk.AvailableFreeSpace, disk.TotalSize);
+        return IsScarce(disk.AvailableFreeSpace, disk.TotalSize, hard);
     }
 
-    private static bool IsScarce(long available, long total) => available < Math.Min(total / 5, EnoughDisk);
+    /// <summary>On a large disk, a threshold in percent is met while much room is left. The pod that fills a volume must go first.
+    /// </summary>
+    private static bool IsScarce(long available, long total, EvictionThresholds hard) => available < Math.Min(total / 5, EnoughDisk)
+        || available < Math.Max(hard.NodeDisk.Share ?? 0, hard.ImageDisk.Share ?? 0) * total * 4 / 3;
 }
 
 /// <summary>Measures the machine: /proc, and the file systems of the kubelet's root and of the images.</summary>
@@ -166,10 +190,11 @@ public sealed class NodeRoomReader(string rootDir, long memoryCapacity, CgroupLi
         File.ReadAllText("/proc/loadavg").Split(' ') is [_, _, _, var tasks, ..]
             && long.TryParse(tasks.Split('/')[^1], CultureInfo.InvariantCulture, out var n) ? n : 0;
 
-    public static PidLimits ReadPidLimits(int nodes) => PidLimits.Of(KernelLimit("pid_max"), KernelLimit("threads-max"), nodes);
+    public static PidLimits ReadPidLimits(int nodes, long reserved) =>
+        PidLimits.Of(KernelLimit("pid_max"), KernelLimit("threads-max"), nodes, reserved);
 
     /// <summary>How many processes and threads the machine can have.</summary>
-    private static long PidsMax() => Math.Min(KernelLimit("pid_max"), KernelLimit("threads-max"));
+    public static long PidsMax() => Math.Min(KernelLimit("pid_max"), KernelLimit("threads-max"));
 
     private static long KernelLimit(string name) =>
         long.TryParse(File.ReadAllText("/proc/sys/kernel/" + name).Trim(), CultureInfo.InvariantCulture, out var n) ? n : 0;

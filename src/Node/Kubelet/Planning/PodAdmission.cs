@@ -8,21 +8,31 @@ namespace MiniKube.Node.Kubelet.Planning;
 /// </summary>
 public static class PodAdmission
 {
+    private const int CriticalPriority = 2_000_000_000;
+
+    private static readonly Taint[] MemoryTaints = [new() { Key = Taints.MemoryPressure, Effect = Taints.NoSchedule }];
+
+    /// <summary>Whether the pod keeps the cluster running. It is admitted under pressure, and never evicted.</summary>
+    public static bool IsCritical(Pod pod) => (pod.Spec?.Priority ?? 0) >= CriticalPriority || StaticManifest.IsStatic(pod);
+
     /// <param name="others">Pods on the node that use resources.</param>
     /// <param name="node">Null while it is not known.</param>
     /// <param name="appArmor">Whether the kernel of the node enforces AppArmor profiles.</param>
+    /// <param name="unsafeSysctls">The sysctls that the node allows besides the safe ones.</param>
     /// <returns>Null when the pod may run.</returns>
     public static PodFailure? Check(Pod pod, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable,
-        KubeNode? node, bool appArmor = false)
+        KubeNode? node, bool appArmor = false, IReadOnlyList<string>? unsafeSysctls = null)
     {
         if (Unsupported(pod.Spec, appArmor) is { } unsupported) return unsupported;
+        if (UnderPressure(pod, node) is { } pressure) return pressure;
         // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
         if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
         if (node is not null && pod.Spec?.Selects(node) == false)
             return Rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector");
         if (node is not null && (pod.Spec?.Tolerations).FirstUntolerated(node.Spec?.Taints, Taints.NoExecute) is not null)
             return Rejected("TaintToleration", "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate");
-        if (ForbiddenSysctl(pod.Spec) is { } sysctl) return Rejected("SysctlForbidden", "forbidden sysctl: " + sysctl);
+        if (SysctlAllowlist.FindForbidden(pod.Spec, unsafeSysctls ?? []) is { } sysctl)
+            return Rejected("SysctlForbidden", "forbidden sysctl: " + sysctl);
         if (HostPort.AnyConflict(HostPort.Of(pod), others.SelectMany(HostPort.Of)))
             return Rejected("NodePorts", "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
         if (allocatable.TryGetValue("pods", out var most) && others.Count + 1 > Amount.Units(most))
@@ -75,17 +85,15 @@ public static class PodAdmission
         .Select(c => c.SecurityContext?.AppArmorProfile ?? spec?.SecurityContext?.AppArmorProfile)
         .Any(p => p?.Type is "RuntimeDefault" or "Localhost");
 
-    private static string? ForbiddenSysctl(PodSpec? spec)
+    /// <summary>Memory pressure alone keeps out only BestEffort pods that do not tolerate it. Other pressures keep out all pods.</summary>
+    private static PodFailure? UnderPressure(Pod pod, KubeNode? node)
     {
-        foreach (var name in (spec?.SecurityContext?.Sysctls ?? []).Select(s => s.Name.Replace('/', '.')))
-        {
-            if (!SafeSysctls.Contains(name)) return $"\"{name}\" not allowlisted";
-            if (spec!.HostNetwork == true && name.StartsWith("net.", StringComparison.Ordinal))
-                return $"\"{name}\" not allowed with host net enabled";
-            if (spec.HostIPC == true && name.StartsWith("kernel.", StringComparison.Ordinal))
-                return $"\"{name}\" not allowed with host ipc enabled";
-        }
-        return null;
+        string[] pressures = [.. (node?.Status?.Conditions ?? [])
+            .Where(c => c is { Type: "MemoryPressure" or "DiskPressure" or "PIDPressure", Status: "True" }).Select(c => c.Type)];
+        if (pressures.Length == 0 || IsCritical(pod)) return null;
+        var isAdmitted = pressures is ["MemoryPressure"] && (QosClass.Of(pod) != QosClass.BestEffort
+            || (pod.Spec?.Tolerations).FirstUntolerated(MemoryTaints, Taints.NoSchedule) is null);
+        return isAdmitted ? null : Rejected(PodFailure.Evicted, $"The node had condition: [{string.Join(' ', pressures)}]. ");
     }
 
     private static PodFailure Rejected(string reason, string message) => new(reason, "Pod was rejected: " + message);

@@ -28,7 +28,6 @@ public sealed partial class NodeAgent(
     private IReadOnlyList<ContainerImage> _images = [];
     private volatile IReadOnlyList<string> _volumes = [];
     private IReadOnlyList<NodeRuntimeHandler> _handlers = [];
-    private NodePressures _pressures = new(Memory: false, Disk: false, Pids: false);
     private long _reportedVersion;
     private DateTimeOffset _reported;
     private bool? _ready;
@@ -151,8 +150,9 @@ public sealed partial class NodeAgent(
         if (settings.NodeAddresses.Count == 0) readiness = readiness with { Problem = "node has no IP address; set --node-ip" };
         if (_isShuttingDown) readiness = readiness with { Problem = "node is shutting down" };
         MeasurePressures();
+        ReportReboot();
         var before = _conditions.Count > 0 ? _conditions : _node?.Status?.Conditions ?? [];
-        var conditions = NodeConditions.Build(readiness, _pressures, before, time.GetUtcNow());
+        var conditions = NodeConditions.Build(readiness, _pressures.Reported, before, time.GetUtcNow());
         var flipped = _ready != (readiness.Problem is null);
         _ready = readiness.Problem is null;
         if (flipped)
@@ -166,19 +166,6 @@ public sealed partial class NodeAgent(
         // A new node that still waits for its network has not stopped being ready, so that is no Event.
         var isNews = flipped && (_ready == true || before.Any(c => c is { Type: "Ready", Status: "True" }));
         return await WriteAsync(readiness, conditions, isNews, cancellationToken) && _ready == true;
-    }
-
-    /// <summary>If the machine cannot be measured, the last result stays.</summary>
-    private void MeasurePressures()
-    {
-        try
-        {
-            _pressures = NodePressures.Judge(room.Read(), settings.Thresholds);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            log.NodeNotMeasured(e.Message);
-        }
     }
 
     // The node lifecycle controller writes Unknown over a silent node, and an operator may replace the whole object.

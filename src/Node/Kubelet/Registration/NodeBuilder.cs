@@ -1,6 +1,8 @@
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Registration;
 
@@ -26,20 +28,47 @@ public static class NodeBuilder
         return capacity;
     }
 
-    /// <summary>Capacity without the eviction thresholds and huge pages. What <c>--capacity</c> sets is allocatable in full.</summary>
+    /// <summary>Capacity without the reservations, eviction thresholds and huge pages. What <c>--capacity</c> sets is lowered only by
+    /// the reservations.</summary>
+    /// <exception cref="FlagException">The reservations leave nothing of a resource.</exception>
     public static IReadOnlyDictionary<string, Quantity> Allocatable(KubeletSettings settings, MachineFacts facts)
     {
-        var allocatable = new Dictionary<string, Quantity>(Capacity(settings, facts), StringComparer.Ordinal);
-        Reserve("memory", facts.MemoryBytes, settings.Thresholds.Memory, facts.HugePages.Bytes.Values.Sum());
-        Reserve("ephemeral-storage", facts.DiskBytes, settings.Thresholds.NodeDisk);
+        var capacity = Capacity(settings, facts);
+        var allocatable = new Dictionary<string, Quantity>(capacity, StringComparer.Ordinal);
+        SetAside("memory", facts.MemoryBytes, settings.Thresholds.Memory, facts.HugePages.Bytes.Values.Sum());
+        SetAside("ephemeral-storage", facts.DiskBytes, settings.Thresholds.NodeDisk);
+        Reserve("cpu", Amount.Milli, Amount.FromMilli);
+        Reserve("memory", Amount.Units, Amount.FromBytes);
+        Reserve("ephemeral-storage", Amount.Units, Amount.FromBytes);
         return allocatable;
 
-        void Reserve(string resource, long total, Threshold threshold, long setAside = 0)
+        void SetAside(string resource, long total, Threshold threshold, long hugePages = 0)
         {
             if (!settings.Capacity.ContainsKey(resource))
-                allocatable[resource] = Amount.FromBytes(Math.Max(0, total - setAside - threshold.Of(total)));
+                allocatable[resource] = Amount.FromBytes(Math.Max(0, total - hugePages - threshold.Of(total)));
+        }
+
+        void Reserve(string resource, Func<Quantity, long> read, Func<long, Quantity> write)
+        {
+            if (settings.Reserved.Of(resource) is not (> 0 and var reserved)) return;
+            allocatable[resource] = read(allocatable[resource]) - reserved is > 0 and var left ? write(left)
+                : throw TooMuchReserved(resource, write(reserved), capacity[resource]);
         }
     }
+
+    /// <summary>The limits of all pods together. Their memory includes the eviction threshold, so that pods are evicted before the
+    /// kernel kills them.</summary>
+    public static CgroupLimits PodLimits(KubeletSettings settings, MachineFacts facts, long pids)
+    {
+        var allocatable = Allocatable(settings.Reserved.IsEnforced ? settings : settings with { Reserved = Reservations.None }, facts);
+        var threshold = settings.Thresholds.Memory.Of(Amount.Units(Capacity(settings, facts)["memory"]));
+        return new CgroupLimits(
+            CgroupLimits.SharesFor(Amount.Milli(allocatable["cpu"])), null, Amount.Units(allocatable["memory"]) + threshold, pids);
+    }
+
+    internal static FlagException TooMuchReserved(string resource, Quantity reserved, Quantity capacity) => new(
+        $"invalid Node Allocatable configuration. Resource \"{resource}\" has a reservation of {reserved} but capacity of {capacity}, "
+        + "which leaves nothing for pods. Lower --kube-reserved or --system-reserved");
 
     /// <summary>The changes to <c>allocatable</c> for the extended resources that an administrator has set in <c>capacity</c>. Null removes
     /// one.</summary>

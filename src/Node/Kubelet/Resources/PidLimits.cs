@@ -15,6 +15,9 @@ public sealed record PidLimits(long AllPods, long OnePod)
 
     private const int EnoughForOnePod = 1024;
 
+    /// <summary>What Elasticsearch asks for. A pod gets it if that is within the share of a namespace.</summary>
+    private const int EnoughForLargePod = 4096;
+
     /// <summary>The minimum for a node. With many nodes, the sum can exceed the machine's limit.</summary>
     private const int EnoughForANode = 2 * EnoughForOnePod;
 
@@ -34,9 +37,11 @@ public sealed record PidLimits(long AllPods, long OnePod)
     /// <param name="pidMax">The kernel's <c>pid_max</c>.</param>
     /// <param name="threadsMax">The kernel's <c>threads-max</c>.</param>
     /// <param name="nodes">The number of nodes that share the kernel.</param>
-    public static PidLimits Of(long pidMax, long threadsMax, int nodes)
+    /// <param name="reserved">How many must remain for the machine's own processes.</param>
+    public static PidLimits Of(long pidMax, long threadsMax, int nodes, long reserved = 0)
     {
         var all = Math.Max(Math.Min(pidMax / PidMaxDivisor, (long)(threadsMax * ThreadsOfPods)) / nodes, EnoughForANode);
-        return new PidLimits(all, Math.Max(all / 16, EnoughForOnePod));
+        if (reserved > 0) all = Math.Min(all, Math.Min(pidMax, threadsMax) - reserved);
+        return new PidLimits(all, Math.Max(all / 16, all * 2 / 3 >= EnoughForLargePod ? EnoughForLargePod : EnoughForOnePod));
     }
 }

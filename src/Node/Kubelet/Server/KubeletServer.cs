@@ -35,10 +35,13 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
         await using var app = builder.Build();
         app.Use(RequestException.RespondAsync);
         app.Use(AuthorizeAsync);
+        app.Use(new IdleStreams(settings.Hardening.StreamIdleTimeout, time).ServeAsync);
         app.UseRouting();
         endpoints.Map(app);
         await app.StartAsync(cancellationToken);
-        logs.CreateLogger<KubeletServer>().Serving($"https://{settings.Address}:{settings.Port}");
+        var log = logs.CreateLogger<KubeletServer>();
+        foreach (var warning in settings.Hardening.Tls.Warnings) log.TlsWarning(warning);
+        log.Serving($"https://{settings.Address}:{settings.Port}");
         await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await app.StopAsync(CancellationToken.None);
     }
@@ -55,7 +58,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
             // WebSockets of kubectl's kind upgrade an HTTP/1.1 connection.
             listen.Protocols = HttpProtocols.Http1;
             listen.Use(filters.ForConnections);
-            listen.UseTls(certificate, _trust, ClientCertificates.Requested);
+            listen.UseTls(certificate, _trust, ClientCertificates.Requested, settings.Hardening.Tls);
         });
     }
 

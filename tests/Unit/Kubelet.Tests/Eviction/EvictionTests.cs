@@ -73,7 +73,8 @@ public sealed class EvictionTests
     }
 
     [Theory]
-    [InlineData(32768, 200_000, 1, 8192, 1024)]
+    [InlineData(32768, 200_000, 1, 8192, 4096)]
+    [InlineData(4_194_304, 61_000, 3, 18_300, 4096)]
     [InlineData(32768, 200_000, 3, 2730, 1024)]
     [InlineData(32768, 200_000, 50, 2048, 1024)]
     [InlineData(4_194_304, 200_000, 1, 180_000, 11_250)]
@@ -90,13 +91,15 @@ public sealed class EvictionTests
     }
 
     [Theory]
-    [InlineData(50, 100, false)]
-    [InlineData(15, 100, true)]
-    [InlineData(60, 500, false)]
-    public void A_disk_is_scarce_if_little_is_left_of_it(long available, long total, bool isScarce)
+    [InlineData(50, 100, "1Gi", false)]
+    [InlineData(15, 100, "1Gi", true)]
+    [InlineData(60, 500, "1Gi", false)]
+    [InlineData(90, 500, "15%", true)]
+    [InlineData(110, 500, "15%", false)]
+    public void A_disk_is_scarce_if_little_is_left_of_it(long available, long total, string threshold, bool isScarce)
     {
         var room = new NodeRoom(1 << 30, 1 << 30, available << 30, total << 30, 1, 32768);
-        Assert.Equal(isScarce, NodePressures.Judge(room, EvictionThresholds.Default).IsDiskScarce);
+        Assert.Equal(isScarce, NodePressures.Judge(room, EvictionThresholds.Parse(["imagefs.available<" + threshold])).IsDiskScarce);
     }
 
     [Fact]

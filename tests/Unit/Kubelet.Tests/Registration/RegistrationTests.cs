@@ -220,6 +220,18 @@ public sealed class RegistrationTests : IAsyncLifetime
         Assert.Equal((isStale, false), (cni.IsStale("10.244.1.5"), cni.IsStale("10.244.3.5")));
     }
 
+    [Fact]
+    public async Task A_node_reports_a_new_boot_once()
+    {
+        await ReportAsync();
+        Assert.DoesNotContain(_world.Events, e => e.Contains("Rebooted", StringComparison.Ordinal));
+
+        var boot = (await ReportAsync()).NodeInfo!.BootID;
+
+        Assert.Equal($"Warning Rebooted: Node node has been rebooted, boot id: {boot}",
+            Assert.Single(_world.Events, e => e.Contains("Rebooted", StringComparison.Ordinal)));
+    }
+
     private NodeAgent AgentWithDisk(KubeClient client) =>
         new(client, KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node"), MachineFacts.Read("/"),
             new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => ["disk"], _world,
