@@ -8,7 +8,7 @@ public static class KubeletProcess
 {
     /// <summary>All nodes share the disk of this machine. That it is nearly full of other things must not end pods, as a share of it would.
     /// </summary>
-    private const string EvictionThresholds =
+    internal const string EvictionThresholds =
         "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,nodefs.inodesFree<100k,imagefs.inodesFree<100k";
 
     private const string ControlPlaneTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule";
@@ -54,6 +54,8 @@ public static class KubeletProcess
                 $"--client-ca-file={paths.PkiFile("ca.crt")}",
                 "--rotate-certificates=true",
                 $"--eviction-hard={EvictionThresholds}",
+                "--eviction-pressure-transition-period=0s",
+                "--image-gc-high-threshold=100",
                 $"--healthz-bind-address={spec.NodeIp(n)}",
                 $"--cluster-dns={spec.ClusterDns}",
                 $"--cluster-domain={ClusterNetwork.ClusterDomain}",

@@ -65,9 +65,15 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         Arguments = [$"--state={paths.Root}"],
     }, "agent");
 
+    /// <summary>A machine has the defaults of Kubernetes. One that was set up without a reservation keeps the thresholds that it had,
+    /// so that an upgrade evicts nothing.</summary>
     private ProcessSpec Kubelet() => WithFlags(Rename(KubeletProcess.Of(1, spec, paths), "kubelet"),
         ("--capacity", null),
         ("--nodes-on-machine", null),
+        ("--kube-reserved", machine.KubeReserved),
+        ("--eviction-hard", machine.KubeReserved is null ? KubeletProcess.EvictionThresholds : null),
+        ("--eviction-pressure-transition-period", null),
+        ("--image-gc-high-threshold", null),
         ("--cgroup-root", machine.HasSystemd ? null : NodeCgroup.Root(1)),
         ("--cgroup-driver", machine.HasSystemd ? "systemd" : null),
         ("--cni-conf-file", machine.HasPodNetwork ? ContainerdProcess.CniConfigFile(1, paths) : null),
