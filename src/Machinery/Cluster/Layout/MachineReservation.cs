@@ -1,19 +1,9 @@
-using System.Globalization;
-
 namespace MiniKube.Machinery.Cluster.Layout;
 
 /// <summary>What a new machine reserves for its own processes and its operating system.</summary>
 public static class MachineReservation
 {
     private const long Mebibyte = 1 << 20;
-
-    /// <summary>The reservation for the memory that this machine has.</summary>
-    public static string OfThisMachine(bool isControlPlane)
-    {
-        var total = File.ReadLines("/proc/meminfo").Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .First(words => words[0] == "MemTotal:");
-        return For(isControlPlane, long.Parse(total[1], CultureInfo.InvariantCulture) * 1024);
-    }
 
     /// <summary>When idle, the processes of a control plane take about 330 MB, and those of a worker 200 MB. They grow with the number
     /// of pods, and so with the machine. A small machine keeps room for the add-ons and a few pods.</summary>
