@@ -35,18 +35,21 @@ public sealed class RunningNode : IAsyncDisposable
 
     public string NodeFolder => new ClusterPaths(_folder.Path).Node(1);
 
+    public int Port => _port;
+
     public GrpcChannel Channel => _channel!;
 
     private string Socket => new ClusterPaths(_folder.Path).ContainerdSocket(1);
 
-    private string CgroupRoot => "/mk-it-" + Path.GetFileName(_folder.Path);
+    public string CgroupRoot => "/mk-it-" + Path.GetFileName(_folder.Path);
 
     /// <param name="spec">The pod's spec as YAML, indented by two. It runs on the node's network.</param>
     /// <param name="runc">A program to use in place of runc.</param>
     /// <param name="prepare">Gets a channel to containerd before the kubelet starts.</param>
     /// <param name="logins">The <c>config.json</c> in the kubelet's folder.</param>
+    /// <param name="configuration">A KubeletConfiguration.</param>
     public static async Task<RunningNode> StartAsync(string spec, TimeProvider? time = null, string runc = "runc",
-        Func<GrpcChannel, Task>? prepare = null, string logins = "{}")
+        Func<GrpcChannel, Task>? prepare = null, string logins = "{}", string configuration = "")
     {
         var node = new RunningNode();
         try
@@ -54,6 +57,7 @@ public sealed class RunningNode : IAsyncDisposable
             await node.StartContainerdAsync(runc);
             if (prepare is not null) await prepare(node._channel!);
             await File.WriteAllTextAsync(Directory.CreateDirectory(node._folder["kubelet"]).FullName + "/config.json", logins);
+            await File.WriteAllTextAsync(node._folder["config.yaml"], configuration);
             node.StartKubelet(spec, time ?? TimeProvider.System);
             return node;
         }
@@ -172,6 +176,7 @@ public sealed class RunningNode : IAsyncDisposable
         _parts = new KubeletParts(KubeletSettings.From(new KubeletOptions
         {
             Kubeconfig = _folder["kubeconfig"],
+            Config = _folder["config.yaml"],
             HostnameOverride = NodeName,
             NodeIp = ["127.0.0.1"],
             RuntimeEndpoint = "unix://" + Socket,
