@@ -34,6 +34,11 @@ public sealed record MachineSpec
     /// <summary>The resolver configuration for pods. Null for that of the machine.</summary>
     public string? ResolvConf { get; init; }
 
+    /// <summary>The kubelet's <c>--kube-reserved</c>. Null on the machines of releases that reserved nothing, which also keep the
+    /// eviction thresholds of <c>mk up</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KubeReserved { get; init; }
+
     /// <summary>The socket of a container runtime that the user runs, as <c>unix://PATH</c>. Null for our own containerd.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RuntimeEndpoint { get; init; }

@@ -39,7 +39,7 @@ internal sealed class NodeSizeOptions
 
     private static string MachineCpus() => Math.Max(MinDefaultCpus, Environment.ProcessorCount).ToString(CultureInfo.InvariantCulture);
 
-    private static string MachineMemory() => File.ReadLines("/proc/meminfo")
+    internal static string MachineMemory() => File.ReadLines("/proc/meminfo")
         .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).First(words => words[0] == "MemTotal:")[1] + "Ki";
 
     private static Option<string?> Size(string name, string description) =>

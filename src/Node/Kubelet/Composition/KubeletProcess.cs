@@ -70,6 +70,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("cleanup", loops.Cleanup().RunAsync)
             .Add("stopped tasks", new StoppedTasks(_parts.Channel, _parts.Time, _parts.Log).RunAsync)
             .Add("eviction", loops.Eviction().RunAsync)
+            .AddTask("machine", loops.RunMachineAsync)
             .AddTask("certificates", certificates.RunAsync)
             .Add("log limits", loops.LogLimits().RunAsync)
             .Add("kernel limits", _pods.KernelLimits.RunAsync)

@@ -49,7 +49,10 @@ internal sealed class PodParts : IAsyncDisposable
         Checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
         Status = new StatusManager(parts.Client, StatusTurns.Order(parts.Time), parts.Time, parts.Log,
             (pod, status) => Manager!.SaveStatus(pod, status));
-        UnusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
+        UnusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log)
+        {
+            MinimumAge = parts.Settings.Images.MinimumAge,
+        };
         _cniRecords = new CniRecords(parts.Settings.CniConfFile, parts.Log);
         _repair = parts.Settings.RegistryConfigDir is null ? null : new ImageRepair(parts.Channel, parts.Time, parts.Log);
         Recovery = new NodeRecovery(parts.Channel, _cniRecords, _repair, parts.Paths, parts.Time, parts.Log);
@@ -193,6 +196,7 @@ internal sealed class PodParts : IAsyncDisposable
             Images = Images,
             ImageContents = _parts.Snapshots,
             NodeName = _parts.Settings.NodeName,
+            Thresholds = _parts.Settings.Thresholds,
             IsReportedInUse = volume => Agent.HasReported(volume),
             Time = _parts.Time,
         });

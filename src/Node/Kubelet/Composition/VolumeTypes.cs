@@ -40,6 +40,8 @@ public sealed record VolumeServices
 
     public Func<NfsMount, CancellationToken, Task> MountNfs { get; init; } = NfsMount.NewRunner();
 
+    public EvictionThresholds Thresholds { get; init; } = EvictionThresholds.None;
+
     public required TimeProvider Time { get; init; }
 }
 
@@ -51,7 +53,7 @@ public static class VolumeTypes
         new EmptyDirType(services.Paths),
         new HostPathType(services.Paths.Standard),
         new ShownInPodFolder(new DiskType(services.Paths), services.Paths),
-        new ShownInPodFolder(new LocalType(NodePressures.IsScarceAt), services.Paths),
+        new ShownInPodFolder(new LocalType(folder => NodePressures.IsScarceAt(folder, services.Thresholds)), services.Paths),
         new ShownInPodFolder(new LoopType(services.Paths), services.Paths),
         new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time),
             new ProjectedMemory(services.Paths)),

@@ -62,6 +62,7 @@ public sealed class ContainerConfigGenerator(
             HasCgroupV2 = node.HasCgroupV2,
             CanLimitSwap = node.CanLimitSwap,
             SeccompProfiles = paths.SeccompProfiles,
+            SeccompDefault = node.Sandbox.SeccompDefault,
             TargetId = context.TargetOf(container),
             Users = context.Sandbox.Linux.SecurityContext.NamespaceOptions.UsernsOptions,
         });

@@ -43,6 +43,9 @@ public sealed record ContainerInputs
     /// <summary>The folder of the seccomp profiles that pods can name.</summary>
     public string SeccompProfiles { get; init; } = "/var/lib/kubelet/seccomp";
 
+    /// <summary>Whether a container that names no seccomp profile gets the runtime's.</summary>
+    public bool SeccompDefault { get; init; }
+
     /// <summary>The container whose process namespace this one joins.</summary>
     public string? TargetId { get; init; }
 
@@ -72,7 +75,8 @@ public static class ContainerConfigs
             Linux = new Cri.LinuxContainerConfig
             {
                 Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes, inputs.HasCgroupV2, inputs.CanLimitSwap),
-                SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles, inputs.Users),
+                SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles, inputs.Users,
+                    inputs.SeccompDefault),
             },
         };
         if (inputs.TargetId is { } target)

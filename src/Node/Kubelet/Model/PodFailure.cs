@@ -12,6 +12,9 @@ public sealed record PodFailure(string Reason, string Message)
     /// <summary>The longest grace period that the pod gets.</summary>
     public long MaxGraceSeconds { get; init; } = long.MaxValue;
 
+    /// <summary>Whether a soft threshold has caused the eviction, so that the pod gets its grace period.</summary>
+    public bool IsSoft { get; init; }
+
     /// <summary>Whether the node is the cause, not the pod. Jobs can choose not to count such failures.</summary>
     public bool IsDisruption { get; init; }
 

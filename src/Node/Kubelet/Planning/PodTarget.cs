@@ -18,13 +18,15 @@ public sealed record PodTarget(Pod Pod, bool Removed = false, PodFailure? Failur
 
     public bool IsEvicted => Failure?.Reason == PodFailure.Evicted;
 
+    public bool IsEvictedAtOnce => Failure is { Reason: PodFailure.Evicted, IsSoft: false };
+
     /// <summary>Seconds between the polite and the forced end.</summary>
     public long GraceSeconds
     {
         get
         {
             var grace = Math.Min(Pod.GracePeriodSeconds, Failure?.MaxGraceSeconds ?? long.MaxValue);
-            if (IsEvicted) return Math.Min(grace, MinimumGrace);
+            if (IsEvictedAtOnce) return Math.Min(grace, MinimumGrace);
             return Math.Clamp(grace, MinimumGrace, MaxGraceSeconds);
         }
     }

@@ -2,8 +2,10 @@ using System.CommandLine;
 using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
@@ -70,6 +72,7 @@ internal sealed class MachineOptions
         Supervisor = SystemdUnits.IsAvailable ? "systemd" : "shell",
         Version = Member.Version,
         ResolvConf = MemberChecks.FindResolvConf(),
+        KubeReserved = MachineReservation.For(isControlPlane, new Quantity(NodeSizeOptions.MachineMemory()).Value),
         RuntimeEndpoint = RuntimeEndpoint(result),
     });
 

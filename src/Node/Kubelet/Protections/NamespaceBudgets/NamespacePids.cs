@@ -31,7 +31,7 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
 
     public static readonly Limit OfPod = new("pod-pids", 1024, "processes and threads")
     {
-        Amount = "a sixteenth of node-pids, and at least 1,024",
+        Amount = "a sixteenth of node-pids, and at least 4,096, or 1,024 if node-pids is below 6,144",
         Rule = "The processes and threads of a pod (--pod-max-pids). At the limit, fork fails.",
         InKubernetes = "No limit by default.",
     };

@@ -18,7 +18,8 @@ public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, ISto
     public static readonly Limit Size = new("local-volume-size", 0, "bytes")
     {
         Amount = "the size of its claim",
-        Rule = "What pods write to a local volume that is a folder, while less than a fifth of its disk and less than 20 GiB are free. "
+        Rule = "What pods write to a local volume that is a folder, while less than a fifth of its disk and less than 20 GiB are free, "
+            + "or less than 4/3 of an eviction threshold in percent. "
             + "Above it, its pods are evicted, and no other pod gets the volume until the claim is expanded.",
         InKubernetes = "The size of a local volume is not enforced.",
     };
