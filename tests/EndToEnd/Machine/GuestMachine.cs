@@ -21,7 +21,8 @@ internal sealed class GuestMachine
     {
         var environment = new Dictionary<string, string>(_environment) { ["COMMAND"] = command };
         var source = input is null ? "/dev/null" : $"{Folder}/{input}";
-        return await Shell.RunAsync($"{Folder}/guest run \"$COMMAND\" <{source}", environment, Shell.BuildTimeout) with { Command = command };
+        var result = await Shell.RunAsync($"{Folder}/guest run \"$COMMAND\" <{source}", environment, Shell.BuildTimeout);
+        return result with { Command = command };
     }
 
     public async Task<ToolResult> MustRunAsync(string command, string? input = null) => (await RunAsync(command, input)).MustSucceed();
@@ -31,7 +32,8 @@ internal sealed class GuestMachine
         Shell.UntilAsync($"`{command}` succeeds and says \"{string.Join("\", \"", texts)}\"", async () =>
         {
             var result = await RunAsync(command);
-            return (result.ExitCode == 0 && texts.All(t => result.Output.Contains(t, StringComparison.Ordinal)), result.Output + result.Error);
+            var saysAll = texts.All(t => result.Output.Contains(t, StringComparison.Ordinal));
+            return (result.ExitCode == 0 && saysAll, result.Output + result.Error);
         });
 
     /// <summary>Ends the guest, and keeps its logs in <c>artifacts/test-results</c>.</summary>

@@ -74,6 +74,8 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--eviction-hard", machine.KubeReserved is null ? KubeletProcess.EvictionThresholds : null),
         ("--eviction-pressure-transition-period", null),
         ("--image-gc-high-threshold", null),
+        // Leaves ordinary pods the 30 seconds that they have by default.
+        ("--shutdown-grace-period", "40s"),
         ("--cgroup-root", machine.HasSystemd ? null : NodeCgroup.Root(1)),
         ("--cgroup-driver", machine.HasSystemd ? "systemd" : null),
         ("--cni-conf-file", machine.HasPodNetwork ? ContainerdProcess.CniConfigFile(1, paths) : null),

@@ -215,7 +215,8 @@ internal sealed class PodParts : IAsyncDisposable
         var (probes, ids, links) = (new ProbeResults(), new RuntimeIdIndex(), new ContainerLogLinks(runtime, _parts.Paths, _parts.Log));
         var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time) { Waits = Waits() };
         var cniFolder = Path.GetDirectoryName(_parts.Settings.CniConfFile) ?? StandardPaths.CniConfiguration;
-        var shaped = new BandwidthLimits(new PodRuntime(runtime), cniFolder, events);
+        var labeled = new UnappliedLabels(new PodRuntime(runtime), runtime.ConfigurationAsync, events);
+        var shaped = new BandwidthLimits(labeled, cniFolder, events);
         IPodRuntime podRuntime = new QueuedRuntime(new FixedImageNames(shaped, _parts.Channel, time), starts);
         if (_repair is not null) podRuntime = new CheckedSandboxes(podRuntime, runtime, _repair);
         var probers = NewProbers(starts);

@@ -84,7 +84,7 @@ public sealed class NodeShutdownTests
     [InlineData("ReplicaSet", "Always", null, false)]
     [InlineData("Job", "Never", "Terminated", false)]
     [InlineData(null, "Always", "Terminated", false)]
-    public void Only_the_replaced_pods_of_services_are_deleted_after_the_boot(string? owner, string policy, string? reason, bool expected) =>
+    public void Only_replaced_pods_of_services_are_deleted_after_the_boot(string? owner, string policy, string? reason, bool expected) =>
         Assert.Equal(expected, ShutdownPlan.IsLeftover(Owned(owner, policy) with { Status = new PodStatus { Reason = reason } }));
 
     private static async Task RunKubeletAsync(WorkerWorld world, Func<PodManager, CancellationToken, Task> use)
