@@ -51,7 +51,15 @@ public sealed record Component(string Name, ProcessKind Kind, IReadOnlyList<stri
     /// <summary>Adds the user's flags. Ours of the same names are removed, because a repeated flag would extend a list.</summary>
     internal static ProcessSpec Apply(ProcessSpec process, ClusterSpec spec) =>
         All.FirstOrDefault(c => c.Kind == process.Kind)?.FlagsIn(spec) is [_, ..] flags
-            ? process with { Arguments = [.. process.Arguments.Where(ours => !flags.Select(NameOf).Contains(NameOf(ours))), .. flags] }
+            ? process with
+            {
+                Arguments =
+                [
+                    .. process.Arguments.Where(ours => !flags.Select(NameOf).Contains(NameOf(ours))),
+                    .. process.Kind == ProcessKind.Kubelet ? KubeletProcess.YieldToFile([.. flags.Select(NameOf)], spec) : [],
+                    .. flags,
+                ],
+            }
             : process;
 
     private static string NameOf(string flag) => flag.Split('=')[0].TrimStart('-');

@@ -1,4 +1,6 @@
 using MiniKube.Machinery.Hosting.Options;
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -6,11 +8,31 @@ namespace MiniKube.Machinery.Cluster.Processes;
 /// <param name="GraceSeconds">Zero if the kubelet's graceful shutdown is turned off.</param>
 internal sealed record ShutdownSettings(string Node, int GraceSeconds)
 {
+    private const string Period = "shutdown-grace-period";
+
     public static ShutdownSettings Of(IEnumerable<ProcessSpec> processes)
     {
         var flags = processes.FirstOrDefault(p => p.Kind == ProcessKind.Kubelet)?.Arguments ?? [];
         string Flag(string name) => flags.LastOrDefault(f => f.StartsWith($"--{name}=", StringComparison.Ordinal))?.Split('=', 2)[1] ?? "";
-        var grace = GoDuration.TryParse(Flag("shutdown-grace-period"), out var span) ? span : TimeSpan.Zero;
+        var period = (Flag("default-flags").Split(',').Contains(Period) ? PeriodIn(Flag("config")) : null) ?? Flag(Period);
+        var grace = GoDuration.TryParse(period, out var span) ? span : TimeSpan.Zero;
         return new ShutdownSettings(Flag("hostname-override"), (int)Math.Clamp(Math.Ceiling(grace.TotalSeconds), 0, int.MaxValue / 2));
+    }
+
+    /// <summary>Null if a KubeletConfiguration sets no period. The kubelet itself reports a file that is missing or invalid.</summary>
+    private static string? PeriodIn(string file)
+    {
+        try
+        {
+            var yaml = new YamlStream();
+            yaml.Load(new StringReader(File.ReadAllText(file)));
+            return yaml.Documents is [{ RootNode: YamlMappingNode fields }, ..]
+                && fields.Children.TryGetValue("shutdownGracePeriod", out var node)
+                && node.ToString() is not ("" or "0s" or "null") and var period ? period : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or YamlException)
+        {
+            return null;
+        }
     }
 }

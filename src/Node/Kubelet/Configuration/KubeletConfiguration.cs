@@ -56,6 +56,7 @@ public sealed partial class KubeletConfiguration
     /// <exception cref="FormatException">A field has the wrong type, or asks for something that this kubelet does not do.</exception>
     public KubeletOptions Complete(KubeletOptions flags)
     {
+        flags = WithoutDefaults(flags);
         var options = flags with
         {
             RuntimeEndpoint = Or(flags.RuntimeEndpoint, Text("containerRuntimeEndpoint")),

@@ -30,6 +30,9 @@ public sealed record KubeletOptions
     [Flag("config", "Path to a KubeletConfiguration file. Command-line flags override it.")]
     public string? Config { get; init; }
 
+    [Flag("default-flags", "The names of flags that are only defaults, so that the file of --config overrides them.")]
+    public string[] DefaultFlags { get; init; } = [];
+
     [Flag("hostname-override", "The name of the node. The default is the host name.")]
     public string? HostnameOverride { get; init; }
 
@@ -154,7 +157,7 @@ public sealed record KubeletOptions
     [Flag("container-log-max-files", "The number of log files that are kept for a container.")]
     public int? ContainerLogMaxFiles { get; init; }
 
-    [Flag("shutdown-grace-period", "How long pods have to end when the kubelet receives SIGPWR, which says that the node shuts down.")]
+    [Flag("shutdown-grace-period", "How long pods have to end when the node shuts down. SIGPWR also begins a shutdown.")]
     public TimeSpan? ShutdownGracePeriod { get; init; }
 
     [Flag("shutdown-grace-period-critical-pods", "The part of --shutdown-grace-period that is reserved for critical pods.")]

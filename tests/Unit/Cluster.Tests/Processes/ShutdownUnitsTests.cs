@@ -20,6 +20,18 @@ public sealed class ShutdownUnitsTests : IDisposable
     }
 
     [Fact]
+    public async Task The_users_configuration_file_sets_it_too()
+    {
+        var file = Path.Combine(_systemd.Paths.Root, "kubelet.yaml");
+        await File.WriteAllTextAsync(file, "shutdownGracePeriod: 5m");
+        string[] yielding = Machinery.Cluster.Layout.KubeletProcess.YieldToFile(["config"], new Machinery.Cluster.ClusterSpec());
+
+        await InstallAsync(["--shutdown-grace-period=40s", .. yielding, $"--config={file}"]);
+
+        Assert.Contains("end-pods 300 ", Unit("mk-pods.service"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Pods_stop_before_any_process_and_systemd_leaves_their_slices_alone()
     {
         await InstallAsync("--shutdown-grace-period=30s");
