@@ -36,7 +36,16 @@ public sealed class ClusterOptionTests : IDisposable
         Assert.Equal(["none"], parsed.GetValue<string[]>("--etcd-arg")!);
     }
 
+    [Fact]
+    public void The_file_of_the_hardening_guide_of_k3s_is_understood() =>
+        Assert.Equal(["streaming-connection-idle-timeout=5m", "protect-kernel-defaults=true"], WithFile("init", """
+            protect-kernel-defaults: true
+            secrets-encryption: true
+            kubelet-arg: [streaming-connection-idle-timeout=5m]
+            """).GetValue<string[]>("--kubelet-arg")!);
+
     [Theory]
+    [InlineData("init", "secrets-encryption: false", "Secrets are always encrypted")]
     [InlineData("up", "nodez: 1", "unknown key \"nodez\"")]
     [InlineData("join m1", "disable: dns", "unknown key \"disable\"")]
     [InlineData("init", "config: other.yaml", "unknown key \"config\"")]

@@ -80,6 +80,15 @@ public sealed partial class MachineViewsTests
     }
 
     [Fact]
+    public void A_machine_of_another_cluster_is_not_told_to_leave()
+    {
+        const string Failure = "tls: failed to verify certificate: x509: certificate signed by unknown authority";
+        var foreign = M3 with { IsReady = false, Failure = Failure };
+        var finding = Assert.Single(Find(Of(M1, M2, foreign)), f => f is { Severity: Severity.Error, IsSymptom: false });
+        Assert.Contains("reset only the machine whose cluster no longer exists", finding.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Only_a_lone_control_plane_moves_to_a_new_address()
     {
         var (own, moved) = (WithStore(M1, "failed", "cannot listen"), new MachineFacts { Standing = Standing.Moved });

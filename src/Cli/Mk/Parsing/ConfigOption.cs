@@ -23,7 +23,7 @@ internal sealed class ConfigOption : Option<string?>
         if (parsed.GetValue(this) is not { } file) return [];
         var command = parsed.CommandResult.Command;
         List<string> words = [];
-        foreach (var (key, value) in Read(file))
+        foreach (var (key, value) in WithoutK3sKeys(Read(file), file))
         {
             var option = command.Options.FirstOrDefault(o => o != this && o.Aliases.Append(o.Name).Contains("--" + key))
                 ?? throw Mistake(file, $"unknown key \"{key}\"; the keys are the options in `mk {command.Name} --help`, without --");
@@ -32,6 +32,20 @@ internal sealed class ConfigOption : Option<string?>
         }
 
         return words;
+    }
+
+    /// <summary>Turns the two switches of k3s's hardening guide into what they mean here.</summary>
+    private static JsonObject WithoutK3sKeys(JsonObject entries, string file)
+    {
+        if (entries.Remove("secrets-encryption", out var encrypts) && encrypts?.ToString() != "true")
+            throw Mistake(file, "\"secrets-encryption\" must be true, because Secrets are always encrypted");
+        if (!entries.Remove("protect-kernel-defaults", out var protects)) return entries;
+        if (protects?.ToString() is not ("true" or "false")) throw Mistake(file, "\"protect-kernel-defaults\" must be true or false");
+        entries.Remove("kubelet-arg", out var given);
+        var flags = given as JsonArray ?? (given is null ? [] : [given]);
+        flags.Add((JsonNode)$"protect-kernel-defaults={protects}");
+        entries["kubelet-arg"] = flags;
+        return entries;
     }
 
     /// <summary>Null if the value does not fit the option.</summary>

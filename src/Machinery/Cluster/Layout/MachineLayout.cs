@@ -2,6 +2,7 @@ using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
@@ -76,11 +77,17 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--image-gc-high-threshold", null),
         // Leaves ordinary pods the 30 seconds that they have by default.
         ("--shutdown-grace-period", "40s"),
+        ("--shutdown-grace-period-critical-pods", HasShortShutdown ? "0s" : "10s"),
         ("--cgroup-root", machine.HasSystemd ? null : NodeCgroup.Root(1)),
         ("--cgroup-driver", machine.HasSystemd ? "systemd" : null),
         ("--cni-conf-file", machine.HasPodNetwork ? ContainerdProcess.CniConfigFile(1, paths) : null),
         ("--cni-bin-dir", NodeFolders.HasCniFolders(machine) ? new NodeFolders(1, paths).CniPrograms : null),
-        ("--resolv-conf", MemberChecks.KubeletResolvConf(machine)));
+        ("--resolv-conf", machine.ResolvConf ?? "/etc/resolv.conf"));
+
+    /// <summary>Whether the user's period leaves no room for that of critical pods.</summary>
+    private bool HasShortShutdown => spec.ComponentFlags?.GetValueOrDefault("kubelet")?.Select(flag => flag.Split('=', 2))
+        .LastOrDefault(flag => flag[0] == "--shutdown-grace-period") is [_, var period]
+        && GoDuration.TryParse(period, out var span) && span <= TimeSpan.FromSeconds(10);
 
     /// <summary>A runtime that the user runs pulls images itself, and reads the usual folder of CNI.</summary>
     private ProcessSpec WithRuntime(ProcessSpec kubelet) => machine.RuntimeEndpoint is null ? kubelet : WithFlags(kubelet,

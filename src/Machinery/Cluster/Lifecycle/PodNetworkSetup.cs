@@ -57,6 +57,11 @@ public sealed class PodNetworkSetup(LocalCluster cluster, Progress progress, Tim
             await SearchAsync(admin, nodes, [.. follows[true]], TestsAfterChange,
                 $"Then repeat this command; the pod network stays {before.PodNetwork}", cancellationToken).ConfigureAwait(false);
         }
+        catch (ClusterException e) when (before.PodNetwork == _machine.PodNetwork)
+        {
+            // Nothing has changed, and the command may have other settings to apply.
+            progress.Line("!", Step, e.Message);
+        }
         catch (ClusterException)
         {
             await ClusterRecord.PublishAsync(admin, before, cancellationToken).ConfigureAwait(false);

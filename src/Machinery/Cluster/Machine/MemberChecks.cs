@@ -14,11 +14,6 @@ public static class MemberChecks
     /// <summary>The file that pods get in place of <c>/etc/resolv.conf</c>; null if that will do, or there is no better one.</summary>
     public static string? FindResolvConf() => NameServers.Read().NeedResolver && File.Exists(ResolvedFile) ? ResolvedFile : null;
 
-    /// <summary>The kubelet finds the servers behind systemd-resolved itself, and so follows a machine that starts or stops using it.
-    /// </summary>
-    internal static string KubeletResolvConf(MachineSpec machine) =>
-        machine.ResolvConf is null or ResolvedFile ? "/etc/resolv.conf" : machine.ResolvConf;
-
     internal static async Task<IEnumerable<MachineProblem>> FindAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         var machine = cluster.Spec.Machine!;
@@ -39,7 +34,7 @@ public static class MemberChecks
         var overlaps = NetworkChecks.Overlaps(cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
             isNew);
         problems.AddRange(overlaps.Select(p => cluster.IsJoin ? p with { Fix = "remove the other network, and repeat `mk join`" } : p));
-        if (machine.ResolvConf is null && !NameServers.Read().Addresses.Any(NameServers.IsReachableFromPods))
+        if ((machine.ResolvConf ?? FindResolvConf()) is null && !NameServers.Read().Addresses.Any(NameServers.IsReachableFromPods))
             problems.Add(new(false, "the name servers of this machine listen only on its loopback address",
                 "Pods cannot resolve names outside the cluster.", "give --resolv-conf a file that names other servers"));
         return problems;

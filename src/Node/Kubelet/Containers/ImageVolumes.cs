@@ -83,9 +83,10 @@ internal sealed class ImageVolumes(
         if (plan.Blocked.Count > 0)
             Ignore(pod, container, plan.Blocked, "the runtime cannot mount it around another volume or the working directory");
         string[] present = [.. plan.Mounted.Where(path => Directory.Exists(root + path))];
+        // The copy counts toward the limit, and must leave the container its room.
         if (container.Resources?.Limits is { } limits && limits.TryGetValue("ephemeral-storage", out var limit)
-            && present.Select(path => DiskUsage.Of(root + path, cancellationToken).Bytes).Aggregate(0L, DiskUsage.Add) > limit.Value)
-            return Ignore(pod, container, plan.Mounted, "its files exceed the container's limit for ephemeral-storage");
+            && present.Select(path => DiskUsage.Of(root + path, cancellationToken).Bytes).Aggregate(0L, DiskUsage.Add) > limit.Value / 10)
+            return Ignore(pod, container, plan.Mounted, "its files exceed a tenth of the container's limit for ephemeral-storage");
         var folder = FolderOf(pod, container);
         try
         {

@@ -12,6 +12,7 @@ internal sealed class PressureTracker(EvictionThresholds hard, EvictionPolicy po
     private long? _lastMemory;
     private long? _lastDisk;
     private long? _lastPids;
+    private (bool Space, bool Files) _lacked;
     private volatile NodePressures _reported = new(Memory: false, Disk: false, Pids: false);
 
     /// <summary>What the node's conditions say: every threshold that is met, or was met within the transition period.</summary>
@@ -28,8 +29,10 @@ internal sealed class PressureTracker(EvictionThresholds hard, EvictionPolicy po
             var urgent = NodePressures.Of(room, hard, signal => _metSince.ContainsKey((signal, false)));
             var met = NodePressures.Of(
                 room, hard, signal => _metSince.ContainsKey((signal, false)) || _metSince.ContainsKey((signal, true)));
-            _reported = new NodePressures(
-                Lasts(met.Memory, ref _lastMemory, now), Lasts(met.HasFullDisk, ref _lastDisk, now), Lasts(met.Pids, ref _lastPids, now));
+            if (met.HasFullDisk) _lacked = (met.Disk, met.Files);
+            var isFull = Lasts(met.HasFullDisk, ref _lastDisk, now);
+            _reported = new NodePressures(Lasts(met.Memory, ref _lastMemory, now), isFull && _lacked.Space,
+                Lasts(met.Pids, ref _lastPids, now), isFull && _lacked.Files);
             if (urgent.IsAny) return urgent;
             var soft = NodePressures.Of(room, hard, signal => IsDue((signal, true), now));
             var grace = policy.MaxPodGraceSeconds >= 0 ? policy.MaxPodGraceSeconds : long.MaxValue;

@@ -66,9 +66,10 @@ public sealed class PackageChangesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("/run/systemd/resolve/resolv.conf", "/etc/resolv.conf")]
+    [InlineData(null, "/etc/resolv.conf")]
+    [InlineData("/run/systemd/resolve/resolv.conf", "/run/systemd/resolve/resolv.conf")]
     [InlineData("/etc/pods.conf", "/etc/pods.conf")]
-    public void The_kubelet_depends_on_neither_the_host_name_nor_resolved(string saved, string used)
+    public void The_kubelet_gets_the_recorded_name_and_resolver_file(string? saved, string used)
     {
         var spec = new ClusterSpec().On(new MachineSpec { Name = "m1", Address = "192.0.2.1", ResolvConf = saved });
         var kubelet = ClusterLayout.Plan(spec, new ClusterPaths("/state")).Single(p => p.Kind == ProcessKind.Kubelet);

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
 
 namespace MiniKube.Cluster.Tests.Processes;
 
@@ -19,12 +21,23 @@ public sealed class ShutdownUnitsTests : IDisposable
         Assert.Contains(last, Unit("mk-pods.service"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("0s", "0s")]
+    [InlineData("2m", "10s")]
+    public void Critical_pods_get_no_share_of_a_very_short_period(string period, string share)
+    {
+        var spec = Component.All.Single(c => c.Name == "kubelet")
+            .WithFlags(new ClusterSpec().On(new MachineSpec { Name = "m1", Address = "192.0.2.1" }), [$"--shutdown-grace-period={period}"]);
+        Assert.Contains($"--shutdown-grace-period-critical-pods={share}",
+            ClusterLayout.Plan(spec, _systemd.Paths).SelectMany(p => p.Arguments));
+    }
+
     [Fact]
     public async Task The_users_configuration_file_sets_it_too()
     {
         var file = Path.Combine(_systemd.Paths.Root, "kubelet.yaml");
         await File.WriteAllTextAsync(file, "shutdownGracePeriod: 5m");
-        string[] yielding = Machinery.Cluster.Layout.KubeletProcess.YieldToFile(["config"], new Machinery.Cluster.ClusterSpec());
+        var yielding = KubeletProcess.YieldToFile(["config"], new ClusterSpec());
 
         await InstallAsync(["--shutdown-grace-period=40s", .. yielding, $"--config={file}"]);
 

@@ -61,11 +61,11 @@ public sealed class ImageVolumeTests : IAsyncLifetime
     public async Task A_copy_that_would_get_the_pod_evicted_is_not_made()
     {
         _world.ImageFiles.Script = "mkdir data; head -c 100000 /dev/urandom >data/file";
-        var limits = new Dictionary<string, Quantity> { ["ephemeral-storage"] = Amount.FromUnits(50_000) };
+        var limits = new Dictionary<string, Quantity> { ["ephemeral-storage"] = Amount.FromUnits(110_000) };
 
         Assert.Empty(await CreateAsync("/data", resources: new() { Limits = limits }));
         Assert.Equal("Warning ImageVolumeIgnored: The image's VOLUME /data stays in the container's root file system: its files exceed "
-            + "the container's limit for ephemeral-storage", Assert.Single(_world.Events));
+            + "a tenth of the container's limit for ephemeral-storage", Assert.Single(_world.Events));
     }
 
     private Task<IReadOnlyList<Cri.Mount>> CreateAsync(string volumes, string mounts = "", string handler = "",

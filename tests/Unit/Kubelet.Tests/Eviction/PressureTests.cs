@@ -28,6 +28,15 @@ public sealed class PressureTests
     }
 
     [Fact]
+    public void A_lack_of_inodes_is_not_reported_as_one_of_space()
+    {
+        var tracker = Tracker("");
+        tracker.Observe(Plenty with { FilesAvailable = 0, FilesTotal = 524_288 });
+        tracker.Observe(Plenty);
+        Assert.Equal((false, true), (tracker.Reported.Disk, tracker.Reported.Files));
+    }
+
+    [Fact]
     public void Without_a_transition_period_a_pressure_ends_at_once()
     {
         var tracker = Tracker("--eviction-pressure-transition-period=0s");

@@ -71,7 +71,6 @@ internal sealed class MachineOptions
         IsControlPlane = isControlPlane,
         Supervisor = SystemdUnits.IsAvailable ? "systemd" : "shell",
         Version = Member.Version,
-        ResolvConf = MemberChecks.FindResolvConf(),
         KubeReserved = MachineReservation.For(isControlPlane, new Quantity(NodeSizeOptions.MachineMemory()).Value),
         RuntimeEndpoint = RuntimeEndpoint(result),
     });

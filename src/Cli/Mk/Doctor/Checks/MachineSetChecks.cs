@@ -82,12 +82,16 @@ internal static class MachineSetChecks
     /// <summary>The control plane issues its own certificates. A worker needs a valid one to get the next.</summary>
     private static Finding Distrusted(MachineStatus machine, Facts facts)
     {
-        var isExpired = machine.Failure.Contains("has expired or is not yet valid", StringComparison.Ordinal);
-        var renew = isExpired && machine.Machine.IsControlPlane ? $"on {machine.Name}: sudo mk certs renew"
+        var title = $"the certificate of {machine.Name} is refused: {machine.Failure}";
+        if (!machine.Failure.Contains("has expired or is not yet valid", StringComparison.Ordinal))
+            return new Finding(Severity.Error, title,
+                $"The machine at {machine.Machine.Address} belongs to another cluster, or is another machine.",
+                "run `sudo mk doctor` there, and reset only the machine whose cluster no longer exists");
+        var renew = machine.Machine.IsControlPlane ? $"on {machine.Name}: sudo mk certs renew"
             : $"run `mk leave {machine.Name}` on the control plane, `sudo mk reset` on {machine.Name}, and "
                 + Advice.JoinAgain(machine.Machine.IsControlPlane);
-        return new Finding(Severity.Error, $"the certificate of {machine.Name} is refused: {machine.Failure}",
+        return new Finding(Severity.Error, title,
             "The machine is up, but cannot take part in the cluster. The fix keeps its volumes and backups.",
-            (isExpired ? "if the clocks of both machines are right, " : "") + renew);
+            "if the clocks of both machines are right, " + renew);
     }
 }

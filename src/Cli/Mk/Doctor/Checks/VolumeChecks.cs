@@ -38,17 +38,19 @@ internal static class VolumeChecks
     /// <summary>An empty folder loses nothing, and is created just before its volume.</summary>
     private static IEnumerable<Finding> Unlisted(Facts facts)
     {
-        var used = facts.Api!.Volumes.Select(v => v.Spec?.Local?.Path ?? v.Spec?.HostPath?.Path).ToHashSet();
+        // A link can give the state folder a second path, so only the names of the folders are compared.
+        var used = facts.Api!.Volumes
+            .Select(v => Path.GetFileName((v.Spec?.Local?.Path ?? v.Spec?.HostPath?.Path)?.TrimEnd('/'))).ToHashSet();
         return from node in facts.Folders!.OfNodes
                from folder in node.Value ?? new Dictionary<string, bool>()
                where folder.Value && VolumeFolders.IsVolumeName(folder.Key)
                let path = facts.Folders.Layout.PathOf(node.Key, folder.Key)
-               where !used.Contains(path)
+               where !used.Contains(folder.Key)
                group path by node.Key into paths
                select new Finding(Severity.Warning, $"folders on {paths.Key} belong to no volume: {Advice.List(paths)}",
                    "Nothing uses or deletes their files. Their claims may be younger than the backup that the cluster was restored from.",
-                   $"{facts.On(paths.Key)}move them out of that folder; to use the files again, create the claim, "
-                       + "and copy them into its new volume");
+                   $"{facts.On(paths.Key)}if `kubectl get pv` still does not list them, move them out of that folder; "
+                       + "to use the files again, create the claim, and copy them into its new volume");
     }
 
     private static IEnumerable<(PersistentVolume Volume, string Node)> Bound(Facts facts) =>

@@ -23,9 +23,15 @@ public sealed class TaintEvictionController : KeyedController
     /// <summary>The eviction deadlines of pods on failed nodes, by the key of the pod.</summary>
     private readonly ConcurrentDictionary<string, FailureDeadline> _failures = new(StringComparer.Ordinal);
 
+    /// <summary>A minute more than the default toleration.</summary>
+    private static readonly TimeSpan MaxFailoverAge = TimeSpan.FromMinutes(6);
+
+    private readonly DateTimeOffset _started;
+
     public TaintEvictionController(ControllerContext context)
         : base(context, "taint-eviction-controller")
     {
+        _started = Now;
         var pods = Watch<Pod>().IndexByNode();
         _pods = pods.Lister;
         Watch<Node>().AddHandler(Observe, (_, node) => Observe(node), node => _taints.TryRemove(node.Name, out _));
@@ -66,11 +72,16 @@ public sealed class TaintEvictionController : KeyedController
     {
         var known = _taints.GetValueOrDefault(node.Name, []);
         Taint[] taints = [.. (node.Spec?.Taints ?? []).Where(t => t.Effect == Taints.NoExecute)
-            .Select(t => t with { TimeAdded = t.TimeAdded ?? Array.Find(known, k => k.Key == t.Key)?.TimeAdded ?? Now })];
+            .Select(t => t with { TimeAdded = CountedFrom(t) ?? Array.Find(known, k => k.Key == t.Key)?.TimeAdded ?? Now })];
         if (taints.SequenceEqual(known)) return;
         _taints[node.Name] = taints;
         foreach (var pod in _pods.OnNode(node.Name)) Queue.Add(pod.Key);
     }
+
+    /// <summary>Null if the taint counts from when this controller first saw it. A node that failed long before the controller started,
+    /// and still has its pods, was switched off with the control plane. It needs time to boot.</summary>
+    private Machinery.Api.Meta.Time? CountedFrom(Taint taint) =>
+        taint.Key is Taints.NotReady or Taints.Unreachable && _started - taint.TimeAdded?.Value > MaxFailoverAge ? null : taint.TimeAdded;
 
     private void PodUpdated(Pod old, Pod now)
     {
