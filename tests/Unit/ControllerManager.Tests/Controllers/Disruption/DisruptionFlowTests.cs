@@ -48,6 +48,25 @@ public sealed class DisruptionFlowTests
     }
 
     [Fact]
+    public async Task A_node_that_was_switched_off_with_the_control_plane_gets_time_to_boot()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var options = new ControllerManagerOptions { Process = new() { Controllers = ["taint-eviction-controller"] } };
+        await using var world = new ControllerWorld(options, time: time);
+        var (pod, anyTaint) = (WholePod("patient"), new Toleration { Operator = "Exists", TolerationSeconds = 300 });
+        await world.CreateAsync(pod with { Spec = pod.Spec! with { Tolerations = [anyTaint] } });
+        await world.UntilCachedAsync<Pod>(p => p.Name == "patient");
+        var taint = new Taint { Key = Taints.NotReady, Effect = "NoExecute", TimeAdded = time.GetUtcNow().AddHours(-8) };
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" }, Spec = new() { Taints = [taint] } });
+        await world.UntilCachedAsync<Node>(n => n.Name == "node-1");
+
+        await world.CreateAsync(WholePod("hasty"));
+
+        await world.Api.UntilAsync(() => world.All<Pod>().All(p => p.Name != "hasty" || p.IsBeingDeleted), "the eviction");
+        Assert.Contains(world.All<Pod>(), p => p.Name == "patient" && !p.IsBeingDeleted);
+    }
+
+    [Fact]
     public async Task A_budget_that_is_relative_to_the_replicas_allows_no_disruption_of_pods_without_a_controller()
     {
         await using var world = new ControllerWorld();
