@@ -22,7 +22,8 @@ internal sealed class ResolverWatch(string file, Forwarder forwarder, TimeProvid
             await outdated.CancelAsync();
             await check.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             forwarder.Use(servers);
-            log.NameServersChanged(ResolverFile.Describe(servers));
+            var names = ResolverFile.Describe(servers);
+            log.NameServersChanged(names);
         }
     }
 

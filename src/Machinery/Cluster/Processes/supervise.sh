@@ -104,7 +104,7 @@ end_pods() { # seconds unit-of-containerd
 main_processes() {
   all=" $(processes_in kubepods.slice | tr '\n' ' ')"
   for pid in $all; do
-    read -r program <"/proc/$pid/comm" && read -r status <"/proc/$pid/stat" || continue
+    { read -r program <"/proc/$pid/comm" && read -r status <"/proc/$pid/stat"; } || continue
     parent=${status##*) ? }
     case $all in *" ${parent%% *} "*) ;; *) [ "$program" = pause ] || echo "$pid" ;; esac
   done 2>/dev/null

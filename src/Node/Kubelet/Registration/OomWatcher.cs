@@ -22,7 +22,8 @@ internal sealed partial class OomWatcher(string? ownCgroup, Action<string> warn,
         var descriptor = Open(KernelLog, NonBlocking | CloseOnExec);
         if (descriptor < 0)
         {
-            log.NoKernelLog(KernelLog, Marshal.GetLastPInvokeErrorMessage());
+            var problem = Marshal.GetLastPInvokeErrorMessage();
+            log.NoKernelLog(KernelLog, problem);
             return;
         }
         using var file = new SafeFileHandle(descriptor, ownsHandle: true);

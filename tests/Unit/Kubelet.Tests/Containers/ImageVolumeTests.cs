@@ -1,8 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using MiniKube.Node.Kubelet.Images;
 
 namespace MiniKube.Kubelet.Tests.Containers;
 
 /// <summary>The instruction <c>VOLUME</c> of an image.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class ImageVolumeTests : IAsyncLifetime
 {
     private const string Files = """

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Images;
@@ -6,6 +7,7 @@ using MiniKube.Node.Kubelet.Images.Credentials;
 namespace MiniKube.Kubelet.Tests.Images;
 
 /// <summary>The node's own credentials, with real files and a provider that is a shell script.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class NodeCredentialTests : IAsyncLifetime, IImagePulls, ITokenSource
 {
     private const string Image = "a.io/team/app:1";
