@@ -60,7 +60,8 @@ public sealed class GuestTests(PackageFixture packages) : IAsyncLifetime
         await _guest.DoAsync($"start {packages.Deb}");
         (await _guest.MustRunAsync("stat --file-system --format %T /sys/fs/cgroup")).MustSay("cgroup2fs");
         await _guest.MustRunAsync(command);
-        await _guest.MustRunAsync("kubectl apply -f /usr/share/doc/minikube-mk/examples/web.yaml");
+        await _guest.MustRunAsync(
+            "kubectl --kubeconfig /var/lib/mk/conf/admin.conf apply -f /usr/share/doc/minikube-mk/examples/web.yaml");
     }
 
     private async Task PodsAreLimitedAndMeasuredAsync()
