@@ -21,6 +21,10 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
+    /// <summary>Unlike in Kubernetes, the node is also measured between rounds. In ten seconds, a pod can fill what is left of the disk
+    /// that the store shares with it.</summary>
+    private static readonly TimeSpan WatchPeriod = TimeSpan.FromSeconds(2);
+
     /// <summary>The time that the workers and the runtime get to remove dead containers.</summary>
     private static readonly TimeSpan ReclaimTime = TimeSpan.FromSeconds(3);
 
@@ -36,6 +40,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     private const int CleanUpSeconds = 30;
 
     private int _fullDiskRounds;
+    private bool _hadPressure;
 
     /// <summary>The last soft eviction, and when it began.</summary>
     private (Pod Pod, PodFailure Failure, long Began)? _soft;
@@ -50,9 +55,9 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     {
         while (true)
         {
-            await Task.Delay(_fullDiskRounds == 1 ? ReclaimTime : Period, time, cancellationToken);
             try
             {
+                await WaitForRoundAsync(cancellationToken);
                 await RunOnceAsync(cancellationToken);
             }
             catch (Exception e) when (e is RuntimeException or IOException or UnauthorizedAccessException)
@@ -65,6 +70,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         var pressure = pressures();
+        _hadPressure = pressure.IsAny;
         _fullDiskRounds = pressure.HasFullDisk ? _fullDiskRounds + 1 : 0;
         if (_fullDiskRounds == 1)
         {
@@ -97,6 +103,21 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
         if (evicted || Choose(found, pressure) is not var (pod, reason)) return;
         pods.Evict(pod, reason);
         if (reason.IsSoft) _soft = (pod, reason, time.GetTimestamp());
+    }
+
+    /// <summary>A new pressure ends the wait. One that lasts does not, because the last eviction needs time to have its effect.</summary>
+    private async Task WaitForRoundAsync(CancellationToken cancellationToken)
+    {
+        if (_hadPressure)
+        {
+            await Task.Delay(_fullDiskRounds == 1 ? ReclaimTime : Period, time, cancellationToken);
+            return;
+        }
+        for (var left = Period; left > TimeSpan.Zero; left -= WatchPeriod)
+        {
+            await Task.Delay(WatchPeriod, time, cancellationToken);
+            if (pressures().IsAny) return;
+        }
     }
 
     /// <summary>A pod frees nothing during its grace period, so no other pod is evicted meanwhile. Unlike in Kubernetes, a hard

@@ -102,6 +102,29 @@ public sealed class PressureTests
     }
 
     [Fact]
+    public async Task A_new_pressure_starts_a_round_before_its_time()
+    {
+        await using var world = new WorkerWorld();
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var services = world.Services();
+        var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
+        pods.Start(stop.Token);
+        pods.Apply(Pod());
+        await world.SeeAsync(s => s.Phase == "Running");
+        var usages = new PodUsageReader(world.Runtime, world, "/", services.Paths, NullLogger.Instance,
+            (_, _) => Task.FromResult<string?>(null), new BackgroundWalks<PodUsage>(world.Time, NullLogger.Instance));
+        var loop = new EvictionLoop(pods, usages, () => new(Memory: true, false, false), _ => Task.FromResult(false), _time,
+            NullLogger.Instance).RunAsync(stop.Token);
+
+        _time.Advance(2);
+
+        await world.HearAsync("Warning Evicted: The node was low on resource: memory. ");
+        await stop.CancelAsync();
+        await loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await pods.DrainAsync();
+    }
+
+    [Fact]
     public async Task A_soft_eviction_gives_one_pod_its_grace_period_until_a_hard_threshold_is_met()
     {
         await using var world = new WorkerWorld();
