@@ -90,12 +90,14 @@ public sealed partial class MachinesTests
             payload=$(find nodes -path '*/snapshots/*' -name payload)
             [ "$(md5sum <$payload | cut -c1-32)" = "$(cut -c1-32 $payload.md5)" ]
             truncate --size 0 $payload $(ls /var/lib/cni/results/* nodes/node-1/cni-addresses/podnet/10.*)
+            truncate --size 0 nodes/node-1/containerd/io.containerd.grpc.v1.introspection/uuid
             find conf/haproxy.cfg nodes/node-1/{containerd.toml,cni.template,bin} runtimes pki/{keys.sealed,apiserver.crt} images/*.tar \
               -type f -printf '/var/lib/mk/%p ' -exec truncate --size 0 {} +
             """);
         await _lab.DoAsync("plug m1");
 
         await EverythingWorksAsync(First, diaries);
+        await _lab.MustRunAsync("m1", "sudo ctr --address /var/lib/mk/nodes/node-1/containerd.sock version");
         await _lab.UntilAsync("m1", "sudo readlink /proc/$(pgrep --oldest --exact haproxy)/exe", "/var/lib/mk/runtimes/haproxy");
         await _lab.UntilAsync("m1", "kubectl run loaded --image=loaded:1 --image-pull-policy=Never || kubectl get pod loaded");
         await _lab.UntilAsync("m1", "kubectl exec loaded -- /bin/busybox md5sum -c /payload.md5", "OK");

@@ -47,6 +47,7 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
     private async Task WriteNodeAsync(int n, RuntimeMachine machine, int? mtu, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
+        RemoveEmptyRuntimeId(n);
         GuardedRuntimes.Write(n, _paths);
         RegistryMirror.Write(ContainerdProcess.RegistryFolder(n, _paths), (_spec.RegistryMirrors ?? []).Select(RegistryMirror.Parse));
         RegularFiles.Replace(Path.Combine(_paths.Node(n), "cni.template"),
@@ -56,6 +57,14 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
         // With compose, containerd is not restarted: a compromised node could block mk by refusing to stop it.
         await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, machine),
             p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>containerd does not sync the file with its ID. If a power cut has left it empty, <c>ctr version</c> fails for good.
+    /// A missing one is written again.</summary>
+    private void RemoveEmptyRuntimeId(int n)
+    {
+        var file = new FileInfo(Path.Combine(_paths.Node(n), "containerd", "io.containerd.grpc.v1.introspection", "uuid"));
+        if (file is { Exists: true, Length: 0 }) file.Delete();
     }
 
     /// <summary>The file keeps its owner, and a full disk does not empty it.</summary>
