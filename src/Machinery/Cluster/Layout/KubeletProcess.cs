@@ -68,15 +68,14 @@ public static class KubeletProcess
         };
     }
 
-    /// <summary>If the user has given a configuration file, returns the flag that lets it override our choices. A machine of an earlier
-    /// release keeps its thresholds, so that an upgrade evicts nothing.</summary>
+    /// <summary>If the user has given a configuration file, returns the flag that lets it override our choices.</summary>
     /// <param name="given">The names of the user's flags.</param>
     internal static string[] YieldToFile(string[] given, ClusterSpec spec)
     {
         string[] choices =
         [
             "kube-reserved", "eviction-pressure-transition-period", "image-gc-high-threshold", "shutdown-grace-period",
-            "shutdown-grace-period-critical-pods", .. spec.Machine is { KubeReserved: null } ? [] : (string[])["eviction-hard"],
+            "shutdown-grace-period-critical-pods", .. spec.Plan.KeepsThresholds ? [] : (string[])["eviction-hard"],
         ];
         return given.Contains("config") ? [$"--default-flags={string.Join(',', choices.Except(given))}"] : [];
     }

@@ -12,6 +12,9 @@ internal interface IClusterPlan
     /// <summary>Flags of the console, after those that it has in every kind.</summary>
     IEnumerable<string> ConsoleFlags { get; }
 
+    /// <summary>Whether the user's KubeletConfiguration cannot change the eviction thresholds, so that an upgrade evicts nothing.</summary>
+    bool KeepsThresholds => false;
+
     /// <exception cref="ClusterException">A value is out of range, or not available in this kind.</exception>
     void Validate();
 

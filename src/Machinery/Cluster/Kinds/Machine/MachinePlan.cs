@@ -6,13 +6,15 @@ using MiniKube.Machinery.Cluster.Processes;
 namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 
 /// <summary>The processes of one machine. A worker has none of the control plane.</summary>
-internal sealed class MachinePlan(ClusterSpec spec, MachineSpec machine) : LocalPlan(spec)
+internal sealed class MachinePlan(ClusterSpec spec, MachineSpec machine) : LocalPlan(spec), IClusterPlan
 {
     public override IReadOnlyList<string> PackageConditions => machine.HasSystemd ? ["systemd"] : [];
 
     public override string CloudConfig => machine.LoadBalancersOnNodes
         ? "loadBalancersOnNodes: true\n"
         : $"loadBalancerAddresses: [{string.Join(", ", machine.LoadBalancerPool)}]\n";
+
+    public bool KeepsThresholds => machine.KubeReserved is null;
 
     public override void Validate()
     {
