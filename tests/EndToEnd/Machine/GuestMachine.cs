@@ -15,14 +15,20 @@ internal sealed class GuestMachine
     public async Task DoAsync(string arguments) =>
         (await Shell.RunAsync($"{Folder}/guest {arguments}", _environment, Shell.BuildTimeout)).MustSucceed();
 
-    /// <summary>Runs a shell command as root.</summary>
+    /// <summary>Runs a shell command as root. Repeats it while the balancer refuses connections, as it does when a busy guest has missed
+    /// its health checks.</summary>
     /// <param name="input">A file beside the script.</param>
     public async Task<ToolResult> RunAsync(string command, string? input = null)
     {
         var environment = new Dictionary<string, string>(_environment) { ["COMMAND"] = command };
         var source = input is null ? "/dev/null" : $"{Folder}/{input}";
-        var result = await Shell.RunAsync($"{Folder}/guest run \"$COMMAND\" <{source}", environment, Shell.BuildTimeout);
-        return result with { Command = command };
+        ToolResult? result = null;
+        await Shell.UntilAsync($"`{command}` reaches the API", async () =>
+        {
+            result = await Shell.RunAsync($"{Folder}/guest run \"$COMMAND\" <{source}", environment, Shell.BuildTimeout);
+            return (!result.Error.StartsWith("Unable to connect to the server", StringComparison.Ordinal), result.Error);
+        });
+        return result! with { Command = command };
     }
 
     public async Task<ToolResult> MustRunAsync(string command, string? input = null) => (await RunAsync(command, input)).MustSucceed();
