@@ -29,7 +29,7 @@ internal static class ShutdownPlan
     public static bool Waits(Pod pod, PodsKept kept) => !pod.IsBeingDeleted && kept switch
     {
         PodsKept.All => true,
-        PodsKept.Irreplaceable => ControllerKind(pod) is null or "DaemonSet" || StaticManifest.IsStatic(pod),
+        PodsKept.Irreplaceable => pod.ControllerRef?.Kind is null or "DaemonSet" || StaticManifest.IsStatic(pod),
         _ => false,
     };
 
@@ -37,12 +37,10 @@ internal static class ShutdownPlan
     /// stays as long as the Job.</summary>
     public static bool IsLeftover(Pod pod) =>
         pod is { IsBeingDeleted: false, Status.Reason: PodFailure.Terminated or Rejected } && AlwaysRestarts(pod)
-        && ControllerKind(pod) is not null && !StaticManifest.IsStatic(pod);
+        && pod.ControllerRef is not null && !StaticManifest.IsStatic(pod);
 
     private static bool CanStartAgain(Pod pod) => AlwaysRestarts(pod)
         || (pod.Spec?.InitContainers ?? []).Concat(pod.Spec?.Containers ?? []).All(c => RestartRules.MayRestart(pod, c));
 
     private static bool AlwaysRestarts(Pod pod) => pod.Spec?.RestartPolicy is null or "" or "Always";
-
-    private static string? ControllerKind(Pod pod) => pod.Metadata?.OwnerReferences?.FirstOrDefault(o => o.Controller == true)?.Kind;
 }
