@@ -14,6 +14,9 @@ unused_framework+='|System\.(Data|Transactions|Xml|Private\.(Xml|DataContractSer
 unused_libraries='^(AWSSDK|Tomlyn|ZstdSharp)\b'
 host_assemblies() { basename -a "$host_build"/*.dll | grep -vE "$unused_libraries"; }
 
+# The host uses only the kubelet's protocols for logs and exec. Machine code for the whole kubelet would add 2 MB to each host.
+precompiled_assemblies() { host_assemblies | grep -vxF mk-kubelet.dll; }
+
 # Needs an installed ASP.NET Core runtime, and runs wherever there is one.
 stage_portable_host() { # folder
   local assembly
@@ -38,7 +41,7 @@ stage_host() { # runtime, folder
   if $compiles; then
     precompile_host "$1" "$2"
   else
-    for assembly in $(host_assemblies); do cp "$root/artifacts/bundle/$assembly" "$2"; done
+    for assembly in $(precompiled_assemblies); do cp "$root/artifacts/bundle/$assembly" "$2"; done
   fi
 }
 
@@ -78,7 +81,7 @@ precompile_host() { # runtime, folder
   across=$(sed -n 's,.*<AcrossModules>\(.*\)</.*,\1,p' "$root/deploy/bundle/Bundle.csproj")
   say "… package          compiling the host of test clusters for $1"
   mkdir "$work/$1"
-  for assembly in $(host_assemblies | grep -vxF "$excluded"); do
+  for assembly in $(precompiled_assemblies | grep -vxF "$excluded"); do
     options=()
     [[ " $across " != *" ${assembly%.dll} "* ]] || options=(--opt-cross-module '*' --non-local-generics-module "${assembly%.dll}")
     quietly "$(cat "$work/packs.compiler")/tools/crossgen2" "$2/$assembly" -O --targetos "${system/#win/windows}" --targetarch "${1#*-}" \
