@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds what has changed, then runs a command. `./mk --help` lists the commands. Those that need the source tree (test, bench, simulate, fuzz, compare,
-# package) are handled here. MK_NO_BUILD=1 skips the build. MK_BUNDLE=FOLDER runs other executables, such as artifacts/native/linux-x64.
+# package, docs) are handled here. MK_NO_BUILD=1 skips the build. MK_BUNDLE=FOLDER runs other executables, such as artifacts/native/linux-x64.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 bundle=$here/artifacts/bundle
@@ -81,7 +81,7 @@ run_tool() { # project folder, program, arguments
   run "$here/artifacts/bin/$program" "$@"
 }
 
-case "$*" in "help test" | "help package" | "help bench" | "help simulate" | "help fuzz" | "help compare") set -- "$2" --help ;; esac
+case "$*" in "help test" | "help package" | "help bench" | "help simulate" | "help fuzz" | "help compare" | "help docs") set -- "$2" --help ;; esac
 if grep -qxF -e "${1:-}" -e "${1:-} ${2:-}" "$here/deploy/bundle/root-commands.txt"; then require_root "$@"; fi
 case "${1:-}" in
   test)
@@ -91,6 +91,10 @@ case "${1:-}" in
   package)
     require_dotnet
     as_user "$here/deploy/packages/build" "${@:2}"
+    exit
+    ;;
+  docs)
+    as_user "$here/deploy/site/build" "${@:2}"
     exit
     ;;
   bench)

@@ -39,6 +39,16 @@ public sealed partial class LinkTests
         where !page.Value.StartsWith("docs/", StringComparison.Ordinal)
         select $"{Repository.Relative(file)} -> {page.Value}");
 
+    /// <summary>Installed releases print these in errors, and their examples name them. One error gives a heading.</summary>
+    [Theory]
+    [InlineData("operate/backups.md#running-out-of-space")]
+    [InlineData("operate/store-space.md")]
+    [InlineData("operate/images.md")]
+    [InlineData("operate/ingress.md")]
+    [InlineData("secure/tenants.md")]
+    [InlineData("start/docker.md")]
+    public void Pages_that_releases_name_stay(string page) => Assert.True(Resolves(Manual, page));
+
     [Fact]
     public void The_index_lists_every_page()
     {

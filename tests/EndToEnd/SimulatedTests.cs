@@ -8,18 +8,11 @@ namespace MiniKube.EndToEnd.Tests;
 /// <summary><c>mk up --simulated</c> as the user nobody, with the real kubectl, and without any flag that names the cluster.</summary>
 public sealed class SimulatedTests : IAsyncLifetime
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("mk-simulated-").FullName;
+    private OrdinaryUser _user = null!;
 
-    private ClusterPaths Paths => new($"{_folder}/home/.local/state/mk");
+    public async Task InitializeAsync() => _user = await OrdinaryUser.CreateAsync();
 
-    public async Task InitializeAsync() =>
-        (await Shell.RunAsync($"cd {_folder}; chmod 755 .; mkdir bin dotnet home; chown 65534:65534 home")).MustSucceed();
-
-    public async Task DisposeAsync()
-    {
-        if (File.Exists(Paths.SpecFile)) await RunAsync("mk down");
-        await Shell.RunAsync($"rm -rf {_folder}");
-    }
+    public async Task DisposeAsync() => await _user.DisposeAsync();
 
     [Fact]
     public async Task An_ordinary_user_has_a_cluster_from_up_to_wipe()
@@ -48,7 +41,7 @@ public sealed class SimulatedTests : IAsyncLifetime
         await MustAsync("mk down --wipe");
         Assert.Equal("", await MustAsync("find . -type f -not -path './.kube/cache/*' -not -path './.dotnet/*'"));
         await Shell.UntilAsync("no process is left", async () =>
-            await Shell.RunAsync($"pgrep -a -u 65534 -f {_folder}/") is var found ? (found.ExitCode == 1, found.Output) : default);
+            await Shell.RunAsync($"pgrep -a -u 65534 -f {_user.Folder}/") is var found ? (found.ExitCode == 1, found.Output) : default);
     }
 
     private async Task KillNodeInConsoleAsync()
@@ -116,7 +109,7 @@ public sealed class SimulatedTests : IAsyncLifetime
     /// <summary>Two commands at once shrink the cluster, whose port has been taken. They also start the dead node.</summary>
     private async Task StartOnAnotherPortAsync()
     {
-        using var other = new TcpListener(IPAddress.Loopback, ClusterSpec.Load(Paths)!.Simulation!.ApiPort);
+        using var other = new TcpListener(IPAddress.Loopback, ClusterSpec.Load(_user.Paths)!.Simulation!.ApiPort);
         other.Start();
         (await RunAsync("mk up --nodes 2 --console-port 0 --cert-manager & mk up --nodes 2 --console-port 0 --cert-manager; wait $!"))
             .MustSucceed().MustSay("so the API moves to").MustSay("already running");
@@ -125,17 +118,5 @@ public sealed class SimulatedTests : IAsyncLifetime
 
     private async Task<string> MustAsync(string script) => (await RunAsync(script)).MustSucceed().Output;
 
-    /// <summary>Mounts show the programs to the user wherever they are, and hide a real cluster that the machine may have.</summary>
-    private Task<ToolResult> RunAsync(string script) => Shell.RunAsync($"""
-        exec unshare --mount --propagation private sh -ec '
-          cd {_folder}; mount --bind "$BUNDLE" bin; mount --bind "$RUNTIME" dotnet; cd home
-          [ ! -d {ClusterPaths.DefaultRoot} ] || mount -t tmpfs none {ClusterPaths.DefaultRoot}
-          exec setpriv --reuid 65534 --regid 65534 --clear-groups env -u KUBECONFIG -u MK_STATE -u XDG_STATE_HOME \
-            HOME="$PWD" DOTNET_ROOT={_folder}/dotnet PATH="{_folder}/bin:$PATH" sh -ec "$SCRIPT"'
-        """, new Dictionary<string, string>
-    {
-        ["SCRIPT"] = script,
-        ["BUNDLE"] = LocalClusterFixture.Paths.Binaries,
-        ["RUNTIME"] = Path.GetFullPath("../../..", Path.GetDirectoryName(typeof(object).Assembly.Location)!),
-    });
+    private Task<ToolResult> RunAsync(string script) => _user.RunAsync(script);
 }

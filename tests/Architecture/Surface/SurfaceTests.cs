@@ -34,6 +34,7 @@ public sealed class SurfaceTests
     [InlineData("simulate")]
     [InlineData("fuzz")]
     [InlineData("compare")]
+    [InlineData("docs")]
     public void Commands_of_the_source_tree_stay(string command) =>
         Assert.Matches($@"(?m)^  (\w+ \| )*{command}( \| \w+)*\)", File.ReadAllText(Path.Combine(Repository.Root, "mk")));
 

@@ -24,7 +24,7 @@ internal sealed class HelpPrinter(HelpAction usual) : SynchronousCommandLineActi
               mk [command] [options]
 
             Use "mk <command> --help" for more information about a given command, and "mk --version" for the version.
-            In the source tree, ./mk also has the commands test, bench, simulate, fuzz, compare and package.
+            In the source tree, ./mk also has the commands test, bench, simulate, fuzz, compare, package and docs.
             """;
     }
 
