@@ -10,6 +10,7 @@ public sealed partial class PortabilityTests
     /// <summary>The files that make such calls, and what happens on other systems.</summary>
     private static readonly Dictionary<string, string> WithFallback = new()
     {
+        ["AuditFile.cs"] = "appends safely only for one server",
         ["ConnectionLimit.cs"] = "applies the lowest limit",
         ["DirectFile.cs"] = "writes through the cache",
         ["DurableFiles.cs"] = "syncs files through .NET",

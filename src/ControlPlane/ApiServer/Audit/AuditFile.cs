@@ -1,13 +1,17 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.ApiServer.Audit;
 
 /// <summary>Appends events to a private file, or to standard output. A full file is renamed to <c>audit-2026-01-02T03-04-05.678.log</c>.
-/// Events are passed to the operating system at once, without waiting for the disk.</summary>
-public sealed class AuditFile : IAuditSink, IDisposable
+/// Events are passed to the operating system at once, without waiting for the disk. Several servers may share a file.</summary>
+public sealed partial class AuditFile : IAuditSink, IDisposable
 {
     private const string Stamp = "yyyy-MM-dd'T'HH-mm-ss.fff";
+    private const int SetFlags = 4, AlwaysAppend = 0x400;
 
     private readonly SemaphoreSlim _turn = new(1);
     private readonly AuditOptions _options;
@@ -32,6 +36,7 @@ public sealed class AuditFile : IAuditSink, IDisposable
         await _turn.WaitAsync(cancellationToken);
         try
         {
+            if (_file is { CanSeek: true }) Close(); // another server may have rotated the file
             foreach (byte[] line in events) Append([.. line, (byte)'\n']);
         }
         catch (UnauthorizedAccessException e)
@@ -54,22 +59,40 @@ public sealed class AuditFile : IAuditSink, IDisposable
     {
         if (_options.LogPath == "-") return Console.OpenStandardOutput();
         Directory.CreateDirectory(Folder);
-        return new FileStream(_options.LogPath, new FileStreamOptions
+        var file = new FileStream(_options.LogPath, new FileStreamOptions
         {
             Mode = FileMode.OpenOrCreate,
             Access = FileAccess.Write,
             BufferSize = 0,
         }.WithMode(FileModes.PrivateFile));
+
+        // FileMode.Append only seeks, so two processes would overwrite each other's lines.
+        if (Platform.UsesLinuxCalls) _ = SetControl(file.SafeFileHandle, SetFlags, AlwaysAppend);
+        return file;
+    }
+
+    private void Close()
+    {
+        _file?.Dispose();
+        _file = null;
     }
 
     private void Append(byte[] line)
     {
         _file ??= Open();
         long size = _file.CanSeek ? _file.Seek(0, SeekOrigin.End) : 0; // another program may have truncated the file
-        if (_options.LogMaxSize > 0 && size > 0 && size + line.Length > _options.LogMaxSize * (1L << 20))
+        if (IsFull(size, line))
         {
-            Rotate();
-            (_file, size) = (Open(), 0);
+            Close();
+            using (var turn = Platform.UsesLinuxCalls ? FileLock.TryTake(_options.LogPath) : null)
+            {
+                // Another server may be rotating the file, or may just have done so.
+                var isOurs = turn is not null || !Platform.UsesLinuxCalls;
+                if (isOurs && new FileInfo(_options.LogPath) is { Exists: true } current && IsFull(current.Length, line)) Rotate();
+            }
+
+            _file = Open();
+            size = _file.Length;
         }
         try
         {
@@ -82,13 +105,14 @@ public sealed class AuditFile : IAuditSink, IDisposable
         }
     }
 
+    private bool IsFull(long size, byte[] line) =>
+        _options.LogMaxSize > 0 && size > 0 && size + line.Length > _options.LogMaxSize * (1L << 20);
+
     private void Rotate()
     {
-        _file?.Dispose();
-        _file = null;
         DateTime now = _time.GetUtcNow().UtcDateTime;
         while (File.Exists(Backup(now))) now = now.AddMilliseconds(1);
-        if (File.Exists(_options.LogPath)) File.Move(_options.LogPath, Backup(now));
+        File.Move(_options.LogPath, Backup(now));
         var backups = Directory.EnumerateFiles(Folder).Select(TimeOf).OfType<DateTime>().OrderDescending().ToList();
         foreach (var (i, made) in backups.Index())
         {
@@ -112,4 +136,7 @@ public sealed class AuditFile : IAuditSink, IDisposable
             ? time
             : null;
     }
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int SetControl(SafeFileHandle file, int command, int flags);
 }

@@ -157,6 +157,24 @@ public sealed class AuditTests : IDisposable
         Assert.All(others, f => Assert.True(File.Exists(f)));
     }
 
+    /// <summary>Both API servers of <c>mk up</c> get the same flags.</summary>
+    [Fact]
+    public async Task Servers_that_share_a_file_lose_no_event_when_they_write_or_rotate()
+    {
+        var options = new AuditOptions { LogPath = _files["audit.log"], LogMaxSize = 1 };
+        var lines = Enumerable.Range(0, 20_000).Select(number => $"{number:D200}").ToList();
+        using var start = new Barrier(2);
+
+        await Task.WhenAll(lines.Chunk(lines.Count / 2).Select(half => Task.Factory.StartNew(async () =>
+        {
+            using var file = new AuditFile(options, _files.Time);
+            start.SignalAndWait();
+            foreach (var line in half) await file.WriteAsync([Encoding.ASCII.GetBytes(line)], default);
+        }, default, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
+
+        Assert.Equal(lines, Directory.GetFiles(_files[""]).SelectMany(File.ReadLines).Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public async Task Batches_are_limited_retried_and_sent_before_the_server_stops()
     {

@@ -33,10 +33,10 @@ internal static class KindsPage
         - On a machine, the commands for processes act on that machine. `store`, `token`, `kubeconfig` and `console` need a machine of the
           control plane.
         - With `--endpoints`, `--data-dir`, `--backup-dir` or `--backup-url`, `mk store` uses what the flag names, whatever the kind.
-        - [`mk explore`](../test/explore.md) needs neither a cluster nor root, because it starts simulated clusters of its own.
+        - [`mk explore`](explore.md) needs neither a cluster nor root, because it starts simulated clusters of its own.
           [`mk local`](../test/local.md) needs a simulated cluster.
         - In a simulated cluster, `exec`, `top` and the `logs` of a pod show
-          [what the pod was told](../test/simulated-nodes.md#logs-commands-and-usage). No container runs, so a Job that tests something
+          [what the pod was told](simulated-nodes.md#logs-commands-and-usage). No container runs, so a Job that tests something
           passes without running.
 
         """;
