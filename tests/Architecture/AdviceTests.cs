@@ -10,7 +10,8 @@ public sealed partial class AdviceTests
         .Append(Path.Combine(Repository.Root, "deploy/packages/maintainer-script"))
         .Where(file => Deletion().IsMatch(File.ReadAllText(file))).Select(Repository.Relative));
 
-    /// <summary>An example that starts a simulated cluster needs no root for any of its commands.</summary>
+    /// <summary>An example that starts a simulated cluster needs no root for any of its commands. One page is such an example as a whole,
+    /// and GuideTests runs it as an ordinary user.</summary>
     [Fact]
     public void Examples_have_sudo_where_a_command_needs_root()
     {
@@ -20,6 +21,7 @@ public sealed partial class AdviceTests
         Assert.Contains("up", rootCommands);
         LinkTests.AssertNone(
             from page in DocumentTests.Pages(new DirectoryInfo(Repository.Root))
+            where Repository.Relative(page) != "docs/test/simulated-cluster.md"
             from block in Markdown.CodeBlocks(File.ReadAllText(page))
             where !block.Contains("mk up --simulated", StringComparison.Ordinal)
             from arguments in ArgumentsWithoutSudo().Matches(block)
