@@ -47,7 +47,7 @@ internal static class TraceText
     {
         var pods = trace.OtherPods switch { 0 => "", 1 => ", without those of 1 other pod", var n => $", without those of {n} other pods" };
         if (trace.Steps.Count < trace.AllSteps)
-            yield return $"These are {trace.Steps.Count} of {trace.AllSteps} steps{pods}; `mk trace --all` shows all.";
+            yield return $"These are {trace.Steps.Count} of {trace.AllSteps} steps{pods}; add `--all` to see them all.";
         if (trace.Earlier > 0) yield return $"Earlier changes of this object: {trace.Earlier}; see `mk trace --back N`.";
         if (trace.Incomplete.Count > 0)
             yield return $"Steps may be missing: there was no room for all in {string.Join(", ", trace.Incomplete)}.";

@@ -6,7 +6,7 @@ namespace MiniKube.Cli.Mk.Drills.Scenarios;
 /// <summary>The failure that nobody notices: all members of the store are down.</summary>
 internal static class FrozenDrill
 {
-    public static Drill Drill { get; } = new("frozen", "Frozen, not dead: all members of the store die", """
+    public static Drill Drill { get; } = new("frozen", "The whole store dies, and pods keep running", """
         Pods run, traffic flows and `kubectl get` is answered from the cache, so nobody is alerted; but nothing can be
         deployed, scaled or rolled back. `mk doctor` names the cause within seconds.
         """,

@@ -12,7 +12,7 @@ internal sealed class WrongTargetPort() : Mystery("launch-day", Grade.Easy, "A n
             """,
         Hints =
         [
-            "The pods are ready, so something can connect to them. What does it do differently?",
+            "The pods are ready, so something can connect to them. How does its connection differ from yours?",
             $"Compare `{cast.Kubectl("get endpointslices")}` with `{cast.Kubectl($"exec deployment/{cast.App} -- netstat -ltn")}`.",
             $"The Service forwards to port {Port(cast)}, but the server listens on 8080. Correct its `targetPort`.",
         ],
