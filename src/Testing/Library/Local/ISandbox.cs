@@ -5,6 +5,9 @@ namespace MiniKube.Testing.Local;
 /// <summary>Where the instances of a local program run, one after another.</summary>
 internal interface ISandbox : IAsyncDisposable
 {
+    /// <summary>The running instance is this process or descends from it. Null before the first start.</summary>
+    int? ProcessId { get; }
+
     /// <summary>Returns the exit code when the program and its children have ended. Cancelling kills them.</summary>
     /// <param name="output">Null if the program uses the standard streams of this process.</param>
     /// <exception cref="TestClusterException">The program could not be started.</exception>

@@ -36,6 +36,9 @@ internal sealed partial class LocalPod : IAsyncDisposable
 
     public string PodName => Container.PodName;
 
+    /// <inheritdoc cref="ISandbox.ProcessId"/>
+    public int? ProcessId => _sandbox?.ProcessId;
+
     public bool HasOwnPaths => _namespaces.WhyNot is null;
 
     public bool HasOwnNetwork { get; private set; }

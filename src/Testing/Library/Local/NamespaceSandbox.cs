@@ -20,7 +20,9 @@ internal sealed class NamespaceSandbox : ISandbox
     private readonly Process _process;
     private StreamReader? _control;
 
-    private NamespaceSandbox(PodFolder folder, Process process) => (_folder, _process) = (folder, process);
+    private NamespaceSandbox(PodFolder folder, Process process) => (_folder, _process, ProcessId) = (folder, process, process.Id);
+
+    public int? ProcessId { get; }
 
     /// <param name="setup">The requests that build the sandbox. The last is <c>enter</c>.</param>
     /// <param name="isCaptured">False if programs use the standard streams of this process.</param>

@@ -14,6 +14,8 @@ internal sealed class PlainSandbox(string folder = "") : ISandbox
 
     private volatile Tether? _running;
 
+    public int? ProcessId => _running?.ProcessId;
+
     public async Task<int> RunAsync(ProcessStartInfo command, Action<string>? output, CancellationToken cancellationToken)
     {
         command.UseShellExecute = false;

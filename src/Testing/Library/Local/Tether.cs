@@ -33,6 +33,8 @@ internal sealed class Tether : IDisposable
 
     private Tether(Process process, Process? watchdog, IDisposable? job) => (_process, _watchdog, _job) = (process, watchdog, job);
 
+    public int ProcessId { get; private init; }
+
     /// <summary>Takes the place of <see cref="Process.Start()"/>, and has its exceptions.</summary>
     /// <param name="folder">Is deleted on Unix if this process ends without disposing the result.</param>
     public static Tether Start(Process process, string folder = "")
@@ -40,7 +42,7 @@ internal sealed class Tether : IDisposable
         if (OperatingSystem.IsWindows())
         {
             process.Start();
-            return new Tether(process, null, WindowsJob.Around(process));
+            return new Tether(process, null, WindowsJob.Around(process)) { ProcessId = process.Id };
         }
 
         var mark = process.StartInfo.Environment[Mark] = Guid.NewGuid().ToString("N");
@@ -50,8 +52,9 @@ internal sealed class Tether : IDisposable
         var watchdog = Process.Start(start)!;
         try
         {
-            var tether = new Tether(process, watchdog, null);
-            tether.Tell(StartInSession(process) ? -process.Id : process.Id);
+            var target = StartInSession(process) ? -process.Id : process.Id;
+            var tether = new Tether(process, watchdog, null) { ProcessId = process.Id };
+            tether.Tell(target);
             return tether;
         }
         catch
