@@ -38,6 +38,10 @@ public sealed class Fault : IEquatable<Fault>
     /// <summary>A write is applied, and the request is reset instead of answered.</summary>
     public static Fault LoseResponse() => new("lose-response");
 
+    /// <summary>A write is applied, and its response waits until the fault is released. The client is paused in the middle of its work,
+    /// while its watches and its other requests go on.</summary>
+    public static Fault HoldResponse() => new("hold-response");
+
     /// <summary>An update, patch or delete that is conditional on a resourceVersion is refused with 409 Conflict.</summary>
     /// <param name="touch">Also gives the object a new resourceVersion, so that an event follows, as after a real conflict. Other clients
     /// see that event too.</param>

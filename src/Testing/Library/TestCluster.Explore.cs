@@ -6,10 +6,14 @@ namespace MiniKube.Testing;
 public sealed partial class TestCluster
 {
     /// <summary>In a run of a search, this replaces the wait for rest. Events that a fault holds back must not look like rest.</summary>
-    internal Func<TimeSpan, TimeSpan, CancellationToken, Task<Rest>>? RestInSearch { get; set; }
+    internal Func<TimeSpan, TimeSpan, CancellationToken, Task>? RestInSearch { get; set; }
 
     /// <summary>In a run of a search, this is <see cref="WaitBetweenStepsAsync"/>.</summary>
     internal Func<CancellationToken, Task>? PauseInSearch { get; set; }
+
+    /// <summary>In a run of a search, this stops the operator and starts another in its place. It ends when the new operator has done what
+    /// it does at its start. The search then tries only crashes of the new operator.</summary>
+    internal Func<TestOperator, CancellationToken, Task>? ReplaceOperatorInSearch { get; set; }
 
     /// <summary>In a run of a search, this keeps the output of the scenario for the report.</summary>
     internal Action<string>? ScenarioOutput { get; set; }
@@ -35,9 +39,9 @@ public sealed partial class TestCluster
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(quiet, TimeSpan.Zero, nameof(quietPeriod));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(quiet, TimeSpan.FromHours(1), nameof(quietPeriod));
         if (limit != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(timeout));
-        var waiting = RestInSearch?.Invoke(quiet, limit, cancellationToken)
-            ?? new Observer(Api, []).RestAsync(quiet, limit, watcher: null, maxWrites: null, cancellationToken);
-        if (await waiting.ConfigureAwait(false) is { AtRest: false } rest)
+        if (RestInSearch is { } inSearch) await inSearch(quiet, limit, cancellationToken).ConfigureAwait(false);
+        else if (await new Observer(Api, []).RestAsync(quiet, limit, watcher: null, maxWrites: null, cancellationToken).ConfigureAwait(false)
+            is { AtRest: false } rest)
             throw new TimeoutException($"The cluster does not come to rest: {rest.Message}");
     }
 

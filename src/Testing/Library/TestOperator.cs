@@ -7,13 +7,15 @@ namespace MiniKube.Testing;
 /// <summary>How a search starts an operator. It is started for each run, again after a crash, and again if it ends by itself.</summary>
 public sealed class TestOperator
 {
-    private TestOperator(Func<string, Action<string>, CancellationToken, Task> run) => RunAsync = run;
+    private TestOperator(Func<string, CancellationToken, Task> run) => RunInProcess = run;
+
+    private TestOperator(Func<string, ProcessStartInfo> command) => Command = command;
 
     private TestOperator(LocalProgram program) => Program = program;
 
-    /// <summary>Takes the kubeconfig and a receiver of output. Ends when the operator has ended. Null if there is a <see cref="Program"/>.
-    /// </summary>
-    internal Func<string, Action<string>, CancellationToken, Task>? RunAsync { get; }
+    private Func<string, CancellationToken, Task>? RunInProcess { get; }
+
+    private Func<string, ProcessStartInfo>? Command { get; }
 
     internal LocalProgram? Program { get; }
 
@@ -32,7 +34,7 @@ public sealed class TestOperator
     public static TestOperator InProcess(Func<string, CancellationToken, Task> run)
     {
         ArgumentNullException.ThrowIfNull(run);
-        return new((kubeconfig, _, cancellationToken) => run(kubeconfig, cancellationToken));
+        return new(run);
     }
 
     /// <summary>An operator in any language. It is started with <c>KUBECONFIG</c> set, and is killed with its children for a crash.
@@ -50,8 +52,7 @@ public sealed class TestOperator
     public static TestOperator FromCommand(Func<string, ProcessStartInfo> command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return new((kubeconfig, output, cancellationToken) =>
-            OperatorProcess.RunAsync(command(kubeconfig), kubeconfig, output, cancellationToken));
+        return new(command);
     }
 
     internal string? WhyOneAtATime() => Program is null ? null : LocalPod.WhyOneAtATime(Program);
@@ -60,16 +61,27 @@ public sealed class TestOperator
     /// <returns>The rest of the preparation. It follows <see cref="ExploreOptions.Setup"/>, which may create the workload.</returns>
     internal async Task<Func<Task<Launcher>>> PrepareAsync(TestCluster cluster, TestUser? user, CancellationToken cancellationToken)
     {
-        if (RunAsync is not { } run) return OpenPodAsync;
+        if (Program is not null) return OpenPodAsync;
         var own = await (user is null
             ? cluster.CreateUserAsync("operator", ["system:masters"], cancellationToken)
             : cluster.CopyUserAsync(user, cancellationToken)).ConfigureAwait(false);
-        return () => Task.FromResult(new Launcher(own.Name, (output, stop) => run(own.KubeconfigPath, output, stop)));
+        return () => Task.FromResult(LauncherFor(own.Name, own.KubeconfigPath));
 
         async Task<Launcher> OpenPodAsync()
         {
             var pod = await cluster.OpenPodAsync(Program!, cancellationToken).ConfigureAwait(false);
             return new(pod.User, pod.RunAsync, pod);
         }
+    }
+
+    /// <summary>Not for a <see cref="Program"/>.</summary>
+    internal Launcher LauncherFor(string user, string kubeconfig)
+    {
+        if (RunInProcess is { } run) return new(user, (_, stop) => run(kubeconfig, stop));
+        var sandbox = new PlainSandbox();
+        return new(user, (output, stop) => OperatorProcess.RunAsync(sandbox, Command!(kubeconfig), kubeconfig, output, stop))
+        {
+            ProcessId = () => sandbox.ProcessId,
+        };
     }
 }

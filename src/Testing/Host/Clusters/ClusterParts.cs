@@ -44,7 +44,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
     {
         var journal = JournalRoutes.AddTo(api);
         ObservationRoutes.AddTo(api, journal);
-        OperatorRoute.AddTo(api, journal, FaultRoutes.AddTo(api));
+        OperatorRoute.AddTo(api, journal, FaultRoutes.AddTo(api, journal));
         KubeconfigRoute.AddTo(api, Paths, Admin);
         ServerCertificateRoute.AddTo(api, Paths);
         ManifestRoute.AddTo(api);

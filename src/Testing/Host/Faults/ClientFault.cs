@@ -33,6 +33,9 @@ internal abstract class ClientFault(FaultPlan plan)
     /// <summary>Whether the fault acts on writes that have succeeded.</summary>
     public virtual bool DropsResponses => false;
 
+    /// <summary>Whether a dropped response is only kept back.</summary>
+    public virtual bool SendsResponseAtRelease => false;
+
     /// <summary>Otherwise it starts before its write is applied.</summary>
     public bool StartsAfterWrite => DropsResponses && plan.Spec.AtUser is null;
 

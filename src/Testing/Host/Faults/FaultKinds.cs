@@ -23,6 +23,7 @@ internal static class FaultKinds
         new("expire", [], ["times"], (plan, _) => new Expiry(plan)),
         new("silence", [], ["times"], (plan, _) => new Silence(plan)),
         new("lose-response", Writes, ["verbs", "times"], (plan, _) => new LostResponse(plan)),
+        new("hold-response", Writes, ["verbs", "times"], (plan, _) => new HeldResponse(plan)),
         new("conflict", ["update", "patch", "delete"], ["verbs", "times", "touch"], (plan, _) => new Conflict(plan)),
         new("throttle", AllVerbs, ["verbs", "times", "retryAfter"], (plan, _) => new Throttling(plan)),
         new("unavailable", AllVerbs, ["verbs", "times"], (plan, _) => new Outage(plan)),

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Host.Journal;
 
 namespace MiniKube.Testing.Host.Faults;
 
@@ -14,11 +15,12 @@ internal sealed class FaultRoutes(FaultSet faults, FaultReader reader, TestingJs
     /// <summary>How long <c>?fired=N</c> waits. This is less than the request timeouts of clients.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
-    public static FaultSet AddTo(TestingApi api)
+    public static FaultSet AddTo(TestingApi api, RequestJournal journal)
     {
         var (time, cluster) = (api.Server.Services.GetRequiredService<TimeProvider>(), new ClusterState(api.Server.Storage));
         var faults = new FaultSet(cluster, time, api.Server.Services.GetRequiredService<ServerLifetime>().Draining);
-        var (routes, stages) = (new FaultRoutes(faults, new FaultReader(api.Server, cluster, time), api.Json), new FaultStages(faults));
+        var routes = new FaultRoutes(faults, new FaultReader(api.Server, cluster, time), api.Json);
+        var stages = new FaultStages(faults, journal);
         api.Map("GET", "faults", routes.GetAsync);
         api.Map("POST", "faults", (exchange, rest) => rest.Length == 0 ? routes.AddAsync(exchange) : routes.ReleaseAsync(exchange, rest));
         api.Map("DELETE", "faults", routes.DeleteAsync);

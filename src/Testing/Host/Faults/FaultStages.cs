@@ -11,7 +11,7 @@ using MiniKube.Testing.Host.Journal;
 namespace MiniKube.Testing.Host.Faults;
 
 /// <summary>Applies the faults of a client to its requests.</summary>
-internal sealed class FaultStages(FaultSet faults)
+internal sealed class FaultStages(FaultSet faults, RequestJournal journal)
 {
     /// <summary>A write that has waited this long for its turn goes ahead. The one before it may be waiting for it, in a webhook that the
     /// same client serves. Webhooks time out after 10 seconds by default.</summary>
@@ -104,12 +104,33 @@ internal sealed class FaultStages(FaultSet faults)
         var hasSucceeded = http.Response.StatusCode < StatusCodes.Status300MultipleChoices;
         var hasChanged = hasSucceeded
             && await http.Features.GetRequiredFeature<JournaledWrite>().RecordAsync() is { Changed: true, Periodic: false };
-        if (hasSucceeded && AfterSuccess(request, own, hasChanged)) http.Abort();
-        else if (response is not null) await BodySender.SendAsync(http, response);
+        var dropping = hasSucceeded ? AfterSuccess(request, own, hasChanged) : [];
+        if (dropping.Exists(fault => !fault.SendsResponseAtRelease))
+        {
+            http.Abort();
+            return;
+        }
+
+        foreach (var fault in dropping) await HoldAsync(fault, http.RequestAborted);
+        if (response is not null) await BodySender.SendAsync(http, response);
     }
 
-    /// <returns>Whether the response is to be dropped.</returns>
-    private bool AfterSuccess(ClientRequest request, ClientFault[] own, bool hasChanged)
+    /// <summary>The cluster can come to rest meanwhile.</summary>
+    private async Task HoldAsync(ClientFault fault, CancellationToken cancellationToken)
+    {
+        journal.CountHeld(1);
+        try
+        {
+            await faults.WaitAsync(fault, long.MaxValue, Timeout.InfiniteTimeSpan, cancellationToken);
+        }
+        finally
+        {
+            journal.CountHeld(-1);
+        }
+    }
+
+    /// <returns>The faults that drop the response.</returns>
+    private List<ClientFault> AfterSuccess(ClientRequest request, ClientFault[] own, bool hasChanged)
     {
         lock (faults.Gate)
         {
@@ -119,11 +140,11 @@ internal sealed class FaultStages(FaultSet faults)
             }
 
             var dropping = own.Where(fault => ActsOn(fault, request) && fault.DropsResponseOf(request)).ToList();
-            if (dropping.Count == 0) return false;
+            if (dropping.Count == 0) return dropping;
             Mark(request.Exchange, dropping[0], isApplied: true);
             foreach (var fault in dropping.Where(f => f.CutsOff)) faults.ResetStreams(fault);
             faults.NotifyWaiters();
-            return true;
+            return dropping;
         }
     }
 

@@ -11,8 +11,12 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
     /// <summary>The same for each <see cref="Pause"/>.</summary>
     public IReadOnlyList<Expectation> Pauses { get; init; } = [];
 
-    /// <summary>The resources that the operator watches when it is ready.</summary>
-    public IReadOnlyList<string> WatchedAtStart { get; init; } = [];
+    /// <summary>The resources that the operator watches when it is ready. With an upgrade, a second list is for the new operator.
+    /// </summary>
+    public IReadOnlyList<IReadOnlyList<string>> Watched { get; init; } = [];
+
+    /// <summary>Whether the operator never stops using a processor. Runs then do not wait for that.</summary>
+    public bool AlwaysComputes { get; init; }
 
     /// <summary>The objects that it changes before the scenario, as <see cref="Write.Target"/>.</summary>
     public IReadOnlyList<string> WrittenAtStart { get; init; } = [];

@@ -8,5 +8,8 @@ namespace MiniKube.Testing.Exploring;
 internal sealed record Launcher(string User, Func<Action<string>, CancellationToken, Task> RunAsync, LocalPod? Pod = null)
     : IAsyncDisposable
 {
+    /// <summary>The running instance is this process or descends from it.</summary>
+    public Func<int?> ProcessId { get; init; } = () => Pod?.ProcessId;
+
     public ValueTask DisposeAsync() => Pod?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

@@ -7,7 +7,7 @@ namespace MiniKube.Testing.Exploring;
 internal static class OperatorProcess
 {
     /// <summary>Returns the exit code. Cancelling kills it and its children, as does the end of this process.</summary>
-    public static async Task<int> RunAsync(ProcessStartInfo command, string kubeconfig, Action<string> output,
+    public static async Task<int> RunAsync(PlainSandbox sandbox, ProcessStartInfo command, string kubeconfig, Action<string> output,
         CancellationToken cancellationToken)
     {
         command.Environment["KUBECONFIG"] = kubeconfig;
@@ -17,7 +17,6 @@ internal static class OperatorProcess
         command.Environment.Remove("KUBERNETES_SERVICE_HOST");
         command.Environment.Remove("KUBERNETES_SERVICE_PORT");
 
-        await using var sandbox = new PlainSandbox();
         var code = await sandbox.RunAsync(command, output, cancellationToken);
         if (!cancellationToken.IsCancellationRequested) output(FormattableString.Invariant($"(exit code {code})"));
         return code;

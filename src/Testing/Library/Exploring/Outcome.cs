@@ -15,7 +15,17 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
 
     public IReadOnlyList<Pause> Pauses { get; init; } = [];
 
-    public IReadOnlyList<string> WatchedAtStart { get; init; } = [];
+    /// <summary>The sequence number of the last write before the new operator was started. Null without an upgrade.</summary>
+    public long? UpgradeStart { get; init; }
+
+    /// <summary>Only the first run has it. See <see cref="Experiment.Watched"/>.</summary>
+    public IReadOnlyList<IReadOnlyList<string>> Watched { get; init; } = [];
+
+    /// <summary>See <see cref="Experiment.AlwaysComputes"/>.</summary>
+    public bool AlwaysComputes { get; init; }
+
+    /// <summary>Whether the search or the host stood still for some seconds. A failure of such a run may not be the operator's.</summary>
+    public bool WasStalled { get; init; }
 
     public IReadOnlyList<string> DeadWebhooks { get; init; } = [];
 

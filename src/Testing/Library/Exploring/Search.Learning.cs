@@ -1,3 +1,5 @@
+using MiniKube.Testing.Exploring.Runs;
+
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>What a search learns from runs without faults.</summary>
@@ -59,7 +61,8 @@ internal sealed partial class Search
             Expected = new(first.State!),
             Pauses = [.. first.Pauses.Select(pause => new Expectation(pause.State!))],
             Watches = first.Reads.Any(reads => reads.Watches > 0),
-            WatchedAtStart = first.WatchedAtStart,
+            Watched = first.Watched,
+            AlwaysComputes = first.AlwaysComputes,
             WrittenAtStart = [.. first.WrittenAtStart],
             DeadWebhooks = first.DeadWebhooks,
             UsualWrites = first.Writes.Count(write => write.Changed),

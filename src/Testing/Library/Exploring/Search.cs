@@ -1,3 +1,5 @@
+using MiniKube.Testing.Exploring.Runs;
+
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>A run with a fault.</summary>

@@ -41,6 +41,7 @@ internal readonly record struct NoisyField(string Id, string Path)
 internal sealed class State(IReadOnlyList<ObjectState> objects)
 {
     private const int MaxValueLength = 120, MinRandomLength = 5;
+    private const string Claims = "persistentvolumeclaims", Volumes = "persistentvolumes";
 
     private readonly ILookup<string, ObjectState> _objects = objects.ToLookup(item => item.Id);
 
@@ -50,12 +51,16 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
     /// </summary>
     public bool MayHaveSkipped { get; init; }
 
+    /// <summary>Whether the operator has seen only the second of two edits. Storage is then judged by its data: a claim that only the first
+    /// edit needed may be missing, but one that the first edit should have deleted must not have kept its data.</summary>
+    public bool HasMissedEdit { get; init; }
+
     public bool HasReplacements => objects.Any(item => item.Origin?.Predecessors > 0);
 
     /// <summary>One line for each way in which this state differs from the expected one, in a fixed order.</summary>
     public List<string> DifferencesFrom(State expected, IReadOnlySet<NoisyField> noise) =>
     [
-        .. ChangesSince(expected, noise),
+        .. ChangesSince(HasMissedEdit ? expected.WithoutStorageThatIsNotIn(this) : expected, noise),
         .. Ids(expected).Where(id => !IsNoise(noise, id, Origin.Path)).Select(id => OtherIdentity(id, expected)).OfType<string>(),
     ];
 
@@ -82,6 +87,14 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
             .MaxBy(words => words.Length)
         where prefix is { Length: > 0 } && !other.Lacking(this).Any(item => (item.Resource, item.Name) == (own.Resource, own.Name))
         select $"{own.Resource}/{prefix}").Distinct();
+
+    private State WithoutStorageThatIsNotIn(State other)
+    {
+        var claims = Lacking(other).Where(item => item.Resource == Claims).ToList();
+        return new([.. objects.Except(claims).Where(item => item.Resource != Volumes || !claims.Exists(claim =>
+            item.Fields.GetValueOrDefault("spec.claimRef.name") == $"\"{claim.Name}\""
+            && item.Fields.GetValueOrDefault("spec.claimRef.namespace") == $"\"{claim.Namespace}\""))]);
+    }
 
     private IEnumerable<string> PathsThatDiffer(string id, State other)
     {
@@ -115,7 +128,8 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
         var pairs = Origins(id).Zip(expected.Origins(id)).ToList();
         return pairs.Exists(pair => pair.First.IsNewerThan(pair.Second))
             ? $"{id} was replaced needlessly: it was deleted and made again ({Origin.Path})"
-            : !MayHaveSkipped && pairs.Exists(pair => pair.First.IsOlderThan(pair.Second))
+            : (!MayHaveSkipped || (HasMissedEdit && id.StartsWith($"{Claims} ", StringComparison.Ordinal)))
+                && pairs.Exists(pair => pair.First.IsOlderThan(pair.Second))
             ? $"{id} was not replaced: it should have been deleted and made again ({Origin.Path})"
             : null;
     }

@@ -40,6 +40,9 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     /// <summary>The index of the scenario's pause through which the fault lasts, or null.</summary>
     public int? Spans { get; init; }
 
+    /// <summary>Whether the operator sees only the second of two edits of an object.</summary>
+    public bool MissesEdit { get; init; }
+
     /// <summary>The name without the digest of the write.</summary>
     public string ShortName => Name.Split(" (")[0];
 
@@ -52,10 +55,21 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     public bool HasContentOf(string name) =>
         name.EndsWith($" ({Point.Content})", StringComparison.Ordinal) && name.Split(" #")[0] == Name.Split(" #")[0];
 
+    public bool HasRefused(Write write) => (Fault?.Kind, write.Reason) is ("unavailable", "ServiceUnavailable") or ("conflict", "Conflict");
+
+    /// <summary>The write that the fault has hit, or at which it began.</summary>
+    public Write? HitIn(List<Write> writes) => writes.Find(write => Point.IsAttempt(write) && HasRefused(write)) ?? Point.In(writes);
+
+    /// <summary>Whether the fault has refused a request that changed nothing when it was sent again.</summary>
+    public bool HasMissed(List<Write> writes) => Handling == Handling.None
+        && writes.Where(Point.IsAttempt).SkipWhile(write => !HasRefused(write)).FirstOrDefault(write => write.Reason is null)
+            is { Changed: false };
+
     /// <summary>The fault as the host takes it. It may name a resource that the operator has yet to define.</summary>
     public JsonObject ToJson(string user)
     {
-        var (hitsWrite, trigger) = (Handling is Handling.None or Handling.Restart, After ?? Point);
+        var hitsWrite = Handling is Handling.None or Handling.Restart || Fault!.Kind == "hold-response";
+        var trigger = After ?? Point;
         var body = trigger.Starts(hitsWrite ? Point.IsHitBy(Fault!) : Fault!).ToJson(user);
         (body["allowUnserved"], body["atContent"], body["content"]) = (true, trigger.Content, hitsWrite ? Point.Content : null);
         return body;

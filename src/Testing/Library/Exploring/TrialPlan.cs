@@ -28,6 +28,7 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     /// <summary>The kinds of fault for which the runs have no place, each with the reason.</summary>
     public IEnumerable<string> NotApplied()
     {
+        if (reference.UpgradeStart is not null) return [];
         var names = All().Where(trial => !trial.IsRedundant).Select(trial => trial.Name).ToList();
         var noWatch = reference.Reads.Any(reads => reads.Watches > 0) ? null : "the operator watches nothing";
         var noStep = _changes.Exists(write => write.IsStep(reference.User)) ? null : "the scenario writes nothing";
@@ -47,7 +48,15 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     {
         var points = _changes.Where(write => write.User == reference.User || write.OfUser)
             .Select(w => (Write: w, Point: PointOf(w))).ToList();
-        foreach (var trial in points.SelectMany((p, i) => OfRequests(p.Write, p.Point, i > 0 ? points[i - 1] : null))) yield return trial;
+        return reference.UpgradeStart is { } upgrade
+            ? points.Where(p => p.Write.Sequence > upgrade && !p.Point.IsStep).Select(p => Crash(p.Point))
+            : points.SelectMany((p, i) => OfRequests(p.Write, p.Point, i > 0 ? points[i - 1] : null)).Concat(OfWatches(points));
+    }
+
+    private static Trial Crash(Point point) => new($"crash after {point}", point, Handling.Restart, Fault.CrashAfterWrite());
+
+    private IEnumerable<Trial> OfWatches(List<(Write Write, Point Point)> points)
+    {
         var watched = reference.Reads.Where(reads => reads.Watches > 0 && !Heartbeats.Contains(reads.Resource));
         foreach (var reads in watched.OrderBy(reads => reads.Resource, StringComparer.Ordinal))
         {
@@ -69,7 +78,8 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
             yield break;
         }
 
-        yield return new($"crash after {point}", point, Handling.Restart, Fault.CrashAfterWrite());
+        yield return Crash(point);
+        yield return new($"pause after {point}", point, Handling.Release, Fault.HoldResponse()) { IsRedundant = !MovesKubernetes(write) };
         yield return new($"lost response to {point}", point, Handling.None, Fault.LoseResponse());
 
         // A request is refused before it is known to change anything. If the operator also sends this one without need, the fault waits
@@ -98,17 +108,29 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
             var expired = new Trial($"expired watch of {resource} from {point}", point, Handling.ReleaseAndRelist, expiry, resource);
             yield return expired with { IsRedundant = !Changes(resource, write, later.Find(p => p.Point.IsStep).Write) };
             if (write.Resource == resource && IsUndoneByNextStep(write)) yield return Spanning(expired, write, "through");
+            if (write.Resource == resource && IsEditedByNextStep(write))
+                yield return expired with { Name = $"missed edit at {point}", Spans = NextPause(write), MissesEdit = true };
         }
 
         if (reads.AcceptsStale && write.Resource == resource)
             yield return new($"restart with {resource} from before {point}", point, Handling.Rewind, null, resource);
     }
 
-    /// <summary>Whether the scenario deletes the object after its next pause, or makes it again. Other steps are not merged, because a
-    /// correct operator may then leave out what it records of the state between them, such as a condition.</summary>
+    /// <summary>Whether the scenario deletes the object after its next pause, or makes it again.</summary>
     private bool IsUndoneByNextStep(Write step) => step.Code != 201 && _changes.Exists(next => next.IsStep(reference.User)
         && next.Target == step.Target && (next.Verb == "delete" || step.Verb == "delete")
         && NextPause(next) == NextPause(step) + 1);
+
+    private bool IsEditedByNextStep(Write step) => IsEdit(step) && _changes.Exists(next => next.IsStep(reference.User) && IsEdit(next)
+        && next.Target == step.Target && NextPause(next) == NextPause(step) + 1);
+
+    private static bool IsEdit(Write write) => write is { Verb: "update" or "patch", Code: not 201 };
+
+    /// <summary>Whether Kubernetes' controllers have something to do while the operator is paused after this write. They do not act on a
+    /// status, or on a new object that only holds data.</summary>
+    private bool MovesKubernetes(Write write) => write is not ({ Subresource: "status" } or { Code: 201, Resource: "configmaps" or "secrets" })
+        && _changes.SkipWhile(later => later.Sequence <= write.Sequence).TakeWhile(later => !later.IsStep(reference.User))
+            .Any(later => later.User != reference.User);
 
     private Trial Spanning(Trial trial, Write write, string word) =>
         trial with { Name = $"{trial.Name} {word} the next step", Spans = NextPause(write) };

@@ -10,7 +10,7 @@ namespace MiniKube.Testing.Faults;
 internal static partial class FaultText
 {
     public static readonly string[] Kinds =
-        ["lag", "rewind", "expire", "silence", "lose-response", "conflict", "throttle", "unavailable", "crash"];
+        ["lag", "rewind", "expire", "silence", "lose-response", "hold-response", "conflict", "throttle", "unavailable", "crash"];
 
     /// <summary>In the order in which they are written.</summary>
     public static readonly string[] Flags =

@@ -136,7 +136,7 @@ public sealed class ExploreTests(BareCluster shared) : IClassFixture<BareCluster
         using var stop = new CancellationTokenSource();
         var child = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var running = TestOperator.FromCommand("sh", "-c", "sleep 600 & echo $!; wait")
-            .RunAsync!("none", line => child.TrySetResult(line), stop.Token);
+            .LauncherFor("operator", "none").RunAsync(line => child.TrySetResult(line), stop.Token);
         var command = $"/proc/{await child.Task}/cmdline";
 
         await stop.CancelAsync();

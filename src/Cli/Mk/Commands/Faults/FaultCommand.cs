@@ -23,6 +23,7 @@ internal static class FaultCommand
           expire         its watches get no events, and end with 410 when the fault is cleared
           silence        its watches stay open and get nothing
           lose-response  a write is applied but not answered
+          hold-response  a write is applied, and answered when the fault is cleared
           conflict       a write that names a resourceVersion gets 409
           throttle       requests get 429 with Retry-After
           unavailable    requests get 503
@@ -36,7 +37,7 @@ internal static class FaultCommand
         """;
 
     private static readonly string[] Kinds =
-        ["lag", "rewind", "expire", "silence", "lose-response", "conflict", "throttle", "unavailable", "crash"];
+        ["lag", "rewind", "expire", "silence", "lose-response", "hold-response", "conflict", "throttle", "unavailable", "crash"];
 
     /// <summary>The cluster is chosen by a kubeconfig, so only the server's answer shows that this is not met.</summary>
     private static readonly Need Simulation =

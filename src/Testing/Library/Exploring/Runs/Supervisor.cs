@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 
-namespace MiniKube.Testing.Exploring;
+namespace MiniKube.Testing.Exploring.Runs;
 
 /// <summary>Keeps the operator of one run running, as a Deployment would, and tells the host while it is not ready.</summary>
-internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Launcher launcher, Observer observer) : IAsyncDisposable
+/// <param name="first">It is disposed with this object.</param>
+internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Launcher first, Observer observer, RunClock clock)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100), MaxBackoff = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -13,12 +14,16 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     /// <summary>How the runtimes of Go, Rust, Java and .NET begin the report of a crash.</summary>
     private static readonly string[] Panics = ["panic: ", "fatal error: ", "thread '", "Exception in thread ", "Unhandled exception"];
 
+    private volatile Launcher _launcher = first;
     private Started? _started;
-    private int _starts;
+    private int _starts, _upgrades;
     private volatile bool _isReady;
     private volatile string? _panic, _lastLine;
 
-    public string User => launcher.User;
+    public string User => _launcher.User;
+
+    /// <summary>Null for an operator in this process.</summary>
+    public int? ProcessId => _launcher.ProcessId();
 
     public OutputLog Output { get; } = new();
 
@@ -32,9 +37,9 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     public bool IsReady => _isReady;
 
     /// <summary>Null unless it is the pod that is not ready.</summary>
-    public string? WhyNotReady { get => field is null ? null : launcher.Pod?.WhyNotReady ?? field; private set; }
+    public string? WhyNotReady { get => field is null ? null : _launcher.Pod?.WhyNotReady ?? field; private set; }
 
-    public string? VolumeWarning => launcher.Pod?.Warning;
+    public string? VolumeWarning => _launcher.Pod?.Warning;
 
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
@@ -52,10 +57,34 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
         var stopping = Task.WhenAll(stop.CancelAsync(), started.Running);
         await stopping.WaitAsync(experiment.Options.Timeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!stopping.IsCompleted)
-            throw new TestClusterException("The operator goes on after its token was cancelled, so the search cannot crash or stop it.");
+            throw new TestClusterException("The operator goes on after its token was cancelled, so the search cannot crash or stop it.")
+            {
+                Run = RunRecord.Empty,
+            };
     }
 
-    public async ValueTask DisposeAsync() => await StopAsync();
+    /// <summary>To be called while the operator is stopped. The old program gives up its place before the new one takes it.</summary>
+    public async Task ReplaceAsync(Func<Task<Launcher>> open)
+    {
+        await DeleteLeasesAsync(CancellationToken.None);
+        await _launcher.DisposeAsync();
+        (_launcher, _starts) = (await open(), 0);
+        _upgrades++;
+        Output.Add("(upgraded)");
+        await ReportAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await StopAsync();
+        }
+        finally
+        {
+            await _launcher.DisposeAsync();
+        }
+    }
 
     /// <summary>Tells the host whether the operator is ready. This is never cancelled, so that reports arrive in order.</summary>
     /// <returns>See <see cref="Experiment.DeadWebhooks"/>.</returns>
@@ -86,11 +115,16 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     {
         // What an instance has left running in the background ends with it.
         using var instance = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        if (_starts++ > 0) await PrepareRestartAsync(stop);
+        if (_starts++ > 0)
+        {
+            Output.Add("(restarted)");
+            await DeleteLeasesAsync(stop);
+        }
+
         var readying = BecomeReadyAsync(await observer.ReadsAsync(User, stop), instance.Token);
         try
         {
-            await launcher.RunAsync(Add, instance.Token);
+            await _launcher.RunAsync(Add, instance.Token);
         }
         finally
         {
@@ -106,16 +140,17 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     private async Task BecomeReadyAsync(List<Reads> before, CancellationToken cancellationToken)
     {
         WhyNotReady = "its pod is not ready";
-        if (launcher.Pod is { } pod) await pod.WaitUntilReadyAsync(cancellationToken);
+        if (_launcher.Pod is { } pod) await pod.WaitUntilReadyAsync(cancellationToken);
         WhyNotReady = null;
-        for (var reading = new Stopwatch(); experiment.Watches != false && reading.Elapsed < experiment.Options.Patience;)
+        var usual = experiment.Watched.ElementAtOrDefault(_upgrades) ?? [];
+        for (TimeSpan? reading = null; experiment.Watches != false && !(clock.Now - reading >= experiment.Options.Patience);)
         {
             await Task.Delay(PollInterval, cancellationToken);
             var reads = await observer.ReadsAsync(User, cancellationToken);
             var watched = reads.Where(r => r.OpenWatches > 0 && r.Watches > (before.Find(b => b.Resource == r.Resource)?.Watches ?? 0))
                 .Select(r => r.Resource).ToHashSet();
-            if (watched.Count > 0 && watched.IsSupersetOf(experiment.WatchedAtStart)) break;
-            if (watched.Count > 0 || (experiment.Watches is null && reads.Count > 0)) reading.Start();
+            if (watched.Count > 0 && watched.IsSupersetOf(usual)) break;
+            if (watched.Count > 0 || (experiment.Watches is null && reads.Count > 0)) reading ??= clock.Now;
         }
 
         _isReady = true;
@@ -123,9 +158,8 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     }
 
     /// <summary>Deletes the Leases of the previous instance. In a real cluster they expire, and the next one waits for that.</summary>
-    private async Task PrepareRestartAsync(CancellationToken cancellationToken)
+    private async Task DeleteLeasesAsync(CancellationToken cancellationToken)
     {
-        Output.Add("(restarted)");
         foreach (var lease in await observer.LeasesAsync(User, cancellationToken))
         {
             try

@@ -1,0 +1,94 @@
+namespace MiniKube.Testing.Exploring.Deciding;
+
+/// <summary>What a <see cref="RunMachine"/> asks its driver to do. Each effect gets one <see cref="Reply"/>, unless it is cancelled.
+/// Effects are told apart by reference.</summary>
+internal abstract record Effect : IStep;
+
+/// <summary>Answered by <see cref="Rested"/>.</summary>
+/// <param name="NeedsWatch">Whether the operator counts as starting while it has no open watch.</param>
+internal sealed record AwaitRest(TimeSpan Quiet, TimeSpan Timeout, bool NeedsWatch = false, int? MaxWrites = null) : Effect;
+
+/// <summary>Answered by <see cref="SequenceRead"/>.</summary>
+internal sealed record ReadSequence : Effect;
+
+/// <summary>Answered by <see cref="WritesRead"/>, with the writes after a sequence number.</summary>
+internal sealed record ReadWrites(long After) : Effect;
+
+/// <summary>Answered by <see cref="WatchesRead"/>.</summary>
+internal sealed record ReadWatches : Effect;
+
+/// <summary>Answered by <see cref="ObjectsRead"/>.</summary>
+internal sealed record ReadObjects(long ScenarioStart) : Effect;
+
+/// <summary>Answered by <see cref="Ended"/>. Meanwhile, the scenario makes its <see cref="ScenarioCall"/>s.</summary>
+internal sealed record RunScenario : Effect;
+
+/// <summary>Answered by <see cref="Ended"/>.</summary>
+internal sealed record RunCheck : Effect;
+
+/// <summary>Does not wait until the operator is ready.</summary>
+internal sealed record StartOperator : Effect;
+
+/// <summary>Also forgets its exits, because an operator may end by itself when it is cut off.</summary>
+internal sealed record StopOperator : Effect;
+
+internal sealed record ForgetExits : Effect;
+
+/// <summary>Makes the next <see cref="StartOperator"/> start another program.</summary>
+internal sealed record ReplaceOperator(TestOperator Next) : Effect;
+
+/// <summary>Keeps the private keys that the operator has made. See <see cref="SavedKey"/>.</summary>
+internal sealed record SaveKeys : Effect;
+
+/// <summary>Adds a fault for the operator, which is the run's fault from then on.</summary>
+internal sealed record InjectFault(Fault Fault) : Effect;
+
+internal sealed record ReleaseFault : Effect;
+
+/// <summary>Ends an earlier effect. Neither gets a reply.</summary>
+internal sealed record Cancel(Effect Effect) : Effect;
+
+/// <summary>Lets the scenario go on.</summary>
+/// <param name="Problem">Why the cluster has not come to rest, or null.</param>
+internal sealed record Resume(ScenarioCall Call, string? Problem) : Effect;
+
+/// <summary>The last effect of a run.</summary>
+/// <param name="State">Null if the run did not get that far.</param>
+internal sealed record Finish(State? State, Failure? Failure) : Effect;
+
+/// <summary>The last effect of a first run whose operator does not start.</summary>
+internal sealed record GiveUp : Effect;
+
+/// <summary>The result of an effect. Those without a result of their own get <see cref="Done"/>.</summary>
+internal abstract record Reply : IStep;
+
+internal sealed record Done : Reply;
+
+/// <param name="IsComputing">Whether the operator still wants a processor, although it sends no requests.</param>
+internal sealed record Rested(Rest Rest, bool IsComputing = false) : Reply;
+
+internal sealed record SequenceRead(long Sequence) : Reply;
+
+internal sealed record WritesRead(List<Write> Writes) : Reply;
+
+internal sealed record WatchesRead(List<Reads> Reads) : Reply;
+
+internal sealed record ObjectsRead(List<ObjectState> Objects) : Reply;
+
+/// <param name="Problem">How the user's code has failed, or null.</param>
+internal sealed record Ended(string? Problem) : Reply;
+
+/// <summary>The machine gives this to an activity in place of the reply to an effect that it has cancelled.</summary>
+internal sealed record Interrupted : Reply;
+
+/// <summary>A wait of the scenario, which ends with <see cref="Resume"/>. Calls are told apart by reference.</summary>
+internal abstract record ScenarioCall;
+
+/// <summary>See <see cref="TestCluster.WaitForRestAsync"/>.</summary>
+internal sealed record RestCall(TimeSpan Quiet, TimeSpan Timeout) : ScenarioCall;
+
+/// <summary>See <see cref="TestCluster.WaitBetweenStepsAsync"/>.</summary>
+internal sealed record PauseCall : ScenarioCall;
+
+/// <summary>See <see cref="TestCluster.ReplaceOperatorInSearch"/>.</summary>
+internal sealed record UpgradeCall(TestOperator Next) : ScenarioCall;
