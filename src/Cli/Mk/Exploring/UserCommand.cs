@@ -29,7 +29,8 @@ internal sealed record UserCommand(string Line) : IScenarioStep
     public async Task RunAsync(string kubeconfig, Action<string>? output, CancellationToken cancellationToken)
     {
         var last = new ConcurrentQueue<string>();
-        var code = await OperatorProcess.RunAsync(Describe(kubeconfig), kubeconfig, line =>
+        await using var sandbox = new PlainSandbox();
+        var code = await OperatorProcess.RunAsync(sandbox, Describe(kubeconfig), kubeconfig, line =>
         {
             output?.Invoke(line);
             last.Enqueue(line);
