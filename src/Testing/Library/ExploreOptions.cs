@@ -60,6 +60,29 @@ public sealed record ExploreOptions
 
     internal Wording Wording { get; init; } = Wording.CSharp;
 
+    /// <summary>Further names or patterns like <see cref="Only"/>.</summary>
+    internal IReadOnlyList<string> MoreOnly { get; init; } = [];
+
+    internal IEnumerable<string> Selectors => MoreOnly.Prepend(Only).OfType<string>();
+
+    internal Shard? Shard { get; init; }
+
+    /// <summary>The runs of an earlier search that are not repeated, by their keys.</summary>
+    internal IReadOnlyDictionary<string, PassedRun> Passed { get; init; } = new Dictionary<string, PassedRun>();
+
+    /// <summary>Gets each run that passes.</summary>
+    internal Action<PassedRun>? Passing { get; init; }
+
+    /// <summary>Gets a function that returns the result so far. It may be called from <see cref="Progress"/>, and after the search has
+    /// thrown.</summary>
+    internal Action<Func<ExploreResult>>? Began { get; init; }
+
+    /// <summary>What the scenario does between its calls of <see cref="TestCluster.WaitBetweenStepsAsync"/>.</summary>
+    internal IReadOnlyList<string> StepNames { get; init; } = [];
+
+    /// <summary>The index of the step that upgrades the operator, which must be the last. Null without an upgrade.</summary>
+    internal int? UpgradeStep { get; init; }
+
     internal void Validate()
     {
         ArgumentNullException.ThrowIfNull(Ignore);

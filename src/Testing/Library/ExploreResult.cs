@@ -1,11 +1,15 @@
 using System.Text;
 using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Exploring.Evidence;
 
 namespace MiniKube.Testing;
 
 /// <summary>What a search has found. Its text is the whole report.</summary>
 public sealed class ExploreResult
 {
+    /// <summary>The roles of a kubebuilder project alone would fill a screen.</summary>
+    private const int MaxPermissionsShown = 5;
+
     internal ExploreResult()
     {
     }
@@ -32,10 +36,20 @@ public sealed class ExploreResult
     /// <summary>The kinds of fault that were not tried, each with the reason, as in <c>conflict: no write of the operator …</c>.</summary>
     public IReadOnlyList<string> NotApplied { get; internal init; } = [];
 
-    /// <summary>What is not a finding but deserves a look: the operator has ended by itself, or has lacked a permission.</summary>
+    /// <summary>What is not a finding but deserves a look: the operator has ended by itself, has lacked a permission, has ignored a step,
+    /// or has called a pod in vain.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
-    /// <summary>One for each of <see cref="Faults"/>.</summary>
+    /// <summary>What the operator's roles allow and no run has used, as in <c>ClusterRole manager: pods: delete, patch</c>.</summary>
+    public IReadOnlyList<string> UnusedPermissions { get; internal init; } = [];
+
+    /// <summary>The runs that have failed and have not been confirmed yet. Null if the search has ended.</summary>
+    internal IReadOnlyList<Finding>? Suspects { get; init; }
+
+    /// <summary>The writes of the <see cref="GoodRun"/>.</summary>
+    internal IReadOnlyList<StepRecord> Steps { get; init; } = [];
+
+    /// <summary>One for each fault that was planned, and one for an upgrade without faults.</summary>
     internal IReadOnlyList<FaultResult> Results { get; init; } = [];
 
     /// <summary>The run without faults with which the others were compared.</summary>
@@ -54,10 +68,16 @@ public sealed class ExploreResult
     /// <summary>Returns the report.</summary>
     public override string ToString()
     {
-        var text = new StringBuilder().Append(Report.Count(Findings.Count, "finding")).Append(" in ")
-            .Append(Report.Count(Faults.Count, "run")).Append(" with a fault.\n");
+        var text = new StringBuilder(Suspects is null
+            ? $"{Report.Count(Findings.Count, "finding")} in {Report.Count(Faults.Count, "run")} with a fault.\n"
+            : $"The search did not finish. It has {Report.Count(Suspects.Count, "suspect")} in {Report.Count(Faults.Count, "run")} with a "
+                + $"fault, and {Report.Count(Results.Count(result => result.Verdict == Verdict.NotRun), "run")} to go.\n");
         for (var i = 0; i < Findings.Count; i++) text.Append("\nFinding ").Append(i + 1).Append(": ").Append(Findings[i]).Append('\n');
-        return text.Append('\n').Section("Faults that never fired", NotFired).Section("Failures that did not happen again", Unconfirmed)
+        for (var i = 0; i < Suspects?.Count; i++) text.Append("\nSuspect ").Append(i + 1).Append(": ").Append(Suspects[i]).Append('\n');
+        return text.Append('\n')
+            .Section("What the operator wrote without faults", [.. Steps.Select(step => $"{step.Title}: {step.Summary()}")], int.MaxValue)
+            .Section("Permissions that no run used", [.. UnusedPermissions.Select(Report.Shorten)], MaxPermissionsShown)
+            .Section("Faults that never fired", NotFired).Section("Failures that did not happen again", Unconfirmed)
             .Section("Kinds of fault that did not apply", NotApplied).Section("Warnings", Warnings)
             .Section("Later runs without faults went wrong too", [.. FailuresWithoutFaults.SelectMany(problem => problem.Split('\n'))])
             .Section("Not compared, because they differ even without faults", Noise).ToString().TrimEnd();

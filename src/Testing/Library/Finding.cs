@@ -17,6 +17,10 @@ public enum FindingKind
 
     /// <summary>The cluster never came to rest.</summary>
     NeverAtRest,
+
+    /// <summary>An upgrade of the operator replaced or deleted objects, changed pod templates, or had writes refused. Only
+    /// <c>mk explore</c> tries upgrades.</summary>
+    DisruptiveUpgrade,
 }
 
 /// <summary>The runs of a search that have gone wrong in the same way. The details are those of the first.</summary>
@@ -35,16 +39,17 @@ public sealed class Finding
     /// <summary>The names of the faults that lead to it. Each is a value for <see cref="ExploreOptions.Only"/>.</summary>
     public IReadOnlyList<string> Faults { get; }
 
-    /// <summary>The last writes of the operator and the scenario, the oldest first.</summary>
+    /// <summary>The writes of the operator and the scenario around the fault, the oldest first.</summary>
     public IReadOnlyList<string> LastWrites { get; }
 
-    /// <summary>When the operator was restarted, why it ended, and the last lines of its output if it is a program.</summary>
+    /// <summary>When the operator was restarted, why it ended, and its output around the fault if it is a program.</summary>
     public IReadOnlyList<string> Output { get; }
 
     /// <summary>The line of C# that repeats the run, to be added to the <see cref="ExploreOptions"/>.</summary>
     public string Repeat => Wording.Repeat(Faults[0]);
 
-    /// <summary>The run with the first of <see cref="Faults"/>. Compare it with <see cref="ExploreResult.GoodRun"/>.</summary>
+    /// <summary>The run with the first of <see cref="Faults"/>. Compare it with <see cref="ExploreResult.GoodRun"/>. It is empty
+    /// for an upgrade without faults.</summary>
     internal RunRecord BadRun { get; init; } = RunRecord.Empty;
 
     /// <summary>For a different state, how long it has lasted and what that means. Otherwise empty.</summary>
@@ -55,7 +60,7 @@ public sealed class Finding
     /// <summary>Returns the finding as a part of the report.</summary>
     public override string ToString() => new StringBuilder(Faults[0]).Append('\n')
         .Section(Report.Title(Kind), Problem.Split('\n'), max: 60).Append(Note).Append(Note is "" ? "" : "\n")
-        .Section("The last writes", LastWrites).Section("The operator", Output)
+        .Section("The writes", LastWrites, int.MaxValue).Section("The operator", Output, int.MaxValue)
         .Section("The same happens with", [.. Faults.Skip(1)])
         .Section(Wording.RepeatTitle, [Repeat]).ToString().TrimEnd();
 }

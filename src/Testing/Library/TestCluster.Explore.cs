@@ -40,8 +40,8 @@ public sealed partial class TestCluster
         ArgumentOutOfRangeException.ThrowIfGreaterThan(quiet, TimeSpan.FromHours(1), nameof(quietPeriod));
         if (limit != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(timeout));
         if (RestInSearch is { } inSearch) await inSearch(quiet, limit, cancellationToken).ConfigureAwait(false);
-        else if (await new Observer(Api, []).RestAsync(quiet, limit, watcher: null, maxWrites: null, cancellationToken).ConfigureAwait(false)
-            is { AtRest: false } rest)
+        else if (await new Observer(Api, []).RestAsync(quiet, limit, watcher: null, maxWrites: null, cancellationToken)
+            .ConfigureAwait(false) is { AtRest: false } rest)
             throw new TimeoutException($"The cluster does not come to rest: {rest.Message}");
     }
 

@@ -48,7 +48,6 @@ internal static class Exceptions
         new("src/Cli/Mk/KindParts.cs", ["Commands", "Doctor", "Kinds", "StoreAccess"],
             "it adds mk's parts to IClusterKind, which cannot name them, and which the layers get from a released ClusterSpec"),
         new(Library + "TestCluster.Explore.cs", ["Exploring"], "a released method of a cluster starts a search, which starts clusters"),
-        new(Library + "TestCluster.cs", ["Exploring"], "a field of that part of the class"),
         new(Library + "ExploreOptions.cs", ["Exploring"], "it is in the signature of that method, and the search reads it"),
         new(Library + "TestOperator.cs", ["Exploring"], "the same"),
         new(Library + "ExploreResult.cs", ["Exploring"], "that method returns it, and it holds the records of the search"),

@@ -27,6 +27,7 @@ namespace MiniKube.Testing.Host.Clusters;
 [JsonSerializable(typeof(RestRequest))]
 [JsonSerializable(typeof(RestResult))]
 [JsonSerializable(typeof(OperatorState))]
+[JsonSerializable(typeof(UsageReport))]
 [JsonSerializable(typeof(History))]
 [JsonSerializable(typeof(StateRequest))]
 [JsonSerializable(typeof(ItemList<ObjectState>))]

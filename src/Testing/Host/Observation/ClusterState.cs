@@ -30,6 +30,19 @@ internal sealed record ObjectState(string Resource, string Namespace, string Nam
 {
     /// <inheritdoc cref="OldRevisions.EndedPhasesAsync"/>
     public List<string>? EndedPhases { get; init; }
+
+    /// <summary>Null unless the request names an operator.</summary>
+    public ObjectIdentity? Identity { get; init; }
+}
+
+/// <summary>What tells an object from others in its own cluster.</summary>
+/// <param name="Name">Without masks.</param>
+/// <param name="Owner">The UID of its controller, or null.</param>
+internal sealed record ObjectIdentity(string Uid, string Name, string? Owner)
+{
+    public static ObjectIdentity Of(SourceObject source) => new($"{source.Document["metadata"]?["uid"]}", source.Name,
+        (source.Document["metadata"]?["ownerReferences"] as JsonArray)?.FirstOrDefault(owner => (bool?)owner?["controller"] == true)?["uid"]
+            ?.ToString());
 }
 
 /// <summary>An object as it is stored.</summary>
@@ -63,6 +76,7 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
             states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields, origin)
             {
                 EndedPhases = source.IsCustom ? await revisions.EndedPhasesAsync(source, writes, cancellationToken) : null,
+                Identity = origins is null ? null : ObjectIdentity.Of(source),
             });
         }
 

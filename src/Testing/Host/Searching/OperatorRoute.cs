@@ -14,18 +14,22 @@ namespace MiniKube.Testing.Host.Searching;
 internal sealed record OperatorState(string User, bool IsDown, IReadOnlyList<string> DeadWebhooks);
 
 /// <summary>With <c>PUT /testing/operator</c>, a search tells the cluster of a run about its operator. From then on, the operator's writes
-/// have a <see cref="WriteContent"/>, and calls of webhooks go through <see cref="WebhookRetries"/>.</summary>
+/// have a <see cref="WriteContent"/>, and calls of webhooks go through <see cref="WebhookRetries"/>. <c>GET</c> returns the operator's
+/// <see cref="UsageReport"/>.</summary>
 internal static class OperatorRoute
 {
     public static void AddTo(TestingApi api, RequestJournal journal, FaultSet faults)
     {
-        var retries = new WebhookRetries(journal, faults);
+        var (retries, usage) = (new WebhookRetries(journal, faults), new OperatorUsage());
         api.Map("PUT", "operator", async (exchange, _) =>
         {
             var state = retries.Operator = await api.Json.ReadAsync<OperatorState>(exchange.Http);
             api.Server.Services.GetRequiredService<WebhookClients>().Interception.Handler = retries.CallAsync;
             return state with { DeadWebhooks = retries.Dead };
         });
+        api.Map("GET", "operator", (_, _) => Task.FromResult<object>(usage.Read()));
+        api.InsertBefore("context", new Stage("usage of the operator",
+            (exchange, next) => exchange.User.Name == retries.Operator.User ? usage.RecordAsync(exchange, next) : next(exchange)));
         api.InsertBefore("routing", Stage.Of("contents of writes", exchange =>
         {
             if (exchange.User.Name == retries.Operator.User) exchange.Http.Features.Set(new WriteContent(new(() => DigestOf(exchange))));

@@ -1,8 +1,10 @@
+using System.Text.RegularExpressions;
+
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>What all runs of a search share: the user's input, and what the runs without faults have shown.</summary>
 /// <param name="Template">Each run has a copy of this cluster.</param>
-internal sealed record Experiment(TestCluster Template, TestOperator Operator, Func<TestCluster, CancellationToken, Task> Scenario,
+internal sealed partial record Experiment(TestCluster Template, TestOperator Operator, Func<TestCluster, CancellationToken, Task> Scenario,
     ExploreOptions Options)
 {
     /// <summary>The state in which a run may end without waiting any longer. Null for the first.</summary>
@@ -38,6 +40,9 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
     /// <summary>The number of writes in a run without faults.</summary>
     public int UsualWrites { get; init; } = 1000;
 
+    /// <summary>The keys of what an upgrade disrupts without faults.</summary>
+    public IReadOnlyList<string> UsualDisruptions { get; init; } = [];
+
     /// <summary>Whether a failure is being confirmed. The scenario's waits for rest then last as long as the patience.</summary>
     public bool IsConfirming { get; init; }
 
@@ -49,7 +54,25 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
     public Failure? FailureOf(Outcome run) => Different(Expected?.DifferencesOf(run.State), "") ?? run.Failure
         ?? Pauses.Zip(run.Pauses, (expected, pause) => expected.DifferencesOf(pause.State))
             .Select((lines, i) => Different(lines, AfterStep(i)))
-            .FirstOrDefault(failure => failure is not null);
+            .FirstOrDefault(failure => failure is not null)
+        ?? (Expected is not null && run.Disruptions.ExceptBy(UsualDisruptions, own => own.Key).ToList() is [_, ..] more
+            ? new(FindingKind.DisruptiveUpgrade, string.Join('\n', more.Select(own => own.Text)))
+            : null);
+
+    /// <summary>Equal for failed runs that are reported together. The same damage in another namespace is the same bug. Only a difference
+    /// has no details that vary between runs.</summary>
+    public string GroupOf(Outcome run)
+    {
+        var (kind, problem) = FailureOf(run)!;
+        var namespaces = Pauses.Append(Expected).SelectMany(good => good?.State.Objects ?? []).Select(item => item.Namespace).ToHashSet();
+        var lines = Word().Replace(problem, word => namespaces.Contains(word.Value) ? "*" : word.Value).Split('\n');
+        return $"{kind} " + (kind is FindingKind.DifferentState or FindingKind.DisruptiveUpgrade
+            ? string.Join('\n', lines.Distinct().Order(StringComparer.Ordinal))
+            : string.Concat(lines.Take(kind == FindingKind.NeverAtRest ? 2 : 1).SelectMany(line => line).Where(char.IsLetter)));
+    }
+
+    [GeneratedRegex("[A-Za-z0-9-]+")]
+    private static partial Regex Word();
 
     private static string AfterStep(int index) => FormattableString.Invariant($"after step {index + 1}: ");
 
@@ -58,9 +81,4 @@ internal sealed record Experiment(TestCluster Template, TestOperator Operator, F
 }
 
 /// <summary>How a run has gone wrong.</summary>
-internal sealed record Failure(FindingKind Kind, string Problem)
-{
-    /// <summary>Equal for failures that are reported together. Only a difference has no details that vary between runs.</summary>
-    public (FindingKind, string) Group => (Kind, Kind == FindingKind.DifferentState ? Problem
-        : string.Concat(Problem.Split('\n').Take(Kind == FindingKind.NeverAtRest ? 2 : 1).SelectMany(line => line).Where(char.IsLetter)));
-}
+internal sealed record Failure(FindingKind Kind, string Problem);

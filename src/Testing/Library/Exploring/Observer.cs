@@ -24,6 +24,10 @@ internal sealed record Write(long Sequence, DateTimeOffset Time, string User, st
 
     public bool IsStep(string operatorUser) => Changed && OfUser && User != operatorUser;
 
+    /// <summary>Whether it would be refused again. Conflicts, and objects that exist already or no longer, are part of normal work.
+    /// </summary>
+    public bool IsRejected => Code is 400 or 403 or 405 or 413 or 415 or 422;
+
     public override string ToString() => Request + (Reason is null && Code < 300 ? "" : $": {Reason ?? "refused"}");
 }
 
@@ -32,6 +36,15 @@ internal sealed record WriteEffect(long Sequence, string Name, List<FieldChange>
 
 /// <param name="Secrets">All values that Secrets have had, in Base64.</param>
 internal sealed record History(List<WriteEffect> Items, List<string> Secrets);
+
+/// <param name="Resource">With its subresource, as in a role: <c>pods/exec</c>.</param>
+internal sealed record Permission(string Verb, string Group, string Resource, string Namespace);
+
+/// <summary>A request for a pod that only a real container could answer.</summary>
+internal sealed record PodRefusal(string Subresource, string Pod, string Command);
+
+/// <summary>The permissions that the operator has used, and its requests that the simulator has refused.</summary>
+internal sealed record Usage(List<Permission> Permissions, List<PodRefusal> Refusals);
 
 /// <summary>The host's routes that observe a cluster.</summary>
 /// <param name="ignore">The rules of <see cref="ExploreOptions.Ignore"/>.</param>
@@ -71,6 +84,8 @@ internal sealed class Observer(ApiConnection api, IReadOnlyList<string> ignore)
         return Read<List<string>>((await api.SendAsync(HttpMethod.Put, "/testing/operator", state, cancellationToken))["deadWebhooks"]);
     }
 
+    public async Task<Usage> UsageAsync(CancellationToken cancellationToken) => Read<Usage>(await GetAsync("operator", cancellationToken));
+
     /// <summary>Without heartbeats.</summary>
     public async Task<List<Write>> WritesAsync(long after, CancellationToken cancellationToken) =>
         Items<Write>(await GetAsync(FormattableString.Invariant($"writes?heartbeat=false&after={after}"), cancellationToken));
@@ -102,6 +117,7 @@ internal sealed class Observer(ApiConnection api, IReadOnlyList<string> ignore)
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(Rest))]
 [JsonSerializable(typeof(History))]
+[JsonSerializable(typeof(Usage))]
 [JsonSerializable(typeof(List<Write>))]
 [JsonSerializable(typeof(List<Reads>))]
 [JsonSerializable(typeof(List<ObjectState>))]

@@ -1,15 +1,19 @@
 using System.Text;
+using MiniKube.Testing.Exploring.Evidence;
 
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>The end of a run.</summary>
-/// <param name="User">That of the operator.</param>
+/// <param name="User">That of the operator. After an upgrade, it is that of the new operator.</param>
 /// <param name="State">Null if the run did not get that far.</param>
 /// <param name="Failure">Anything but a difference, which depends on what is known about noise.</param>
 /// <param name="Writes">Those of all clients since the operator was first started.</param>
 internal sealed record Outcome(string User, bool Fired, State? State, Failure? Failure, IReadOnlyList<Write> Writes,
     IReadOnlyList<Reads> Reads)
 {
+    /// <summary>The user of the operator before an upgrade.</summary>
+    public string FirstUser { get; init; } = User;
+
     /// <summary>The sequence number of the last write before the scenario.</summary>
     public long ScenarioStart { get; init; }
 
@@ -18,26 +22,31 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
     /// <summary>The sequence number of the last write before the new operator was started. Null without an upgrade.</summary>
     public long? UpgradeStart { get; init; }
 
+    /// <summary>What an upgrade has done to the objects that were there before it.</summary>
+    public IReadOnlyList<Disruption> Disruptions { get; init; } = [];
+
     /// <summary>Only the first run has it. See <see cref="Experiment.Watched"/>.</summary>
     public IReadOnlyList<IReadOnlyList<string>> Watched { get; init; } = [];
 
     /// <summary>See <see cref="Experiment.AlwaysComputes"/>.</summary>
     public bool AlwaysComputes { get; init; }
 
-    /// <summary>Whether the search or the host stood still for some seconds. A failure of such a run may not be the operator's.</summary>
+    /// <summary>Whether the search or the host stood still for some seconds, which may have changed the course of the run.</summary>
     public bool WasStalled { get; init; }
 
     public IReadOnlyList<string> DeadWebhooks { get; init; } = [];
 
     public IReadOnlyList<SavedKey> Keys { get; init; } = [];
 
-    /// <summary>Why the operator has ended by itself after its start, while it was not cut off.</summary>
-    public IReadOnlyList<string> Exits { get; init; } = [];
+    public IReadOnlyList<Remark> Remarks { get; init; } = [];
 
-    public string? RecoveredPanic { get; init; }
+    /// <summary>What the operator's roles allow. Only the first run has it.</summary>
+    public IReadOnlyList<Grant> Grants { get; init; } = [];
 
-    /// <summary>What the operator can do to files of the machine that its volumes should hide.</summary>
-    public string? VolumeWarning { get; init; }
+    public IReadOnlyList<Permission> UsedPermissions { get; init; } = [];
+
+    /// <summary>The write that the fault has hit, or at which it began. Null if the fault follows the scenario.</summary>
+    public Write? Hit { get; init; }
 
     /// <summary>Empty for a run with a fault in which all went well.</summary>
     public RunRecord Record { get; init; } = RunRecord.Empty;
@@ -45,20 +54,17 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
     public TimeSpan Duration { get; init; }
 
     public IEnumerable<string> WrittenAtStart =>
-        Writes.Where(write => write.User == User && write.Changed && write.Sequence <= ScenarioStart).Select(write => write.Target);
+        Writes.Where(write => write.User == FirstUser && write.Changed && write.Sequence <= ScenarioStart).Select(write => write.Target);
 
-    public IReadOnlyList<string> Output => [.. Record.Log.TakeLast(Report.MaxLines).Select(Report.Shorten)];
+    /// <summary>The writes at which faults are tried. With an upgrade, these are the writes after the new operator's start.</summary>
+    public IEnumerable<Write> SearchedWrites => Writes.Where(write => !(write.Sequence <= UpgradeStart));
 
-    /// <summary>Those of the operator and the scenario that changed something or were refused.</summary>
-    public IReadOnlyList<string> LastWrites =>
-    [
-        .. Writes.Where(write => (write.User == User || write.OfUser) && (write.Changed || write.Reason is not null))
-            .TakeLast(Report.MaxLines).Select(write => $"{(write.User == User ? "operator" : "scenario")}: {write}"),
-    ];
+    public bool IsOfOperator(Write write) => write.User == User || write.User == FirstUser;
 
     /// <summary>The error for a run after which the search cannot go on.</summary>
     public TestClusterException Error(string message) => new(new StringBuilder(message).Append("\n\n")
-        .Section("The last writes", LastWrites).Section("The operator", Output).ToString().TrimEnd())
+        .Section("The last writes", Excerpts.OfWrites(this), int.MaxValue).Section("The operator", Excerpts.OfLog(Record), int.MaxValue)
+        .Section("Warnings", [.. Remarks.Where(remark => remark.What is "").Select(remark => remark.Detail)]).ToString().TrimEnd())
     {
         Run = Record,
     };

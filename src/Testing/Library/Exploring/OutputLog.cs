@@ -7,6 +7,7 @@ internal sealed class OutputLog
     private const int MaxCharacters = 2_000_000;
 
     private readonly List<string> _first = [];
+    private readonly List<DateTimeOffset> _times = [];
     private readonly Queue<string> _last = new();
     private int _firstSize, _lastSize, _dropped;
 
@@ -19,6 +20,12 @@ internal sealed class OutputLog
         }
     }
 
+    /// <summary>The number of lines that had arrived by then. It only counts those of the beginning.</summary>
+    public int CountBefore(DateTimeOffset time)
+    {
+        lock (_first) return _times.FindLastIndex(arrival => arrival < time) + 1;
+    }
+
     public void Add(string line)
     {
         lock (_first)
@@ -26,6 +33,7 @@ internal sealed class OutputLog
             if (_firstSize < MaxCharacters)
             {
                 _first.Add(line);
+                _times.Add(DateTimeOffset.UtcNow);
                 _firstSize += line.Length + 1;
                 return;
             }

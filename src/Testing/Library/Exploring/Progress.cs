@@ -29,6 +29,12 @@ internal enum Verdict
 
     /// <summary>The run failed, but not when it was repeated.</summary>
     Unconfirmed,
+
+    /// <summary>The run failed, and the search has ended before it was repeated.</summary>
+    Suspect,
+
+    /// <summary>The search has ended before this run.</summary>
+    NotRun,
 }
 
 /// <summary>Sent when a batch of runs begins, with <paramref name="Done"/> 0, and after each run. A phase can have several batches.
@@ -39,7 +45,7 @@ internal sealed record SearchProgress(SearchPhase Phase, int Done, int Total, st
 
 /// <summary>What has become of one fault.</summary>
 /// <param name="Duration">That of its last run before the confirmation.</param>
-/// <param name="Finding">Null unless it has failed.</param>
+/// <param name="Finding">Null unless it has failed or is suspect.</param>
 internal sealed record FaultResult(string Name, Verdict Verdict, TimeSpan Duration, Finding? Finding = null);
 
 /// <summary>How messages name the options of a search.</summary>

@@ -11,13 +11,17 @@ internal static class Report
 
     public static string Title(FindingKind kind) => kind switch
     {
-        FindingKind.DifferentState => "The run ends in another state than without faults",
+        FindingKind.DifferentState => "The state differs from the run without faults",
         FindingKind.CheckFailed => "The check fails",
         FindingKind.ScenarioFailed => "The scenario fails",
+        FindingKind.DisruptiveUpgrade => "The upgrade disturbs what was running",
         _ => "The cluster never comes to rest",
     };
 
     public static string Shorten(string line) => line.Length > MaxLineLength ? line[..MaxLineLength] : line;
+
+    /// <summary>What is left of a line without its times, addresses and hashes.</summary>
+    public static string WithoutNumbers(string line) => string.Concat(line.Where(c => char.IsLetter(c) && !char.IsAsciiHexDigit(c)));
 
     public static string Count(int count, string noun) => FormattableString.Invariant($"{count} {noun}{(count == 1 ? "" : "s")}");
 

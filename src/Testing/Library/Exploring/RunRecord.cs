@@ -29,6 +29,9 @@ internal sealed record RecordedWrite(Author Author, string User, TimeSpan Time, 
 
     /// <summary>Whether it came before the scenario began.</summary>
     public bool IsOfStart { get; init; }
+
+    /// <summary>How many times the scenario had waited between its steps before this write.</summary>
+    public int Step { get; init; }
 }
 
 /// <summary>A whole run, for reports. The values of its Secrets are hidden in all texts.</summary>
@@ -36,6 +39,9 @@ internal sealed record RecordedWrite(Author Author, string User, TimeSpan Time, 
 internal sealed record RunRecord(IReadOnlyList<RecordedWrite> Writes, IReadOnlyList<string> Log)
 {
     public static RunRecord Empty { get; } = new([], []);
+
+    /// <summary>The index of the first line of the log after the fault, or null.</summary>
+    public int? FaultLine { get; init; }
 
     /// <summary>What <see cref="TestCluster.ScenarioOutput"/> has received.</summary>
     public IReadOnlyList<string> ScenarioOutput { get; init; } = [];

@@ -1,3 +1,5 @@
+using MiniKube.Testing.Exploring.Evidence;
+
 namespace MiniKube.Testing.Exploring;
 
 /// <summary>How runs that have failed become findings.</summary>
@@ -10,25 +12,27 @@ internal sealed partial class Search
 
     private async Task<List<Finding>> FindingsAsync(List<Attempt> suspects, CancellationToken cancellationToken)
     {
-        var groups = suspects.OrderBy(run => run.Trial.Handling).GroupBy(run => FailureOf(run.Outcome)!.Group)
-            .Select(group => group.ToList()).ToList();
+        var groups = Groups(suspects);
         var confirmed = await ConfirmAsync(Patient(suspects), groups, cancellationToken);
 
         // Groups that differed at first can end alike when they are repeated.
         return
         [
-            .. groups.Zip(confirmed).Where(pair => pair.Second is not null).GroupBy(pair => FailureOf(pair.Second!.Outcome)!.Group)
-                .Select(same => FindingOf(same.SelectMany(pair => pair.First), same.First().Second!)),
+            .. groups.Zip(confirmed).Where(pair => pair.Second is not null).GroupBy(pair => _experiment.GroupOf(pair.Second!.Outcome!))
+                .Select(same => FindingOf(same.SelectMany(pair => pair.First), same.First().Second!, isConfirmed: true)),
         ];
     }
+
+    private List<List<Attempt>> Groups(List<Attempt> suspects) =>
+        [.. suspects.OrderBy(run => run.Trial.Handling).GroupBy(run => _experiment.GroupOf(run.Outcome!)).Select(group => group.ToList())];
 
     private Experiment Patient(List<Attempt> suspects) => _experiment with
     {
         IsConfirming = true,
         Options = Options with { Timeout = Options.Timeout * 2, Patience = ConfirmingPatience },
         Keys = [],
-        Expected = _experiment.Expected!.DoubtedBy(suspects.Select(run => run.Outcome.State)),
-        Pauses = [.. _experiment.Pauses.Select((pause, i) => pause.DoubtedBy(suspects.Select(run => StateAt(run.Outcome, i))))],
+        Expected = _experiment.Expected!.DoubtedBy(suspects.Select(run => run.Outcome!.State)),
+        Pauses = [.. _experiment.Pauses.Select((pause, i) => pause.DoubtedBy(suspects.Select(run => StateAt(run.Outcome!, i))))],
     };
 
     /// <summary>Repeats runs of each group with more patience, now that the load of the search is over. The fault must fire again, and
@@ -43,11 +47,11 @@ internal sealed partial class Search
             var runs = open.ConvertAll(i => groups[i][attempt % groups[i].Count]);
             List<Trial?> trials = [.. runs.Select(run => run.Trial)];
             if (attempt == 0 && runs.Count > 0 && Options.Horizon > TimeSpan.Zero) trials.Add(null);
-            var outcomes = await RunAllAsync(SearchPhase.Confirming, patient, trials, cancellationToken);
+            var outcomes = await _pool.RunAllAsync(SearchPhase.Confirming, patient, trials, null, cancellationToken);
             if (trials is [.., null]) patient = WithLaterStates(patient, outcomes[^1]);
             foreach (var (i, run, again) in open.Zip(runs, outcomes))
             {
-                if (again.Fired && patient.FailureOf(again)?.Kind == FailureOf(run.Outcome)!.Kind)
+                if (again.Fired && patient.FailureOf(again)?.Kind == FailureOf(run.Outcome!)!.Kind)
                     confirmed[i] = run with { Outcome = again };
             }
         }
@@ -63,16 +67,17 @@ internal sealed partial class Search
 
     private static State? StateAt(Outcome run, int pause) => run.Pauses.ElementAtOrDefault(pause)?.State;
 
-    private Finding FindingOf(IEnumerable<Attempt> group, Attempt confirmed)
+    /// <param name="shown">The run whose details the finding has.</param>
+    private Finding FindingOf(IEnumerable<Attempt> group, Attempt shown, bool isConfirmed)
     {
-        var (outcome, failure) = (confirmed.Outcome, FailureOf(confirmed.Outcome)!);
-        List<string> names = [.. group.Select(run => run.Trial.Name).OrderBy(name => name != confirmed.Trial.Name)];
+        var (outcome, failure) = (shown.Outcome!, FailureOf(shown.Outcome!)!);
+        List<string> names = [.. group.Select(run => run.Trial.Name).OrderBy(name => name != shown.Trial.Name)];
         var seconds = Math.Max(ConfirmingPatience.TotalSeconds, Options.Horizon.TotalSeconds);
-        return new(failure.Kind, failure.Problem, names, outcome.LastWrites, outcome.Output)
+        return new(failure.Kind, failure.Problem, names, Excerpts.OfWrites(outcome), Excerpts.OfLog(outcome.Record))
         {
             BadRun = outcome.Record,
-            Note = failure.Kind != FindingKind.DifferentState ? ""
-                : FormattableString.Invariant($"It stayed so for at least {seconds:0.#} s. ")
+            Note = failure.Kind != FindingKind.DifferentState || !isConfirmed ? ""
+                : FormattableString.Invariant($"The difference lasted at least {seconds:0.#} s. ")
                 + $"If the operator repairs it on a longer timer, raise {Options.Wording.Option(nameof(Options.Patience))}.",
             Wording = Options.Wording,
         };

@@ -5,8 +5,6 @@ namespace MiniKube.Testing.Exploring;
 /// <summary>What a search learns from runs without faults.</summary>
 internal sealed partial class Search
 {
-    private const string WithoutFaults = "without faults";
-
     /// <summary>How often the runs without faults are repeated with more names masked.</summary>
     private const int MaxRoundsOfNames = 3;
 
@@ -23,8 +21,11 @@ internal sealed partial class Search
         {
             Options.Progress?.Invoke(new(SearchPhase.Recording, 0, 2));
             var first = await RecordAsync(1, _experiment with { Expected = null, Pauses = [], Watches = null }, cancellationToken);
-            Expect(first);
+            if (first.Failure is null) Expect(first);
             var second = await RecordAsync(2, _experiment, cancellationToken);
+            if (first.Failure?.Kind != second.Failure?.Kind) throw FailsWithoutFaults(first.Failure is null ? second : first);
+            (_reference, _upgrade) = (first, UpgradeFinding(first, second));
+            if (first.Failure is not null) return (first, second);
             var pairs = second.Pauses.Zip(first.Pauses, (own, other) => (Own: own.State, Other: other.State))
                 .Append((Own: second.State, Other: first.State));
             List<string> names = [.. pairs.SelectMany(pair => pair.Own!.RandomNames(pair.Other!)).Except(_experiment.RandomNames)];
@@ -47,14 +48,19 @@ internal sealed partial class Search
 
     private async Task<Outcome> RecordAsync(int number, Experiment settings, CancellationToken cancellationToken)
     {
-        var run = await Run.ExecuteAsync(settings, null, () => { }, cancellationToken);
-        Tell(new(SearchPhase.Recording, number, 2), run, settings);
-        return run.Failure is { } failure ? throw run.Error($"{Report.Title(failure.Kind)} even without faults: {failure.Problem}") : run;
+        var run = await _pool.RunAsync(settings, null, null, cancellationToken);
+        RunPool.Tell(new(SearchPhase.Recording, number, 2), run, settings);
+
+        // If it is the upgrade that fails, that is a finding.
+        return run.Failure is null || run.Pauses.Count >= Options.UpgradeStep ? run : throw FailsWithoutFaults(run);
     }
+
+    private static TestClusterException FailsWithoutFaults(Outcome run) =>
+        run.Error($"{Report.Title(run.Failure!.Kind)} even without faults: {run.Failure.Problem}");
 
     private void Expect(Outcome first)
     {
-        if (!first.Writes.Any(write => write.User == first.User && write.Changed))
+        if (!first.Writes.Any(write => first.IsOfOperator(write) && write.Changed))
             throw first.Error("The operator changes nothing during the scenario, so there is no point for a fault.");
         _experiment = _experiment with
         {
@@ -64,6 +70,7 @@ internal sealed partial class Search
             Watched = first.Watched,
             AlwaysComputes = first.AlwaysComputes,
             WrittenAtStart = [.. first.WrittenAtStart],
+            UsualDisruptions = [.. first.Disruptions.Select(disruption => disruption.Key)],
             DeadWebhooks = first.DeadWebhooks,
             UsualWrites = first.Writes.Count(write => write.Changed),
         };
@@ -83,31 +90,37 @@ internal sealed partial class Search
     {
         Expected = _experiment.Expected!.Learn(run.State!),
         Pauses = [.. _experiment.Pauses.Zip(run.Pauses, (expected, pause) => expected.Tolerate(pause.State!))],
+        UsualDisruptions = [.. _experiment.UsualDisruptions.Union(run.Disruptions.Select(disruption => disruption.Key))],
     };
 
     /// <exception cref="TestClusterException">The run has other objects than the first.</exception>
     private void RequireAlike(Outcome run)
     {
-        if (_experiment.Expected!.DifferencesOf(run.State) is [_, ..] differences)
-            throw run.Error("Two runs without faults end differently. The operator has a race, or the scenario must wait for it between "
-                + $"its steps. If this is intended, add the objects to {Options.Wording.Option(nameof(Options.Ignore))}.\n  "
-                + string.Join("\n  ", differences));
+        if (_experiment.Expected!.DifferencesOf(run.State) is not [_, ..] differences) return;
+        var option = Options.Wording.Option;
+        throw run.Error($"""
+            Two runs without faults end differently.
+              {string.Join("\n  ", differences)}
+            If the operator pauses in its work, raise {option(nameof(Options.QuietPeriod))} and {option(nameof(Options.Patience))}.
+            Otherwise the operator has a race, or the scenario must wait for it between its steps.
+            If the difference is intended, add the objects to {option(nameof(Options.Ignore))}.
+            """.ReplaceLineEndings("\n"));
     }
 
     /// <summary>Gives later runs the keys of the first, if a run with them ends as expected.</summary>
     private async Task AdoptKeysAsync(Outcome reference, CancellationToken cancellationToken)
     {
-        if (reference.Keys.Count == 0) return;
+        if (reference.Keys.Count == 0 || Options.UpgradeStep is not null) return;
         var withKeys = _experiment with { Keys = reference.Keys };
         var test = withKeys with { Options = Options with { Timeout = reference.Duration } };
-        if (FailureOf(await Run.ExecuteAsync(test, null, () => { }, cancellationToken)) is null) _experiment = withKeys;
+        if (FailureOf(await _pool.RunAsync(test, null, null, cancellationToken)) is null) _experiment = withKeys;
     }
 
     /// <summary>Learns more noise from further runs without faults.</summary>
     /// <returns>How they have gone wrong.</returns>
     private async Task<List<string>> RunControlsAsync(CancellationToken cancellationToken)
     {
-        var controls = await RunAllAsync(SearchPhase.Controlling, _experiment, new Trial?[Controls], cancellationToken);
+        var controls = await _pool.RunAllAsync(SearchPhase.Controlling, _experiment, new Trial?[Controls], null, cancellationToken);
         foreach (var control in controls.Where(control => control.State is not null)) LearnNoise(control);
         return [.. controls.Select(FailureOf).OfType<Failure>().Select(failure => failure.Problem).Distinct()];
     }

@@ -2,8 +2,9 @@ using MiniKube.Testing.Exploring.Runs;
 
 namespace MiniKube.Testing.Exploring;
 
-/// <summary>A run with a fault.</summary>
-internal sealed record Attempt(Trial Trial, Outcome Outcome);
+/// <summary>A fault, and its latest run.</summary>
+/// <param name="Outcome">Null until a run has ended.</param>
+internal sealed record Attempt(Trial Trial, Outcome? Outcome);
 
 /// <summary>One call of <see cref="TestCluster.ExploreAsync"/>.</summary>
 internal sealed partial class Search(Experiment experiment)
@@ -11,39 +12,30 @@ internal sealed partial class Search(Experiment experiment)
     /// <summary>How often a fault that did not fire is tried again.</summary>
     private const int Retries = 2;
 
-    /// <summary>A run spends much of its time waiting, even while it is not idle.</summary>
-    private const int ActiveRunsPerProcessor = 3;
-
-    private readonly object _logging = new();
+    private readonly RunPool _pool = new(experiment.Options);
     private Experiment _experiment = experiment;
+    private Attempt[] _runs = [];
+    private Outcome? _reference;
+    private TrialPlan? _plan;
 
     private ExploreOptions Options => _experiment.Options;
+
+    private List<Attempt> Suspects => [.. _runs.Where(HasFailed)];
 
     public async Task<ExploreResult> RunAsync(CancellationToken cancellationToken)
     {
         LimitParallelism();
+        Options.Began?.Invoke(() => ResultOf(null, []));
         var (reference, second) = await RecordAsync(cancellationToken);
-        var plan = new TrialPlan(reference, second);
-        var trials = plan.Select(Options);
-        if (trials.Count >= MinTrialsForKeys) await AdoptKeysAsync(reference, cancellationToken);
-        var runs = await TryAsync(trials, cancellationToken);
-        var controls = runs.Exists(HasFailed) ? await RunControlsAsync(cancellationToken) : [];
-        var findings = await FindingsAsync(runs.FindAll(HasFailed), cancellationToken);
-        var results = runs.ConvertAll(run => ResultOf(run, findings.Find(finding => finding.Faults.Contains(run.Trial.Name))));
-        return new ExploreResult
-        {
-            Findings = findings,
-            Results = results,
-            Faults = results.ConvertAll(result => result.Name),
-            NotFired = [.. results.Where(result => result.Verdict == Verdict.NotFired).Select(result => result.Name)],
-            Unconfirmed = [.. results.Where(result => result.Verdict == Verdict.Unconfirmed).Select(result => result.Name)],
-            NotApplied = [.. plan.NotApplied()],
-            Warnings = [.. Warnings.Of([(WithoutFaults, reference), .. runs.Select(run => ($"with \"{run.Trial.Name}\"", run.Outcome))])],
-            FailuresWithoutFaults = [.. controls.Union(FailuresBeforeFaults(runs))],
-            Noise = [.. _experiment.Noise],
-            GoodRun = reference.Record,
-            Secrets = Options.Secrets,
-        };
+
+        // If an upgrade breaks the cluster by itself, there is no state to compare faults with.
+        if (reference.Failure is not null) return ResultOf([], []);
+        _plan = new TrialPlan(reference, second);
+        Resume(FaultChoice.Select([.. _plan.All()], Options));
+        if (_runs.Count(run => run.Outcome is null) >= MinTrialsForKeys) await AdoptKeysAsync(reference, cancellationToken);
+        await TryAsync(cancellationToken);
+        var controls = Suspects.Count > 0 ? await RunControlsAsync(cancellationToken) : [];
+        return ResultOf(await FindingsAsync(Suspects, cancellationToken), controls);
     }
 
     private void LimitParallelism()
@@ -53,70 +45,41 @@ internal sealed partial class Search(Experiment experiment)
         _experiment = _experiment with { Options = Options with { Parallelism = 1 } };
     }
 
+    private void Resume(List<Trial> trials)
+    {
+        _runs = [.. trials.Select(trial => new Attempt(trial, Options.Passed.GetValueOrDefault(trial.Key)?.ToOutcome()))];
+        if (_runs.Count(run => run.Outcome is not null) is > 0 and var passed)
+            Options.Notice?.Invoke($"Not repeating {Report.Count(passed, "fault")} that passed in an earlier search.");
+    }
+
     /// <summary>Runs each trial, and again if its fault did not fire. The last attempt finds its write by number instead of content.
     /// </summary>
     /// <exception cref="TestClusterException">No fault fires.</exception>
-    private async Task<List<Attempt>> TryAsync(List<Trial> trials, CancellationToken cancellationToken)
+    private async Task TryAsync(CancellationToken cancellationToken)
     {
-        var outcomes = await RunAllAsync(SearchPhase.Searching, _experiment, trials, cancellationToken);
-        var runs = trials.Zip(outcomes, (trial, outcome) => new Attempt(trial, outcome)).ToList();
-        for (var retry = 1; retry <= Retries; retry++)
+        for (var retry = 0; retry <= Retries; retry++)
         {
-            var open = Enumerable.Range(0, runs.Count).Where(i => !runs[i].Outcome.Fired).ToList();
-            var again = open.ConvertAll(i => retry == Retries ? trials[i].ByNumber() : trials[i]);
-            outcomes = await RunAllAsync(SearchPhase.Retrying, _experiment, again, cancellationToken);
-            foreach (var (i, trial, outcome) in open.Zip(again, outcomes)) runs[i] = new(trial, outcome);
+            var open = Enumerable.Range(0, _runs.Length).Where(i => _runs[i].Outcome?.Fired != true).ToList();
+            var trials = open.ConvertAll(i => retry == Retries ? _runs[i].Trial.ByNumber() : _runs[i].Trial);
+            await _pool.RunAllAsync(retry == 0 ? SearchPhase.Searching : SearchPhase.Retrying, _experiment, trials, (i, outcome) =>
+            {
+                if (outcome.Fired && FailureOf(outcome) is null)
+                    Options.Passing?.Invoke(PassedRun.Of(_runs[open[i]].Trial, outcome, _reference!));
+                _runs[open[i]] = new(trials[i], outcome);
+            }, cancellationToken);
         }
 
-        var selected = Options.Only is null ? "" : $" that {Options.Wording.Option(nameof(Options.Only))} selects";
-        return runs.Exists(run => run.Outcome.Fired) ? runs : throw runs[0].Outcome.Error(
-            $"No fault{selected} has fired in {Report.Count(Retries + 1, "attempt")}, so nothing was tested:\n  "
-            + string.Join("\n  ", trials.Select(trial => trial.Name).Concat(FailuresBeforeFaults(runs))));
+        // A shard may have only a fault or two.
+        if (_runs is [] || Options.Shard is not null || Array.Exists(_runs, run => run.Outcome!.Fired)) return;
+        var selected = Options.Selectors.Any() ? $" that {Options.Wording.Option(nameof(Options.Only))} selects" : "";
+        throw _runs[0].Outcome!.Error($"No fault{selected} has fired in {Report.Count(Retries + 1, "attempt")}, so nothing was tested:\n  "
+            + string.Join("\n  ", _runs.Select(run => run.Trial.Name).Concat(FailuresBeforeFaults())));
     }
 
-    private IEnumerable<string> FailuresBeforeFaults(List<Attempt> runs) => runs.Where(run => !run.Outcome.Fired && run.Trial.Spans is null)
-        .Select(run => FailureOf(run.Outcome)?.Problem).OfType<string>().Distinct();
+    private IEnumerable<string> FailuresBeforeFaults() => _runs.Where(run => run is { Outcome.Fired: false, Trial.Spans: null })
+        .Select(run => FailureOf(run.Outcome!)?.Problem).OfType<string>().Distinct();
 
     private Failure? FailureOf(Outcome run) => _experiment.FailureOf(run);
 
-    private bool HasFailed(Attempt run) => run.Outcome.Fired && FailureOf(run.Outcome) is not null;
-
-    private FaultResult ResultOf(Attempt run, Finding? finding) => new(run.Trial.Name,
-        finding is not null ? Verdict.Failed : HasFailed(run) ? Verdict.Unconfirmed : run.Outcome.Fired ? Verdict.Passed : Verdict.NotFired,
-        run.Outcome.Duration, finding);
-
-    /// <summary>Runs that only wait make room for others, up to <see cref="ExploreOptions.Parallelism"/>.</summary>
-    private async Task<Outcome[]> RunAllAsync(SearchPhase phase, Experiment settings, IReadOnlyList<Trial?> trials,
-        CancellationToken cancellationToken)
-    {
-        var (outcomes, done) = (new Outcome[trials.Count], 0);
-        if (trials.Count > 0) Options.Progress?.Invoke(new(phase, 0, trials.Count));
-        using var active = new SemaphoreSlim(ActiveRunsPerProcessor * Environment.ProcessorCount);
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = Options.Parallelism, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, trials.Count, parallel, async (i, token) =>
-        {
-            await active.WaitAsync(token);
-            var leave = new Lazy<int>(active.Release);
-            try
-            {
-                outcomes[i] = await Run.ExecuteAsync(settings, trials[i], () => _ = leave.Value, token);
-                lock (_logging) Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i], settings);
-            }
-            finally
-            {
-                _ = leave.Value;
-            }
-        });
-        return outcomes;
-    }
-
-    private void Tell(SearchProgress progress, Outcome outcome, Experiment settings)
-    {
-        var (verdict, text) = progress.Fault is not null && !outcome.Fired ? (Verdict.NotFired, "did not fire")
-            : (progress.Fault is null ? outcome.Failure : settings.FailureOf(outcome)) is { } failure
-            ? (Verdict.Failed, failure.Kind.ToString())
-            : (Verdict.Passed, "ok");
-        Options.Log?.Invoke($"{progress.Fault ?? WithoutFaults}: {text}");
-        Options.Progress?.Invoke(progress with { Verdict = verdict });
-    }
+    private bool HasFailed(Attempt run) => run.Outcome is { Fired: true } outcome && FailureOf(outcome) is not null;
 }

@@ -8,12 +8,14 @@ namespace MiniKube.Testing.Exploring;
 internal sealed class SecretValues
 {
     /// <summary>Shorter values, such as <c>true</c> or a port, would occur in other texts by chance.</summary>
-    private const int MinLength = 5;
+    public const int MinLength = 5;
 
     private const string Hidden = "<secret>";
 
     /// <summary>By their first characters, the longest first.</summary>
     private readonly Dictionary<string, List<string>> _texts = new(StringComparer.Ordinal);
+
+    private readonly HashSet<string> _tooShort = new(StringComparer.Ordinal);
 
     /// <summary>Learns a value as it is stored, as text, line by line, and as it is quoted in JSON and URLs.</summary>
     public void Add(string base64)
@@ -23,6 +25,7 @@ internal sealed class SecretValues
         string[] forms = [base64, quoted, Uri.EscapeDataString(plain), .. plain.Split('\n', StringSplitOptions.TrimEntries)];
         lock (_texts)
         {
+            if (plain.Trim() is { Length: > 1 and < MinLength } and not "true" and var value) _tooShort.Add(value);
             foreach (var form in forms.Where(form => form.Length >= MinLength))
             {
                 if (!_texts.TryGetValue(form[..MinLength], out var alike)) _texts[form[..MinLength]] = alike = [];
@@ -48,6 +51,23 @@ internal sealed class SecretValues
 
             return result.ToString();
         }
+    }
+
+    /// <summary>Whether a value that is too short to hide stands in one of the texts as a word of its own.</summary>
+    public bool IsShownIn(IEnumerable<string> texts)
+    {
+        lock (_texts) return _tooShort.Count > 0 && texts.Any(text => _tooShort.Any(value => HasWord(text, value)));
+    }
+
+    private static bool HasWord(string text, string word)
+    {
+        for (var at = 0; (at = text.IndexOf(word, at, StringComparison.Ordinal)) >= 0; at++)
+        {
+            if (!char.IsLetterOrDigit(text.ElementAtOrDefault(at - 1)) && !char.IsLetterOrDigit(text.ElementAtOrDefault(at + word.Length)))
+                return true;
+        }
+
+        return false;
     }
 
     private int LengthAt(string text, int at) =>

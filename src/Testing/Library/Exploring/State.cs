@@ -9,11 +9,18 @@ internal sealed record ObjectState(string Resource, string Namespace, string Nam
     /// <summary>The types of the conditions that are false and were true.</summary>
     public IReadOnlyList<string>? EndedPhases { get; init; }
 
+    public ObjectIdentity? Identity { get; init; }
+
     /// <summary>Whether a field records a phase that is over, and that the other object never entered. A late operator may skip one.
     /// </summary>
     public bool IsSkippedBy(ObjectState other, string path) => EndedPhases?.Select(type => $"status.conditions[{type}].")
         .Any(start => path.StartsWith(start, StringComparison.Ordinal) && !other.Fields.ContainsKey($"{start}type")) == true;
 }
+
+/// <summary>What tells an object from others in its own cluster.</summary>
+/// <param name="Name">Without masks.</param>
+/// <param name="Owner">The UID of its controller, or null.</param>
+internal sealed record ObjectIdentity(string Uid, string Name, string? Owner);
 
 /// <summary>What takes the place of a UID in a comparison.</summary>
 /// <param name="Step">How many steps the scenario had taken when the object was created.</param>
@@ -54,6 +61,8 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
     /// <summary>Whether the operator has seen only the second of two edits. Storage is then judged by its data: a claim that only the first
     /// edit needed may be missing, but one that the first edit should have deleted must not have kept its data.</summary>
     public bool HasMissedEdit { get; init; }
+
+    public IReadOnlyList<ObjectState> Objects => objects;
 
     public bool HasReplacements => objects.Any(item => item.Origin?.Predecessors > 0);
 
@@ -177,7 +186,7 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
     ];
 
     /// <summary>Of a long value, the part in which it differs from the other.</summary>
-    private static string? Show(string? value, string? other)
+    public static string? Show(string? value, string? other)
     {
         if (value is not { Length: > MaxValueLength }) return value;
         var start = Math.Max(0, value.AsSpan().CommonPrefixLength(other) - (MaxValueLength / 3));

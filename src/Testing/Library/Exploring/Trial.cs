@@ -46,6 +46,12 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     /// <summary>The name without the digest of the write.</summary>
     public string ShortName => Name.Split(" (")[0];
 
+    /// <summary>The name without what depends on timing. Like writes to one object share it.</summary>
+    public string Family => Name.Replace(Point.ToString(), (Point with { Number = 1 }).ToString(), StringComparison.Ordinal);
+
+    /// <summary>Finds this trial in another search, in which its write may have another number.</summary>
+    public string Key => FormattableString.Invariant($"{Family} {Point.Content} {Point.Ordinal}");
+
     public Trial ByNumber() => this with { Point = Point.ByNumber(), After = After?.ByNumber() };
 
     public bool Matches(string pattern) => HasContentOf(pattern)
@@ -68,7 +74,7 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     /// <summary>The fault as the host takes it. It may name a resource that the operator has yet to define.</summary>
     public JsonObject ToJson(string user)
     {
-        var hitsWrite = Handling is Handling.None or Handling.Restart || Fault!.Kind == "hold-response";
+        var hitsWrite = !Point.IsStep && Resource is null;
         var trigger = After ?? Point;
         var body = trigger.Starts(hitsWrite ? Point.IsHitBy(Fault!) : Fault!).ToJson(user);
         (body["allowUnserved"], body["atContent"], body["content"]) = (true, trigger.Content, hitsWrite ? Point.Content : null);

@@ -10,20 +10,7 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     /// <summary>Changes to these are not in the trace, and no operator acts on them as on a state.</summary>
     private static readonly string[] Heartbeats = ["leases.coordination.k8s.io", "events", "events.events.k8s.io"];
 
-    private readonly List<Write> _changes = [.. reference.Writes.Where(write => write.Changed)];
-
-    /// <exception cref="TestClusterException">The options select no fault.</exception>
-    public List<Trial> Select(ExploreOptions options)
-    {
-        var all = All().DistinctBy(trial => trial.Name).ToList();
-        if (options.Only is { } only && (all.Find(trial => trial.Name == only || trial.ShortName == only)
-            ?? all.FindLast(trial => trial.HasContentOf(only)) ?? all.Find(trial => trial.ShortName == only.Split(" (")[0])) is { } named)
-            return [named];
-        var selected = all.FindAll(trial => !trial.IsRedundant && trial.Matches(options.Only ?? "*") && !options.Skip.Any(trial.Matches));
-        return selected.Count > 0 ? selected : throw new TestClusterException($"{options.Wording.Option(nameof(options.Only))} and "
-            + $"{options.Wording.Option(nameof(options.Skip))} leave no fault to run. The faults are:\n  "
-            + string.Join("\n  ", all.Where(trial => !trial.IsRedundant).Select(trial => trial.Name)));
-    }
+    private readonly List<Write> _changes = [.. reference.SearchedWrites.Where(write => write.Changed)];
 
     /// <summary>The kinds of fault for which the runs have no place, each with the reason.</summary>
     public IEnumerable<string> NotApplied()
@@ -44,13 +31,14 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
         return kinds.Where(kind => !names.Exists(name => name.StartsWith(kind.Start, StringComparison.Ordinal))).Select(kind => kind.Line);
     }
 
-    private IEnumerable<Trial> All()
+    public IEnumerable<Trial> All()
     {
         var points = _changes.Where(write => write.User == reference.User || write.OfUser)
             .Select(w => (Write: w, Point: PointOf(w))).ToList();
-        return reference.UpgradeStart is { } upgrade
-            ? points.Where(p => p.Write.Sequence > upgrade && !p.Point.IsStep).Select(p => Crash(p.Point))
+        var trials = reference.UpgradeStart is not null
+            ? points.Where(p => !p.Point.IsStep).Select(p => Crash(p.Point))
             : points.SelectMany((p, i) => OfRequests(p.Write, p.Point, i > 0 ? points[i - 1] : null)).Concat(OfWatches(points));
+        return trials.DistinctBy(trial => trial.Name);
     }
 
     private static Trial Crash(Point point) => new($"crash after {point}", point, Handling.Restart, Fault.CrashAfterWrite());
@@ -80,6 +68,16 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
 
         yield return Crash(point);
         yield return new($"pause after {point}", point, Handling.Release, Fault.HoldResponse()) { IsRedundant = !MovesKubernetes(write) };
+        if (StartsWorkOnEditedObject(write))
+        {
+            yield return Crash(point) with
+            {
+                Name = $"next edit right after {point}",
+                Handling = Handling.RestartAtRest,
+                Spans = NextPause(write),
+            };
+        }
+
         yield return new($"lost response to {point}", point, Handling.None, Fault.LoseResponse());
 
         // A request is refused before it is known to change anything. If the operator also sends this one without need, the fault waits
@@ -108,7 +106,7 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
             var expired = new Trial($"expired watch of {resource} from {point}", point, Handling.ReleaseAndRelist, expiry, resource);
             yield return expired with { IsRedundant = !Changes(resource, write, later.Find(p => p.Point.IsStep).Write) };
             if (write.Resource == resource && IsUndoneByNextStep(write)) yield return Spanning(expired, write, "through");
-            if (write.Resource == resource && IsEditedByNextStep(write))
+            if (write.Resource == resource && IsEdit(write) && IsEditedByNextStep(write))
                 yield return expired with { Name = $"missed edit at {point}", Spans = NextPause(write), MissesEdit = true };
         }
 
@@ -121,14 +119,24 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
         && next.Target == step.Target && (next.Verb == "delete" || step.Verb == "delete")
         && NextPause(next) == NextPause(step) + 1);
 
-    private bool IsEditedByNextStep(Write step) => IsEdit(step) && _changes.Exists(next => next.IsStep(reference.User) && IsEdit(next)
+    private bool IsEditedByNextStep(Write step) => _changes.Exists(next => next.IsStep(reference.User) && IsEdit(next)
         && next.Target == step.Target && NextPause(next) == NextPause(step) + 1);
+
+    /// <summary>Whether this is the operator's first write of a workload in a step whose object the next step edits. Operators have work
+    /// left until the pods are ready, and that takes long enough for a user's next edit.</summary>
+    private bool StartsWorkOnEditedObject(Write write)
+    {
+        var ofStep = _changes.FindAll(other => other.Sequence > reference.ScenarioStart && NextPause(other) == NextPause(write));
+        return write == ofStep.Find(own => own.User == reference.User && own.Resource.EndsWith(".apps", StringComparison.Ordinal))
+            && ofStep.Exists(step => step.IsStep(reference.User) && IsEditedByNextStep(step));
+    }
 
     private static bool IsEdit(Write write) => write is { Verb: "update" or "patch", Code: not 201 };
 
     /// <summary>Whether Kubernetes' controllers have something to do while the operator is paused after this write. They do not act on a
     /// status, or on a new object that only holds data.</summary>
-    private bool MovesKubernetes(Write write) => write is not ({ Subresource: "status" } or { Code: 201, Resource: "configmaps" or "secrets" })
+    private bool MovesKubernetes(Write write) =>
+        write is not ({ Subresource: "status" } or { Code: 201, Resource: "configmaps" or "secrets" })
         && _changes.SkipWhile(later => later.Sequence <= write.Sequence).TakeWhile(later => !later.IsStep(reference.User))
             .Any(later => later.User != reference.User);
 
@@ -149,10 +157,10 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
             name);
         var unnamed = point with { Name = null };
         Point[] candidates = [point, unnamed, point with { Namespace = null }, unnamed with { Namespace = null }];
-        var repeated = Array.Find(candidates, candidate => second.Writes.Any(candidate.Matches)) ?? point;
+        var repeated = Array.Find(candidates, candidate => second.SearchedWrites.Any(candidate.Matches)) ?? point;
         repeated = repeated with { Number = Count(repeated), IsOfStart = write.Sequence <= reference.ScenarioStart };
         var exact = repeated with { Content = write.Content };
-        return second.Writes.Any(exact.Matches) ? exact with { Ordinal = Count(exact) } : repeated.ByNumber();
+        return second.SearchedWrites.Any(exact.Matches) ? exact with { Ordinal = Count(exact) } : repeated.ByNumber();
 
         int Count(Point like) => _changes.Count(w => w.Sequence <= write.Sequence && like.Matches(w));
     }

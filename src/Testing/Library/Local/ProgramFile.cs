@@ -13,12 +13,16 @@ internal static class ProgramFile
     public static string Find(LocalProgram program)
     {
         var path = Locate(program);
+        if (HasWindowsLineEndings(path)) throw new TestClusterException($"The script {path} has Windows line endings. Convert them to LF.");
         var line = OperatingSystem.IsWindows() ? "" : InterpreterLine(path);
         if (line.Split(' ', '\t')[0] is not ['/', ..] interpreter || File.Exists(interpreter)) return path;
-        throw new TestClusterException(interpreter.EndsWith('\r')
-            ? $"The script {path} has Windows line endings. Convert them to LF."
-            : $"The script {path} needs {interpreter}, which does not exist. Correct its first line.");
+        throw new TestClusterException($"The script {path} needs {interpreter}, which does not exist. Correct its first line.");
     }
+
+    /// <summary>Whether it is a script that cannot run because its lines end with CRLF. Some interpreters tolerate that after a flag.
+    /// </summary>
+    public static bool HasWindowsLineEndings(string path) => !OperatingSystem.IsWindows() && InterpreterLine(path) is [.., '\r'] line
+        && line.Split(' ', '\t') is [_] or [[.., 's', 'h'], ..] or [[.., 'e', 'n', 'v'], _];
 
     /// <summary>The interpreter of a script, and the program that it looks for if it is <c>env</c>.</summary>
     /// <param name="folders">The value of <c>PATH</c>.</param>

@@ -48,7 +48,7 @@ public sealed class TrustTests : IAsyncLifetime
 
         Assert.StartsWith("configmaps default/head was not replaced", Assert.Single(result.Findings).Problem, StringComparison.Ordinal);
         Assert.Equal(["conflict: no write of the operator names a resource version"], result.NotApplied);
-        Assert.Contains("(metadata.uid)\nIt stayed so for at least 3 s.", result.ToString(), StringComparison.Ordinal);
+        Assert.Contains("(metadata.uid)\nThe difference lasted at least 3 s.", result.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -143,6 +143,25 @@ public sealed class TrustTests : IAsyncLifetime
 
         Assert.Equal(["expired watch of secrets from the scenario's delete secrets default/member through the next step"],
             Assert.Single(result.Findings).Faults);
+    }
+
+    [Fact]
+    public async Task An_operator_that_must_see_each_edit_is_found()
+    {
+        await _cluster.ApplyAsync(Member);
+        var noticing = Operator((client, secret) => secret!.GetLabel("tls") == "off" ? SetAsync(client, "rotated") : Task.CompletedTask);
+
+        var result = await _cluster.ExploreAsync(noticing, async (run, stop) =>
+        {
+            await run.PatchAsync("secret/member", """{"metadata": {"labels": {"tls": "off"}}}""", cancellationToken: stop);
+            await run.WaitBetweenStepsAsync(stop);
+            await run.PatchAsync("secret/member", """{"metadata": {"labels": {"tls": "on"}}}""", cancellationToken: stop);
+        }, _options with { Only = "missed edit *" });
+
+        var finding = Assert.Single(result.Findings);
+        Assert.Equal(["missed edit at the scenario's patch secrets default/member"], finding.Faults);
+        Assert.Equal("configmaps default/head: data.state is missing, expected \"rotated\"", finding.Problem);
+        Assert.StartsWith("The operator changed nothing in step 2", Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

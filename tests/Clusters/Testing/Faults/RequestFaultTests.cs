@@ -60,6 +60,18 @@ public sealed class RequestFaultTests(BareCluster shared) : FaultTest(shared)
     }
 
     [Fact]
+    public async Task A_held_response_arrives_at_the_release_and_other_requests_go_on()
+    {
+        await using var fault = await Victim.InjectAsync(Fault.HoldResponse().Times(1));
+        var writing = Victim.WriteAsync("a");
+        await fault.WaitUntilFiredAsync();
+        await Victim.WriteAsync("b");
+        Assert.Equal(("a b", false), (await Victim.StoredAsync(), writing.IsCompleted));
+        await fault.ReleaseAsync();
+        Assert.Equal("a", (await writing).Metadata.Name);
+    }
+
+    [Fact]
     public async Task Throttling_says_when_to_retry()
     {
         await using var fault = await Victim.InjectAsync(Fault.Throttle(TimeSpan.FromSeconds(7)).Times(1));

@@ -68,7 +68,8 @@ internal sealed class Pausing(RunState run) : Activity
                 (_state, run.FailedPause) = (reached.State, reached.Failure);
                 return reached.Failure is null ? new ReadSequence() : null;
             case SequenceRead read:
-                run.Pauses.Add(new(read.Sequence, run.Trial is null || run.Seen.HasFired ? _state : null));
+                run.LastPause = new(read.Sequence, _state);
+                run.Pauses.Add(run.Trial is null || run.Seen.HasFired ? run.LastPause : new(read.Sequence, null));
                 return null;
             default:
                 return new Reaching(run, run.Experiment.Pauses.ElementAtOrDefault(run.Pauses.Count), isEnd: false);
@@ -84,7 +85,7 @@ internal sealed class Upgrading(RunState run, TestOperator next) : Activity
         switch (last)
         {
             case null:
-                return new Sequence([new StopOperator(), new ReplaceOperator(next)]);
+                return new Sequence([new StopOperator(), new ReplaceOperator(next), new InjectTrial()]);
             case Sequence:
                 return new ReadSequence();
             case SequenceRead read:

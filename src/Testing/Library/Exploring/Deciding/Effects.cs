@@ -40,6 +40,9 @@ internal sealed record ReplaceOperator(TestOperator Next) : Effect;
 /// <summary>Keeps the private keys that the operator has made. See <see cref="SavedKey"/>.</summary>
 internal sealed record SaveKeys : Effect;
 
+/// <summary>Adds the fault of the run's trial, if it has one. It counts the writes from now on.</summary>
+internal sealed record InjectTrial : Effect;
+
 /// <summary>Adds a fault for the operator, which is the run's fault from then on.</summary>
 internal sealed record InjectFault(Fault Fault) : Effect;
 

@@ -94,7 +94,8 @@ internal sealed class Relisting(RunState run, string? resource) : Activity
 
     public override IStep? Next(IStep? last)
     {
-        if (last is not WatchesRead read) return last is null || (run.Watches != false && run.Seen.Now < _deadline) ? new ReadWatches() : null;
+        if (last is not WatchesRead read)
+            return last is null || (run.Watches != false && run.Seen.Now < _deadline) ? new ReadWatches() : null;
         var watches = read.Reads.Where(reads => reads.Resource == resource).Sum(reads => reads.Watches);
         if (_watches is not null) return watches == _watches ? run.After(PollInterval) : null;
         (_watches, _deadline) = (watches, run.Seen.Now + run.Options.Patience);

@@ -74,6 +74,9 @@ internal sealed class RunState(Experiment experiment, Trial? trial, long start, 
 
     public List<Pause> Pauses { get; } = [];
 
+    /// <summary>It has its state even if that is not compared. An upgrade is judged against it.</summary>
+    public Pause? LastPause { get; set; }
+
     /// <summary>Why a wait between two steps has failed. That is the reason for the failure of the scenario.</summary>
     public Failure? FailedPause { get; set; }
 

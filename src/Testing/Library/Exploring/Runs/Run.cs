@@ -34,11 +34,12 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
         var state = new RunState(experiment, trial, await observer.SequenceAsync(cancellationToken),
             cluster.Options.WaitTimeout.OrInfinite());
         var effects = new RunEffects(state, cluster, observer, supervisor);
-        await effects.InjectTrialAsync(cancellationToken);
-        var (run, recorder) = (new Run(state, effects, clock, idle), new RunRecorder(state, observer, supervisor));
+        if (options.UpgradeStep is null) await effects.PerformAsync(new InjectTrial(), cancellationToken);
+        var (run, recorder) = (new Run(state, effects, clock, idle), new RunRecorder(state, cluster, observer, supervisor));
         run.Serve(cluster, recorder.ScenarioOutput.Add);
         if (await run.DecideAsync(cancellationToken) is not Finish end) throw await recorder.StartErrorAsync(cancellationToken);
-        var outcome = await recorder.OutcomeAsync(end.State, end.Failure, await effects.HasFiredAsync(cancellationToken), cancellationToken);
+        var hasFired = await effects.HasFiredAsync(cancellationToken);
+        var outcome = await recorder.OutcomeAsync(end.State, end.Failure, hasFired, cancellationToken);
         return outcome with { Keys = effects.Keys, WasStalled = clock.HasStalled };
     }
 

@@ -6,6 +6,7 @@ namespace MiniKube.Testing.Exploring.Runs;
 /// </summary>
 internal sealed class RunEffects(RunState run, TestCluster cluster, Observer observer, Supervisor supervisor)
 {
+    private readonly TaskCompletionSource<InjectedFault> _trialFault = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile InjectedFault? _fault;
     private volatile bool _hasFired;
 
@@ -20,18 +21,10 @@ internal sealed class RunEffects(RunState run, TestCluster cluster, Observer obs
         HasFired = _hasFired,
     };
 
-    public async Task InjectTrialAsync(CancellationToken cancellationToken)
-    {
-        if (run.Trial is not { Fault: { } fault } trial) return;
-
-        // After an upgrade, the operator may have another user.
-        var user = trial.Point.IsStep ? supervisor.User : trial.Point.User;
-        _fault = await cluster.InjectAsync(user, fault, trial.ToJson(user), cancellationToken);
-    }
-
     public async Task AwaitFaultAsync(CancellationToken cancellationToken)
     {
-        await _fault!.WaitUntilFiredAsync(timeout: Timeout.InfiniteTimeSpan, cancellationToken: cancellationToken);
+        var fault = await _trialFault.Task.WaitAsync(cancellationToken);
+        await fault.WaitUntilFiredAsync(timeout: Timeout.InfiniteTimeSpan, cancellationToken: cancellationToken);
         _hasFired = true;
     }
 
@@ -83,6 +76,10 @@ internal sealed class RunEffects(RunState run, TestCluster cluster, Observer obs
             case SaveKeys:
                 var writes = await observer.WritesAsync(run.Start, cancellationToken);
                 Keys = await SavedKey.ReadAsync(cluster, writes.Where(write => write.User == supervisor.User), cancellationToken);
+                break;
+            case InjectTrial when run.Trial is { Fault: { } fault } trial:
+                _fault = await cluster.InjectAsync(supervisor.User, fault, trial.ToJson(supervisor.User), cancellationToken);
+                _trialFault.SetResult(_fault);
                 break;
             case InjectFault inject:
                 _fault = await cluster.InjectAsync(supervisor.User, inject.Fault, cancellationToken);

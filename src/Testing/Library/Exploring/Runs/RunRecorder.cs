@@ -1,11 +1,13 @@
 using MiniKube.Testing.Exploring.Deciding;
+using MiniKube.Testing.Exploring.Evidence;
 
 namespace MiniKube.Testing.Exploring.Runs;
 
 /// <summary>Collects what is kept of a run when its cluster is gone.</summary>
-internal sealed class RunRecorder(RunState run, Observer observer, Supervisor supervisor)
+internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer observer, Supervisor supervisor)
 {
     private readonly DateTimeOffset _begun = DateTimeOffset.UtcNow;
+    private readonly string _firstUser = supervisor.User;
 
     public OutputLog ScenarioOutput { get; } = new();
 
@@ -15,61 +17,87 @@ internal sealed class RunRecorder(RunState run, Observer observer, Supervisor su
     public async Task<TestClusterException> StartErrorAsync(CancellationToken cancellationToken)
     {
         var outcome = await OutcomeAsync(null, null, hasFired: false, cancellationToken);
-        var name = run.UpgradeStart is null ? "The operator" : "The new operator";
-        return outcome.Error(outcome.Writes.FirstOrDefault(w => w.User == supervisor.User && w.Reason == "Forbidden") is { } refused
+        var (name, exits) = (run.UpgradeStart is null ? "The operator" : "The new operator", run.Seen.Exits);
+        return outcome.Error(outcome.SearchedWrites.FirstOrDefault(w => w.User == supervisor.User && w.Reason == "Forbidden") is { } refused
             ? $"{name} does not start, and {supervisor.User} lacks a permission: {refused}."
-            : outcome.Exits.Count >= RunState.MaxExitsAtStart
-            ? $"{name} keeps ending before it is ready. It must run until it is cancelled or killed.\n  {outcome.Exits[^1]}"
+            : exits.Count >= RunState.MaxExitsAtStart
+            ? $"{name} keeps ending before it is ready. It must run until it is cancelled or killed.\n  {Show(exits[^1])}"
             : run.Seen.WhyNotReady is { } reason ? $"{name} does not become ready: {reason}"
             : $"{name} neither lists nor watches anything. Does it use the kubeconfig that it is given?");
     }
 
     public async Task<Outcome> OutcomeAsync(State? state, Failure? failure, bool hasFired, CancellationToken cancellationToken)
     {
-        var writes = await observer.WritesAsync(run.Start, cancellationToken);
+        var usage = await observer.UsageAsync(cancellationToken);
+        var outcome = await ReadAsync(state, failure, hasFired, cancellationToken) with { UsedPermissions = usage.Permissions };
+        var hasPassed = run.Trial is not null && run.Experiment.FailureOf(WithDisruptions(outcome)) is null;
 
-        // A step that did not wait for the operator may rightly fail.
-        var isTooEarly = run.Trial?.Spans is not null && failure?.Kind == FindingKind.ScenarioFailed;
-        var fired = hasFired && run.Trial?.HasMissed(writes) != true && !isTooEarly;
-        var outcome = new Outcome(supervisor.User, fired, state, failure, writes, await observer.ReadsAsync(supervisor.User, cancellationToken))
+        // Texts may be shown only when the values of this run's Secrets are known.
+        var history = hasPassed && supervisor is { Exits.IsEmpty: true, RecoveredPanic: null } && usage.Refusals is [] ? null
+            : await observer.HistoryAsync(run.Experiment.RandomNames, run.Start, cancellationToken);
+        history?.Secrets.ForEach(Options.Secrets.Add);
+        outcome = outcome with { Remarks = [.. RemarksOn(outcome, usage).DistinctBy(remark => remark.Key)] };
+        return hasPassed ? outcome with { State = null, Pauses = [], Writes = [] } : WithDisruptions(outcome) with
         {
-            ScenarioStart = run.ScenarioStart,
-            UpgradeStart = run.UpgradeStart,
-            Pauses = [.. run.Pauses],
-            Watched = run.Watched,
-            AlwaysComputes = run.AlwaysComputes,
-            VolumeWarning = supervisor.VolumeWarning,
-            DeadWebhooks = run.Trial is null ? await supervisor.ReportAsync() : [],
-            Duration = DateTimeOffset.UtcNow - _begun,
-        };
-        if (run.Trial is not null && supervisor is { Exits.IsEmpty: true, RecoveredPanic: null } && run.Experiment.FailureOf(outcome) is null)
-            return outcome with { State = null, Pauses = [] };
-
-        var history = await observer.HistoryAsync(run.Experiment.RandomNames, run.Start, cancellationToken);
-        history.Secrets.ForEach(Options.Secrets.Add);
-        return outcome with
-        {
-            Record = RecordOf(writes, history),
+            Record = RecordOf(outcome, history!),
             Failure = failure is null ? null : failure with { Problem = Options.Secrets.Hide(failure.Problem) },
-            RecoveredPanic = supervisor.RecoveredPanic is { } panic ? Report.Shorten(Options.Secrets.Hide(panic)) : null,
-            Exits = [.. supervisor.Exits.Select(Options.Secrets.Hide).Select(Report.Shorten)],
         };
     }
 
-    private RunRecord RecordOf(List<Write> writes, History history)
+    private async Task<Outcome> ReadAsync(State? state, Failure? failure, bool hasFired, CancellationToken cancellationToken)
     {
-        var (effects, hit) = (history.Items.ToDictionary(effect => effect.Sequence), run.Trial?.HitIn(writes));
-        var recorded = writes.Where(write => write.Changed || write.Reason is not null)
-            .Select(write => RecordOf(write, effects.GetValueOrDefault(write.Sequence)) with { IsHit = write == hit });
+        var writes = await observer.WritesAsync(run.Start, cancellationToken);
+        var searched = writes.FindAll(write => !(write.Sequence <= run.UpgradeStart));
+
+        // A step that did not wait for the operator may rightly fail.
+        var isTooEarly = run.Trial?.Spans is not null && failure?.Kind == FindingKind.ScenarioFailed;
+        var fired = hasFired && run.Trial?.HasMissed(searched) != true && !isTooEarly;
+        return new(supervisor.User, fired, state, failure, writes, await observer.ReadsAsync(supervisor.User, cancellationToken))
+        {
+            FirstUser = _firstUser,
+            ScenarioStart = run.ScenarioStart,
+            UpgradeStart = run.UpgradeStart,
+            Pauses = [.. run.Pauses],
+            Hit = run.Trial?.Handling == Handling.Rewind ? null : run.Trial?.HitIn(searched),
+            Watched = run.Watched,
+            AlwaysComputes = run.AlwaysComputes,
+            DeadWebhooks = run.Trial is null ? await supervisor.ReportAsync() : [],
+            Grants = run.Experiment.Expected is null ? await Permissions.GrantsAsync(cluster.Api, supervisor.User, cancellationToken) : [],
+            Duration = DateTimeOffset.UtcNow - _begun,
+        };
+    }
+
+    private Outcome WithDisruptions(Outcome outcome) => outcome.UpgradeStart is not null && run.LastPause is { State: not null } before
+        ? outcome with { Disruptions = Disruption.Of(before, outcome) }
+        : outcome;
+
+    private IEnumerable<Remark> RemarksOn(Outcome outcome, Usage usage) =>
+    [
+        .. supervisor.Warnings.Select(warning => Remark.Of("", warning)),
+        .. usage.Refusals.Select(refusal => Remark.Of(refusal, Options)),
+        .. supervisor.Exits.Select(line => Remark.Of("The operator ended by itself", Show(line))),
+        .. new[] { supervisor.RecoveredPanic }.OfType<string>().Select(line => Remark.Of("The operator panicked", Show(line))),
+        .. outcome.Writes.Where(write => outcome.IsOfOperator(write) && write.LacksPermission)
+            .Select(write => Remark.Of("The operator lacked a permission", (write with { Name = "", Namespace = "" }).Request)),
+    ];
+
+    private string Show(string line) => Report.Shorten(Options.Secrets.Hide(line));
+
+    private RunRecord RecordOf(Outcome outcome, History history)
+    {
+        var (effects, hit) = (history.Items.ToDictionary(effect => effect.Sequence), run.Trial?.HitIn([.. outcome.SearchedWrites]));
+        var recorded = outcome.Writes.Where(write => write.Changed || write.Reason is not null).Select(write =>
+            RecordOf(write, outcome.IsOfOperator(write), effects.GetValueOrDefault(write.Sequence)) with { IsHit = write == hit });
         return new([.. recorded], [.. supervisor.Output.Lines.Select(Options.Secrets.Hide)])
         {
+            FaultLine = outcome.Hit is null ? null : supervisor.Output.CountBefore(outcome.Hit.Time),
             ScenarioOutput = [.. ScenarioOutput.Lines.Select(Options.Secrets.Hide)],
         };
     }
 
-    private RecordedWrite RecordOf(Write write, WriteEffect? effect)
+    private RecordedWrite RecordOf(Write write, bool isOfOperator, WriteEffect? effect)
     {
-        var author = write.User == supervisor.User ? Author.Operator : write.OfUser ? Author.Scenario : Author.Kubernetes;
+        var author = isOfOperator ? Author.Operator : write.OfUser ? Author.Scenario : Author.Kubernetes;
         var key = $"{author} {write.Verb} {write.Resource}/{write.Subresource} {effect?.Name} {write.Reason}";
         var refusal = FormattableString.Invariant($"{write.Code} {write.Reason}: {write.Message}").TrimStart('0', ' ').TrimEnd(':', ' ');
         return new(author, write.User, write.Time - _begun, write.Request, key)
@@ -77,6 +105,7 @@ internal sealed class RunRecorder(RunState run, Observer observer, Supervisor su
             Refusal = write.Reason is null ? null : Hide(refusal),
             Changes = effect?.Changes.ConvertAll(change => change with { Before = Hide(change.Before), After = Hide(change.After) }) ?? [],
             IsOfStart = write.Sequence <= run.ScenarioStart,
+            Step = run.Pauses.Count(pause => pause.Sequence < write.Sequence),
         };
 
         string? Hide(string? text) => text is null ? null : Options.Secrets.Hide(text);

@@ -8,6 +8,9 @@ namespace MiniKube.Testing.Exploring.Runs;
 internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Launcher first, Observer observer, RunClock clock)
     : IAsyncDisposable
 {
+    /// <summary>The line of the output at which the new operator begins.</summary>
+    public const string Upgraded = "(upgraded)";
+
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100), MaxBackoff = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -15,6 +18,7 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     private static readonly string[] Panics = ["panic: ", "fatal error: ", "thread '", "Exception in thread ", "Unhandled exception"];
 
     private volatile Launcher _launcher = first;
+    private List<string> _earlierWarnings = [];
     private Started? _started;
     private int _starts, _upgrades;
     private volatile bool _isReady;
@@ -39,7 +43,8 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     /// <summary>Null unless it is the pod that is not ready.</summary>
     public string? WhyNotReady { get => field is null ? null : _launcher.Pod?.WhyNotReady ?? field; private set; }
 
-    public string? VolumeWarning => _launcher.Pod?.Warning;
+    /// <summary>What the pods of this run have to warn of, including the pod before an upgrade.</summary>
+    public IEnumerable<string> Warnings => _earlierWarnings.Concat(new[] { _launcher.Pod?.Warning }.OfType<string>());
 
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
@@ -66,11 +71,12 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     /// <summary>To be called while the operator is stopped. The old program gives up its place before the new one takes it.</summary>
     public async Task ReplaceAsync(Func<Task<Launcher>> open)
     {
+        _earlierWarnings = [.. Warnings];
         await DeleteLeasesAsync(CancellationToken.None);
         await _launcher.DisposeAsync();
         (_launcher, _starts) = (await open(), 0);
         _upgrades++;
-        Output.Add("(upgraded)");
+        Output.Add(Upgraded);
         await ReportAsync();
     }
 

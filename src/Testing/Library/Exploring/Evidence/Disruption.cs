@@ -1,0 +1,72 @@
+namespace MiniKube.Testing.Exploring.Evidence;
+
+/// <summary>Something that an upgrade has done to what was running: a changed pod template, a replaced or deleted object, or a write of
+/// the new operator that was refused.</summary>
+/// <param name="Key">The text without the values, which may differ between runs.</param>
+internal sealed record Disruption(string Text, string Key)
+{
+    /// <summary>Leaves out the objects that the new manifests change, and the pods of their workloads.</summary>
+    /// <param name="before">The last wait of the scenario before the upgrade.</param>
+    public static List<Disruption> Of(Pause before, Outcome run)
+    {
+        var manifests = run.Writes.Where(w => w.Sequence > before.Sequence && w.Changed && w.OfUser && !run.IsOfOperator(w))
+            .Select(write => write.Target).ToHashSet();
+        var (old, now, secrets) = (ByUid(before.State), ByUid(run.State), before.State!.Secrets);
+        var running = run.State is null ? []
+            : old.Values.Where(item => !IsOfManifests(item)).OrderBy(item => item.Id, StringComparer.Ordinal).ToList();
+        return
+        [
+            .. running.SelectMany(item => TemplateChanges(item, now.GetValueOrDefault(item.Identity!.Uid), secrets)).Distinct(),
+            .. Removals(running.Where(item => item.Origin is not null && !now.ContainsKey(item.Identity!.Uid)), run.State),
+            .. Refusals(run, secrets),
+        ];
+
+        bool IsOfManifests(ObjectState item) => Chain(item).Where((owner, depth) => depth == 0 || IsWorkload(owner))
+            .Any(owner => manifests.Contains($"{owner.Resource} {owner.Namespace}/{owner.Identity!.Name}"));
+
+        // The limit ends a cycle of owners.
+        IEnumerable<ObjectState> Chain(ObjectState? item)
+        {
+            for (var depth = 0; item is not null && depth < old.Count; depth++, item = old.GetValueOrDefault(item.Identity!.Owner ?? ""))
+                yield return item;
+        }
+    }
+
+    private static Dictionary<string, ObjectState> ByUid(State? state) =>
+        (state?.Objects ?? []).DistinctBy(item => item.Identity!.Uid).ToDictionary(item => item.Identity!.Uid, StringComparer.Ordinal);
+
+    private static bool IsWorkload(ObjectState item) => item.Resource.Split('.') is [_, "apps" or "batch"];
+
+    /// <summary>The pods of a changed template restart, at once or when they are next deleted. A pod restarts a container whose image
+    /// changes.</summary>
+    private static IEnumerable<Disruption> TemplateChanges(ObjectState old, ObjectState? now, SecretValues secrets) => now is null ? []
+        : from path in old.Fields.Keys.Union(now.Fields.Keys).Order(StringComparer.Ordinal)
+          where path.StartsWith("spec.", StringComparison.Ordinal) && (old.Resource == "pods"
+              ? path.EndsWith("].image", StringComparison.Ordinal)
+              : path.Contains(".template.", StringComparison.Ordinal))
+          let was = old.Fields.GetValueOrDefault(path) is { } value ? secrets.Hide(value) : null
+          let becomes = now.Fields.GetValueOrDefault(path) is { } value ? secrets.Hide(value) : null
+          where old.Fields.GetValueOrDefault(path) != now.Fields.GetValueOrDefault(path)
+          select new Disruption($"{old.Id}: {path} " + (was is null ? $"was added: {State.Show(becomes, null)}"
+              : becomes is null ? "was removed"
+              : $"changed from {State.Show(was, becomes)} to {State.Show(becomes, was)}"), $"{old.Id}: {path}");
+
+    /// <summary>A Deployment's old ReplicaSet leaves the state when it has no pods, and its pods are reported themselves.</summary>
+    private static IEnumerable<Disruption> Removals(IEnumerable<ObjectState> gone, State? after) =>
+        from item in gone
+        where item is not { Resource: "replicasets.apps", Identity.Owner: not null }
+        group item by item.Id into same
+        let verb = after!.Objects.Any(item => item.Id == same.Key) ? "replaced" : "deleted"
+        let text = same.Count() == 1 ? $"{same.Key} was {verb}" : FormattableString.Invariant($"{same.Key}: {same.Count()} were {verb}")
+        select new Disruption(text, text);
+
+    /// <summary>What the old operator was refused too is not the upgrade's doing.</summary>
+    private static IEnumerable<Disruption> Refusals(Outcome run, SecretValues secrets)
+    {
+        var rejected = run.Writes.Where(write => write.IsRejected && run.IsOfOperator(write)).ToLookup(w => w.Sequence > run.UpgradeStart);
+        return rejected[true].ExceptBy(rejected[false].Select(KeyOf), KeyOf).Select(write => new Disruption(
+            $"{write.Request} was refused: {Report.Shorten(secrets.Hide(write.Message ?? write.Reason ?? ""))}", KeyOf(write)));
+
+        static string KeyOf(Write write) => (write with { Name = "" }).ToString();
+    }
+}

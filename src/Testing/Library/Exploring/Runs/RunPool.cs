@@ -1,0 +1,70 @@
+namespace MiniKube.Testing.Exploring.Runs;
+
+/// <summary>Performs the runs of a search, several at a time, and tells the user of each.</summary>
+internal sealed class RunPool
+{
+    public const string WithoutFaults = "without faults";
+
+    /// <summary>A run spends much of its time waiting, even while it is not idle.</summary>
+    private const int ActiveRunsPerProcessor = 3;
+
+    private readonly object _logging = new();
+    private readonly Repeater _repeater;
+
+    public RunPool(ExploreOptions options) => _repeater = new(text =>
+    {
+        lock (_logging) (options.Notice ?? options.Log)?.Invoke(options.Secrets.Hide(text));
+    });
+
+    /// <summary>Performs one run, and repeats it if it has failed for a reason of ours.</summary>
+    /// <param name="trial">Null for a run without faults.</param>
+    /// <param name="idle">See <see cref="Run.ExecuteAsync"/>.</param>
+    public Task<Outcome> RunAsync(Experiment settings, Trial? trial, Action? idle, CancellationToken cancellationToken) =>
+        _repeater.RunAsync(trial is null ? $"a run {WithoutFaults}" : $"the run with \"{trial.Name}\"",
+            () => Run.ExecuteAsync(settings, trial, idle ?? (() => { }), cancellationToken),
+            run => !run.WasStalled ? 1 : settings.FailureOf(run) is null ? Repeater.MaxAttemptsIfPassed : Repeater.MaxAttempts,
+            cancellationToken);
+
+    /// <summary>Runs that only wait make room for others, up to <see cref="ExploreOptions.Parallelism"/>.</summary>
+    /// <param name="ended">Gets the index and the outcome of each run as it ends. It is never called concurrently.</param>
+    public async Task<Outcome[]> RunAllAsync(SearchPhase phase, Experiment settings, IReadOnlyList<Trial?> trials,
+        Action<int, Outcome>? ended, CancellationToken cancellationToken)
+    {
+        var (outcomes, done) = (new Outcome[trials.Count], 0);
+        if (trials.Count > 0) settings.Options.Progress?.Invoke(new(phase, 0, trials.Count));
+        using var active = new SemaphoreSlim(ActiveRunsPerProcessor * Environment.ProcessorCount);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = settings.Options.Parallelism, CancellationToken = cancellationToken };
+        await Parallel.ForAsync(0, trials.Count, parallel, async (i, token) =>
+        {
+            await active.WaitAsync(token);
+            var leave = new Lazy<int>(active.Release);
+            try
+            {
+                outcomes[i] = await RunAsync(settings, trials[i], () => _ = leave.Value, token);
+
+                // Ctrl-C also reaches the operators, and what follows from that is not a result.
+                token.ThrowIfCancellationRequested();
+                lock (_logging)
+                {
+                    ended?.Invoke(i, outcomes[i]);
+                    Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i], settings);
+                }
+            }
+            finally
+            {
+                _ = leave.Value;
+            }
+        });
+        return outcomes;
+    }
+
+    public static void Tell(SearchProgress progress, Outcome outcome, Experiment settings)
+    {
+        var (verdict, text) = progress.Fault is not null && !outcome.Fired ? (Verdict.NotFired, "did not fire")
+            : (progress.Fault is null ? outcome.Failure : settings.FailureOf(outcome)) is { } failure
+            ? (Verdict.Failed, failure.Kind.ToString())
+            : (Verdict.Passed, "ok");
+        settings.Options.Log?.Invoke($"{progress.Fault ?? WithoutFaults}: {text}");
+        settings.Options.Progress?.Invoke(progress with { Verdict = verdict });
+    }
+}

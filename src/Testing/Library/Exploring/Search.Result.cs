@@ -1,0 +1,79 @@
+using MiniKube.Testing.Exploring.Evidence;
+using MiniKube.Testing.Exploring.Runs;
+
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>The result of a search, at its end or at any time before.</summary>
+internal sealed partial class Search
+{
+    /// <summary>What the upgrade does without any fault, if that is a finding.</summary>
+    private Finding? _upgrade;
+
+    /// <param name="confirmed">Null if the search has not ended. Runs that have failed are then only suspects.</param>
+    /// <param name="controls">How later runs without faults have gone wrong.</param>
+    private ExploreResult ResultOf(List<Finding>? confirmed, List<string> controls)
+    {
+        if (_reference is not { } reference) return new() { Secrets = Options.Secrets };
+        var suspects = confirmed is null ? Groups(Suspects).ConvertAll(group => FindingOf(group, group[0], isConfirmed: false)) : [];
+        List<Finding> findings = _upgrade is null ? confirmed ?? [] : [_upgrade, .. confirmed ?? []];
+        var results = _runs.Select(run => ResultOf(run, findings, suspects)).ToList();
+        var steps = StepRecord.Of(reference, Options.StepNames);
+        return new ExploreResult
+        {
+            Findings = findings,
+            Suspects = confirmed is null ? suspects : null,
+            Results = Options.UpgradeStep is null ? results
+                : [new(FaultChoice.Upgrade, _upgrade is null ? Verdict.Passed : Verdict.Failed, reference.Duration, _upgrade), .. results],
+            Faults = [.. results.Where(result => result.Verdict != Verdict.NotRun).Select(result => result.Name)],
+            NotFired = [.. results.Where(result => result.Verdict == Verdict.NotFired).Select(result => result.Name)],
+            Unconfirmed = [.. results.Where(result => result.Verdict == Verdict.Unconfirmed).Select(result => result.Name)],
+            NotApplied = [.. _plan?.NotApplied() ?? []],
+            Warnings = [.. WarningsOf(reference, steps, [.. findings, .. suspects])],
+            UnusedPermissions = Permissions.Unused(reference.Grants,
+                [.. _runs.SelectMany(run => run.Outcome?.UsedPermissions ?? []).Union(reference.UsedPermissions)]),
+            FailuresWithoutFaults = [.. controls.Union(FailuresBeforeFaults())],
+            Noise = _experiment.Expected is null ? [] : [.. _experiment.Noise],
+            GoodRun = reference.Record,
+            Steps = steps,
+            Secrets = Options.Secrets,
+        };
+    }
+
+    private FaultResult ResultOf(Attempt run, List<Finding> findings, List<Finding> suspects)
+    {
+        var (finding, suspect) = (findings.Find(Has), suspects.Find(Has));
+        var verdict = run.Outcome is null ? Verdict.NotRun
+            : finding is not null ? Verdict.Failed
+            : suspect is not null ? Verdict.Suspect
+            : HasFailed(run) ? Verdict.Unconfirmed
+            : run.Outcome.Fired ? Verdict.Passed : Verdict.NotFired;
+        return new(run.Trial.Name, verdict, run.Outcome?.Duration ?? TimeSpan.Zero, finding ?? suspect);
+
+        bool Has(Finding candidate) => candidate.Faults.Contains(run.Trial.Name);
+    }
+
+    private IEnumerable<string> WarningsOf(Outcome reference, List<StepRecord> steps, List<Finding> shown) =>
+    [
+        .. Warnings.OfRemarks(_runs.Where(run => run.Outcome is not null).Select(run => ($"with \"{run.Trial.Name}\"", run.Outcome!))
+            .Prepend((RunPool.WithoutFaults, reference))),
+        .. Warnings.OfGoodRun(reference, steps, Options),
+        .. Warnings.OfSecrets(shown.Select(finding => finding.BadRun).Append(reference.Record), Options),
+    ];
+
+    /// <summary>Reports what both runs without faults have in common.</summary>
+    private Finding? UpgradeFinding(Outcome first, Outcome second)
+    {
+        var lines = first.Disruptions.IntersectBy(second.Disruptions.Select(other => other.Key), own => own.Key).Select(own => own.Text);
+        var problem = string.Join('\n', first.Failure is { } failure ? lines.Prepend(failure.Problem) : lines);
+        if (problem is "") return null;
+        var upgrade = first with { Hit = first.Writes.FirstOrDefault(write => write.Sequence > first.UpgradeStart) };
+        var log = first.Record with { FaultLine = first.Record.Log.ToList().IndexOf(Supervisor.Upgraded) is >= 0 and var at ? at : null };
+        return new(first.Failure?.Kind ?? FindingKind.DisruptiveUpgrade, problem, [FaultChoice.Upgrade], Excerpts.OfWrites(upgrade),
+            Excerpts.OfLog(log))
+        {
+            Note = first.Failure is not null ? ""
+                : $"If a change is intended, leave it out with {Options.Wording.Option(nameof(Options.Ignore))}.",
+            Wording = Options.Wording,
+        };
+    }
+}

@@ -1,0 +1,108 @@
+using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Exploring.Runs;
+
+namespace MiniKube.Testing.Tests.Exploring;
+
+/// <summary>Which faults a search plans, chooses and repeats.</summary>
+public sealed class PlanTests
+{
+    private static readonly Outcome Scaling = Writes.RunOf(
+        "user create widgets w", "operator create statefulsets.apps s", "system create pods s-0", "operator update widgets/status w",
+        "user patch widgets w", "operator update statefulsets.apps s", "operator update widgets/status w",
+        "user patch widgets w", "operator update statefulsets.apps s", "system create pods s-1") with
+    {
+        Pauses = [new(4, null), new(7, null)],
+        Reads = [new("widgets", 1, 1, 1, false, false)],
+    };
+
+    private static readonly List<Trial> All = [.. new TrialPlan(Scaling, Scaling).All()];
+
+    [Fact]
+    public void The_operator_is_paused_where_Kubernetes_has_work_and_misses_an_edit_that_another_follows() => Assert.Equal(
+        [
+            "pause after create statefulsets.apps default/s", "next edit right after create statefulsets.apps default/s",
+            "next edit right after update statefulsets.apps default/s", "pause after update statefulsets.apps default/s #2",
+            "missed edit at the scenario's patch widgets default/w",
+        ],
+        Names(new() { MoreOnly = ["missed *", "next *", "pause *"] }));
+
+    [Fact]
+    public void Each_of_several_selectors_must_match() => Assert.StartsWith("ExploreOptions.Only \"typo\" and",
+        Assert.Throws<TestClusterException>(() => Names(new() { MoreOnly = ["crash *", "typo"] })).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void Shards_cover_each_fault_once_even_if_their_plans_differ()
+    {
+        var shards = Enumerable.Range(1, 3).Select(number => new ExploreOptions { Shard = new(number, 3) }).ToList();
+
+        Assert.Equal(Names(new()).Order(StringComparer.Ordinal), shards.SelectMany(Names).Order(StringComparer.Ordinal));
+        Assert.All(shards, shard => Assert.Equal(Names(shard).Where(name => name != All[0].Name),
+            FaultChoice.Select(All[1..], shard).Select(trial => trial.Name)));
+        Assert.All(shards, shard => Assert.NotEmpty(Names(shard)));
+    }
+
+    [Fact]
+    public void A_fault_keeps_its_key_if_its_write_gets_another_number()
+    {
+        Assert.Equal(KeyOfLast("b", "a"), KeyOfLast("c", "b", "a"));
+        Assert.NotEqual(KeyOfLast("b", "a"), KeyOfLast("a", "a"), StringComparer.Ordinal);
+
+        static string KeyOfLast(params string[] contents)
+        {
+            var run = Writes.RunOf([.. contents.Select(_ => "operator update widgets w")]);
+            run = run with { Writes = [.. run.Writes.Zip(contents, (write, content) => write with { Content = content })] };
+            return new TrialPlan(run, run).All().Last().Key;
+        }
+    }
+
+    [Fact]
+    public void An_upgrade_has_a_crash_at_each_write_of_the_new_operator()
+    {
+        var run = Scaling with { UpgradeStart = 8 };
+
+        Assert.Equal(["crash after update statefulsets.apps default/s"], new TrialPlan(run, run).All().Select(trial => trial.Name));
+        Assert.Empty(FaultChoice.Select([], new() { UpgradeStep = 3 }));
+        Assert.Empty(FaultChoice.Select(All, new() { UpgradeStep = 3, Only = FaultChoice.Upgrade }));
+    }
+
+    [Fact]
+    public void The_same_damage_in_another_namespace_is_the_same_finding()
+    {
+        ObjectState[] good = [Copy("a"), Copy("b"), Copy("b") with { Name = "other" }];
+        var experiment = new Experiment(null!, null!, null!, new()) { Expected = new(new(good)) };
+
+        Assert.Equal(GroupWithout(good[0]), GroupWithout(good[1]));
+        Assert.Equal(GroupWithout(good[0]), GroupWithout(good[0], good[1]));
+        Assert.NotEqual(GroupWithout(good[1]), GroupWithout(good[2]), StringComparer.Ordinal);
+
+        static ObjectState Copy(string namespaceName) => new("secrets", namespaceName, "copy", []);
+        string GroupWithout(params ObjectState[] missing) => experiment.GroupOf(Scaling with { State = new([.. good.Except(missing)]) });
+    }
+
+    /// <summary>Each letter is an attempt: it works, stalls, times out, gets an odd error, or finds that the operator is broken.</summary>
+    [Theory]
+    [InlineData("ttw", null)]
+    [InlineData("ssw", null)]
+    [InlineData("sss", null)]
+    [InlineData("sow", null)]
+    [InlineData("o", "odd")]
+    [InlineData("sb", "broken")]
+    [InlineData("tttttttt", "MiniKube could not finish a run in 8 attempts: slow")]
+    public async Task A_run_is_repeated_only_for_reasons_of_ours(string attempts, string? error)
+    {
+        var (left, notices) = (new Queue<char>(attempts), new List<string>());
+
+        var thrown = await Record.ExceptionAsync(() => new Repeater(notices.Add) { Pause = TimeSpan.Zero }.RunAsync("a run",
+            () => left.Dequeue() switch
+            {
+                't' => throw new TimeoutException("slow"),
+                'o' => throw new TestClusterException("odd"),
+                'b' => throw new TestClusterException("broken") { Run = RunRecord.Empty },
+                var letter => Task.FromResult(letter),
+            }, letter => letter == 's' ? Repeater.MaxAttemptsIfPassed : 1, CancellationToken.None));
+
+        Assert.Equal((error, 0, attempts.Length - 1), (thrown?.Message, left.Count, notices.Count));
+    }
+
+    private static IEnumerable<string> Names(ExploreOptions options) => FaultChoice.Select(All, options).Select(trial => trial.Name);
+}
