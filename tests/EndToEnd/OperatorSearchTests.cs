@@ -22,7 +22,7 @@ public sealed class OperatorSearchTests : IAsyncLifetime
     private const string Search = $"{Explore} "
         + "--skip 'lost *' --skip 'error *' --skip 'conflict *' --skip 'expired *' --skip 'restart *' --skip 'stale databases*' "
         + "--skip '* patch *' --skip '* update *' --skip '* create * default/billing*' --skip 'crash after create pods *' "
-        + "--skip 'stale * delete *'";
+        + "--skip 'stale * delete *' --skip 'pause *' --skip 'missed *'";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-search-").FullName;
 

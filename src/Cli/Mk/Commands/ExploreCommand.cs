@@ -2,6 +2,7 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Handover;
 using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Cli.Mk.Exploring.Reports;
+using MiniKube.Testing.Exploring;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -21,19 +22,38 @@ internal static class ExploreCommand
             var folder = flags.Output(result);
             folder.Prepare();
             var input = await flags.ReadAsync(result, new ManifestReader(Kubectl.Find()), cancellation);
-            var report = await SearchAsync(input, time, cancellation);
-            var output = report.Error is null ? Console.Out : Console.Error;
-            await output.WriteLineAsync(UserText.Plain(report.Error is { } error ? $"error: {error}" : $"\n{report.Result}"));
-            folder.Write(new SearchPage(report).Text(), JUnitReport.Text(report));
-            await output.WriteLineAsync($"\nReports: {folder.Page} and {folder.JUnit}");
+            var report = await SearchAsync(input, folder, time, cancellation);
+            await PrintAsync(report, folder);
+            cancellation.ThrowIfCancellationRequested();
             return report.ExitCode;
         });
         return command;
     }
 
-    private static async Task<SearchReport> SearchAsync(ExploreInput input, TimeProvider time, CancellationToken cancellationToken)
+    private static async Task<SearchReport> SearchAsync(ExploreInput input, ReportFolder folder, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         using var progress = ProgressPrinter.OfStandardError(time);
-        return await new Exploration(input, progress, time).RunAsync(cancellationToken);
+        return await new Exploration(input, folder, progress, time).RunAsync(cancellationToken);
+    }
+
+    /// <summary>The reports are written even if the terminal is gone, and the result is printed even if they cannot be written.</summary>
+    private static async Task PrintAsync(SearchReport report, ReportFolder folder)
+    {
+        try
+        {
+            if (report.HasResult)
+                await Console.Out.WriteLineAsync(UserText.Plain($"\n{report.Result}{(report.Error is null ? "" : "\n")}"));
+            if (report.Error is { } error) await Console.Error.WriteLineAsync(UserText.Plain($"error: {error}"));
+        }
+        finally
+        {
+            folder.Write(report);
+        }
+
+        var output = report.Error is null ? Console.Out : Console.Error;
+        await output.WriteLineAsync($"\nReports: {folder.Page} and {folder.JUnit}");
+        if (report.Error is not null && report.Count(Verdict.Passed) > 0)
+            await output.WriteLineAsync("To continue the search, run the same command with --resume.");
     }
 }

@@ -2,118 +2,132 @@ using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Testing;
 using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Exploring.Runs;
 using MiniKube.Testing.Objects;
 
 namespace MiniKube.Cli.Mk.Exploring;
+
+/// <summary>One version of an operator.</summary>
+internal sealed record Release(LocalProgram Program, IReadOnlyList<Manifest> Install);
 
 /// <summary>What the command line asks for, with all its files read.</summary>
 internal sealed record ExploreInput(LocalProgram Program, TestClusterOptions Cluster, ExploreOptions Options, RepeatLine Repeat)
 {
     public IReadOnlyList<Manifest> Install { get; init; } = [];
 
+    /// <summary>The release that runs the scenario and is then upgraded, or null.</summary>
+    public Release? From { get; init; }
+
     public IReadOnlyList<IScenarioStep> Steps { get; init; } = [];
 
     public IReadOnlyList<(string File, string Text)> PodRules { get; init; } = [];
+
+    public bool Resumes { get; init; }
+
+    public IEnumerable<Manifest> Manifests =>
+        [.. Install, .. From?.Install ?? [], .. Steps.OfType<ManifestStep>().SelectMany(step => step.File.Objects)];
 }
 
 /// <summary>Installs an operator in a test cluster, and runs the library's search on it.</summary>
-internal sealed class Exploration(ExploreInput input, ProgressPrinter progress, TimeProvider time)
+internal sealed class Exploration(ExploreInput input, ReportFolder folder, ProgressPrinter progress, TimeProvider time)
 {
-    private readonly List<string> _notices = [];
-    private readonly SecretValues _secrets = HiddenValues.Of(input.Program.Environment.Values,
-        [.. input.Install, .. input.Steps.OfType<ManifestStep>().SelectMany(step => step.File.Objects)]);
+    private const string Interrupted = "The search was interrupted.";
 
-    /// <summary>However it ends, the clusters, their host and their files are gone.</summary>
+    /// <summary>How often the reports are written while the search runs, in case it is killed.</summary>
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _gate = new();
+    private readonly List<string> _notices = [];
+    private readonly SecretValues _secrets = HiddenValues.Of(input.Program.Environment.Values, [.. input.Manifests]);
+    private readonly DateTimeOffset _start = time.GetUtcNow();
+    private Func<ExploreResult> _soFar = () => new();
+    private DateTimeOffset _saved;
+
+    /// <summary>However it ends, the clusters, their host and their files are gone, and the report has the runs that have ended.</summary>
     public async Task<SearchReport> RunAsync(CancellationToken cancellationToken)
     {
-        var report = new SearchReport(Path.GetFileName(input.Program.Program), time.GetUtcNow());
+        // A CI system that cancels a job may kill this process before it has cleaned up.
+        await using var early = cancellationToken.Register(() => Save(Interrupted));
         try
         {
-            report = report with { Result = await SearchAsync(cancellationToken), Ignored = input.Options.Ignore };
+            return ReportOf(await SearchAsync(cancellationToken), null);
         }
         catch (Exception e) when (e is TestClusterException or TimeoutException or ArgumentException
             || cancellationToken.IsCancellationRequested)
         {
+            // Ctrl-C also reaches the host, and the errors that follow from that are not a result.
+            await HostProcess.StopSharedAsync();
+            if (cancellationToken.IsCancellationRequested) return ReportOf(_soFar(), Interrupted);
             var message = e.Message.Replace("workloads; choose one of", "workloads; choose one with --workload", StringComparison.Ordinal);
-            report = report with { Error = _secrets.Hide(message), FailedRun = (e as TestClusterException)?.Run ?? RunRecord.Empty };
+            return ReportOf(_soFar(), _secrets.Hide(message)) with { FailedRun = (e as TestClusterException)?.Run ?? RunRecord.Empty };
         }
         finally
         {
             await HostProcess.StopSharedAsync();
         }
-
-        // Ctrl-C also reaches the host, and the errors that follow from that are not a result.
-        cancellationToken.ThrowIfCancellationRequested();
-        return report with { Duration = time.GetUtcNow() - report.StartedAt, Notices = _notices };
     }
+
+    private SearchReport ReportOf(ExploreResult result, string? error) => new(Path.GetFileName(input.Program.Program), _start)
+    {
+        Result = result,
+        Error = error,
+        Ignored = input.Options.Ignore,
+        Duration = time.GetUtcNow() - _start,
+        Notices = [.. _notices],
+    };
 
     private async Task<ExploreResult> SearchAsync(CancellationToken cancellationToken)
     {
         TestingHost.Locate();
-        progress.Line($"Installing {Report.Count(input.Install.Count, "object")}");
-        await using var cluster = await TestCluster.StartAsync(input.Cluster, cancellationToken);
-        foreach (var (file, text) in input.PodRules) await AddPodRulesAsync(cluster, file, text, cancellationToken);
-        var plan = InstallPlan.For(await cluster.SortAsync(input.Install, cancellationToken), input.Program.Namespace);
-        var unknown = await cluster.InstallAsync(plan, input.Program.Namespace, cancellationToken);
-        Notice("Left out, because nothing defines their kinds", unknown);
-        Notice("Left out, because these hooks of Helm are not for an install or need a container", plan.Hooks);
-        Notice("Left out, because another workload would serve them",
-            await UnservedExtensions.RemoveAsync(cluster, plan, input.Program, cancellationToken));
-        Notice("Applied when the operator runs, because they need its webhook", plan.Deferred);
-        var steps = await StepsAsync(cluster, plan, cancellationToken);
+        var passed = ProgressFile.Open(folder.Progress, InputDigest.Of(input), input.Resumes, Notice);
+        if (input.Options.Shard is { } shard) Notice($"This is shard {shard.Number} of {shard.Count}. The other shards try other faults.");
+        var installer = new Installer(input, progress.Line, Notice);
+        var installed =
+            await new Repeater(Notice).RunAsync("the install", () => installer.RunAsync(cancellationToken), _ => 1, cancellationToken);
+        await using var cluster = installed.Cluster;
+        List<string> names = [.. installed.Steps.Select(step => _secrets.Hide(step.Description))];
+        foreach (var (index, name) in names.Index()) progress.Line($"Step {index + 1}: {name}");
         var options = input.Options with
         {
-            Progress = progress.Show,
+            Progress = Show,
             Notice = Notice,
             Secrets = _secrets,
             Wording = new Wording(ExploreFlags.NameOf, "To repeat it", fault => input.Repeat.For(fault, _secrets.Hide)),
+            StepNames = names,
+            UpgradeStep = input.From is null ? null : names.Count - 1,
+            Passed = passed.Earlier,
+            Passing = passed.Add,
+            Began = soFar => _soFar = soFar,
         };
-        return await cluster.ExploreAsync(OperatorOf(plan), (run, stop) => Scenario.RunAsync(steps, run, stop), options, cancellationToken);
+        return await cluster.ExploreAsync(installed.Operator, (run, stop) => Scenario.RunAsync(installed.Steps, run, stop), options,
+            cancellationToken);
     }
 
-    private static async Task AddPodRulesAsync(TestCluster cluster, string file, string text, CancellationToken cancellationToken)
+    private void Show(SearchProgress step)
+    {
+        progress.Show(step);
+        if (step.Phase != SearchPhase.Recording && time.GetUtcNow() - _saved >= SaveInterval)
+            Save("The search was still running when this report was written.");
+    }
+
+    private void Save(string state)
     {
         try
         {
-            await cluster.AddPodRulesAsync(text, cancellationToken);
+            lock (_gate) folder.Write(ReportOf(_soFar(), state));
         }
-        catch (TestClusterException e)
+        catch (CommandException)
         {
-            throw new TestClusterException($"{file}: {e.Message}", e);
-        }
-    }
-
-    private async Task<List<IScenarioStep>> StepsAsync(TestCluster cluster, InstallPlan plan, CancellationToken cancellationToken)
-    {
-        List<IScenarioStep> steps = plan.Deferred is [] ? []
-            : [new ManifestStep(new("the rest of the install", plan.Deferred), input.Program.Namespace)];
-        foreach (var step in input.Steps)
-        {
-            steps.Add(step is not ManifestStep { File: var file } ? step
-                : new ManifestStep(file with { Objects = await cluster.SortAsync(file.Objects, cancellationToken) }));
+            // If the last report cannot be written either, that is an error.
         }
 
-        foreach (var (index, step) in steps.Index()) progress.Line($"Step {index + 1}: {_secrets.Hide(step.Description)}");
-        return steps;
-    }
-
-    private TestOperator OperatorOf(InstallPlan plan)
-    {
-        var program = input.Program;
-        if (plan.HasWorkload || program is not { Workload: null, Container: null }) return TestOperator.FromLocalProgram(program);
-        Notice("The manifests have no workload, so the program runs as an administrator with KUBECONFIG set, on this machine's network. "
-            + "If it listens on a fixed port, turn that off or add --parallelism 1.");
-        return TestOperator.FromCommand(kubeconfig => ProgramWithoutPod.Describe(program, kubeconfig));
-    }
-
-    private void Notice(string what, IReadOnlyList<Manifest> objects)
-    {
-        if (objects.Count > 0) Notice($"{what}: {string.Join(", ", objects)}");
+        _saved = time.GetUtcNow();
     }
 
     private void Notice(string text)
     {
-        _notices.Add(text);
+        lock (_gate)
+            if (!_notices.Contains(text)) _notices.Add(text);
         progress.Line($"Note: {text}");
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Globalization;
 using System.Text.Json;
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Cli.Mk.Parsing;
@@ -7,6 +8,7 @@ using MiniKube.Cli.Mk.Resources.Reading;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing;
+using MiniKube.Testing.Exploring;
 using MiniKube.Testing.Objects;
 
 namespace MiniKube.Cli.Mk.Exploring;
@@ -21,6 +23,9 @@ internal sealed class ExploreFlags
     private readonly Option<string[]>
         _files = Flag<string[]>("--filename", "FILE", "file, directory, URL, or - for standard input, that installs the operator", "-f"),
         _kustomizations = Flag<string[]>("--kustomize", "DIR", "kustomization that installs the operator; needs kubectl", "-k"),
+        _fromFiles = Flag<string[]>("--from-filename", "FILE", "like -f, for an older release that runs the scenario and is then upgraded"),
+        _fromKustomizations = Flag<string[]>("--from-kustomize", "DIR", "like -k, for the older release"),
+        _only = Flag<string[]>("--only", "FAULT", "try only the faults with this name or a pattern such as 'crash *'; can be repeated"),
         _scenario = Flag<string[]>("--scenario", "FILE",
             "what a user does: a manifest, a directory of them (NAME.delete.yaml deletes), a script or a command line; can be repeated"),
         _skip = Flag<string[]>("--skip", "FAULT", "leave out the faults with this name or pattern; can be repeated"),
@@ -31,7 +36,8 @@ internal sealed class ExploreFlags
         _command = Flag<string?>("--scenario-command", "COMMAND", "a shell command as the scenario; it gets KUBECONFIG"),
         _check = Flag<string?>("--check", "COMMAND", "a shell command that fails if something is wrong at the end of a run"),
         _workload = Flag<string?>("--workload", "TYPE/NAME", "the workload that the program replaces, if there are several"),
-        _only = Flag<string?>("--only", "FAULT", "try only the fault with this name, or those that match a pattern such as 'crash *'"),
+        _fromProgram = Flag<string?>("--from-program", "COMMAND", "the program of the older release, and its arguments"),
+        _shard = Flag<string?>("--shard", "I/N", "try the Ith of N shares of the faults, to split a search over several jobs"),
         _patience = Flag<string?>("--patience", "DURATION",
             $"how long a wrong state must stay; must exceed the operator's longest pause (default {Usual.Patience.TotalSeconds}s)"),
         _quiet = Flag<string?>("--quiet-period", "DURATION",
@@ -44,8 +50,9 @@ internal sealed class ExploreFlags
     private readonly Option<int?>
         _parallelism = Flag<int?>("--parallelism", "N", $"how many operators may run at once (default {Usual.Parallelism})"),
         _nodes = Flag<int?>("--nodes", "N", "number of simulated nodes (default 1)");
-    private readonly Option<bool> _certManager =
-        new("--cert-manager") { Description = "run the stand-in for cert-manager even if no manifest needs it" };
+    private readonly Option<bool>
+        _certManager = new("--cert-manager") { Description = "run the stand-in for cert-manager even if no manifest needs it" },
+        _resume = new("--resume") { Description = "skip the faults that passed in the last search, if its input was the same" };
 
     /// <summary>The flag for a member of <see cref="ExploreOptions"/>.</summary>
     public static string NameOf(string member) => $"--{JsonNamingPolicy.KebabCaseLower.ConvertName(member)}";
@@ -55,7 +62,8 @@ internal sealed class ExploreFlags
         command.Arguments.Add(_words);
         Add(_files, _kustomizations, _scenario, _command, _check, _workload);
         _program.AddTo(command);
-        Add(_only, _skip, _ignore, _patience, _quiet, _timeout, _parallelism);
+        Add(_fromFiles, _fromKustomizations, _fromProgram);
+        Add(_only, _skip, _shard, _resume, _ignore, _patience, _quiet, _timeout, _parallelism);
         Add(_nodes, _gpus, _podRules, _pool, _gates, _certManager, _output);
 
         void Add(params Option[] options) => Array.ForEach(options, command.Options.Add);
@@ -70,12 +78,16 @@ internal sealed class ExploreFlags
         if (words.Before is [var stray, ..])
             throw Words.Mistake(result, $"unexpected argument \"{stray}\"; the program goes after --, and a command line needs quotes");
         var repeat = new RepeatLine(Installation.Command, Given(result), words.After, Output(result).OfRepeats);
-        return new(_program.Read(result, result.GetValue(_workload), words.After), Cluster(result), Search(result), repeat)
+        var program = _program.Read(result, result.GetValue(_workload), words.After);
+        var input = new ExploreInput(program, Cluster(result), Search(result), repeat)
         {
             Steps = await StepsAsync(result, reader, cancellationToken),
-            Install = await InstallAsync(result, reader, cancellationToken),
+            Install = await InstallAsync(result, _kustomizations, _files, reader, cancellationToken)
+                ?? throw Words.Mistake(result, "must specify one of -f and -k"),
             PodRules = [.. Values(result, _podRules).Select(file => (file, ManifestSources.ReadText(file)))],
+            Resumes = result.GetValue(_resume),
         };
+        return input with { From = await FromAsync(result, input, reader, cancellationToken) };
     }
 
     private static Option<T> Flag<T>(string name, string value, string description, params string[] aliases) =>
@@ -93,18 +105,36 @@ internal sealed class ExploreFlags
            select (option.Option.Aliases.FirstOrDefault() ?? option.Option.Name, token?.Value),
     ];
 
-    private async Task<List<Manifest>> InstallAsync(ParseResult result, ManifestReader reader, CancellationToken cancellationToken)
+    /// <returns>Null if neither flag is given.</returns>
+    private static async Task<List<Manifest>?> InstallAsync(ParseResult result, Option<string[]> kustomizations, Option<string[]> sources,
+        ManifestReader reader, CancellationToken cancellationToken)
     {
         List<ManifestFile> files = [];
-        foreach (var folder in Values(result, _kustomizations)) files.Add(await reader.KustomizeAsync(folder, cancellationToken));
-        foreach (var source in Values(result, _files)) files.AddRange(await reader.ReadAsync(source, cancellationToken));
-        return files is [] ? throw Words.Mistake(result, "must specify one of -f and -k") : [.. files.SelectMany(file => file.Objects)];
+        foreach (var folder in Values(result, kustomizations)) files.Add(await reader.KustomizeAsync(folder, cancellationToken));
+        foreach (var source in Values(result, sources)) files.AddRange(await reader.ReadAsync(source, cancellationToken));
+        return files is [] ? null : [.. files.SelectMany(file => file.Objects)];
+    }
+
+    private async Task<Release?> FromAsync(ParseResult result, ExploreInput input, ManifestReader reader,
+        CancellationToken cancellationToken)
+    {
+        var (manifests, line) =
+            (await InstallAsync(result, _fromKustomizations, _fromFiles, reader, cancellationToken), result.GetValue(_fromProgram));
+        if (manifests is null && line is null) return null;
+        if (line is null) throw Words.Mistake(result, $"an upgrade needs {_fromProgram.Name}, the program of the older release");
+        if (manifests is null)
+            throw Words.Mistake(result, $"an upgrade needs {_fromFiles.Name} or {_fromKustomizations.Name}, the older release's manifests");
+        List<string> words = Path.Exists(line) ? [line] : [.. CommandLineParser.SplitCommandLine(line)];
+        return words is [[_, ..], ..] ? new(_program.Read(result, input.Program.Workload, words), manifests)
+            : throw new CommandException($"{_fromProgram.Name} must not be empty");
     }
 
     private async Task<List<IScenarioStep>> StepsAsync(ParseResult result, ManifestReader reader, CancellationToken cancellationToken)
     {
         var (sources, command) = (Values(result, _scenario), result.GetValue(_command));
-        if ((sources is []) == (command is null)) throw Words.Mistake(result, "must specify either --scenario or --scenario-command");
+        if (sources is [] && command is null) throw Words.Mistake(result, "must specify either --scenario or --scenario-command");
+        if (sources is not [] && command is not null)
+            throw Words.Mistake(result, "--scenario and --scenario-command cannot be combined; repeat --scenario, which takes commands");
         List<IScenarioStep> steps = command is null ? [] : [UserCommand.Of(command, _command.Name)];
         foreach (var source in sources) steps.AddRange(await Scenario.ReadAsync(source, reader, cancellationToken));
         return steps;
@@ -126,7 +156,8 @@ internal sealed class ExploreFlags
         var options = new ExploreOptions
         {
             Check = result.GetValue(_check) is { } check ? UserCommand.Of(check, _check.Name).RunAsync : null,
-            Only = result.GetValue(_only),
+            MoreOnly = Values(result, _only),
+            Shard = ShardOf(result.GetValue(_shard)),
             Skip = Values(result, _skip),
             Ignore = Values(result, _ignore),
             Patience = Duration(result, _patience, maxHours: 1) ?? Usual.Patience,
@@ -139,6 +170,11 @@ internal sealed class ExploreFlags
         return options.Patience >= options.QuietPeriod ? options
             : throw new CommandException($"--patience must be at least the --quiet-period of {options.QuietPeriod.TotalSeconds}s");
     }
+
+    private static Shard? ShardOf(string? text) => text is null ? null
+        : Array.ConvertAll(text.Split('/'), part => int.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : 0)
+            is [> 0 and var number, var count] && number <= count ? new(number, count)
+        : throw new CommandException($"--shard must be I/N with I from 1 to N, such as 2/4, not \"{text}\"");
 
     private static int? Number(ParseResult result, Option<int?> option, int min) =>
         result.GetValue(option) < min ? throw new CommandException($"{option.Name} must be at least {min}") : result.GetValue(option);

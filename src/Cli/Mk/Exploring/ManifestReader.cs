@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Reading;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Manifests;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Testing.Objects;
@@ -25,6 +26,12 @@ internal sealed class ManifestReader(string? kubectl)
     {
         if (source.Length == 0) throw new CommandException("the name of a manifest must not be empty");
         if (KustomizationIn(source) is { } file && !OnlyListsFiles(file)) return [await KustomizeAsync(source, cancellationToken)];
+        if (File.Exists(Path.Combine(source, "Chart.yaml")) || source.EndsWith(".tgz", StringComparison.Ordinal))
+        {
+            throw new CommandException($"{source} is a Helm chart; render it first, as in "
+                + $"`helm template NAME {Installation.Quote(source)} --include-crds >install.yaml`, and pass that file");
+        }
+
         // Standard input and downloads cannot be cancelled.
         var files = await Task.Run(() => ManifestSources.Expand([source], recursive: false).Where(IsManifest).Select(Read)
             .Where(found => found.Objects.Count > 0).ToList(), cancellationToken).WaitAsync(cancellationToken);

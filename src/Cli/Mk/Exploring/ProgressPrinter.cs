@@ -54,7 +54,7 @@ internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimePr
 
     private static string Describe(SearchPhase phase, Verdict verdict) =>
         verdict == Verdict.Failed && phase is not (SearchPhase.Recording or SearchPhase.Controlling)
-            ? "suspect"
+            ? phase == SearchPhase.Confirming ? "failed again" : "suspect"
             : SearchReport.Describe(verdict);
 
     private void Draw(string lines)

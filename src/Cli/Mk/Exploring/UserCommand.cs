@@ -15,10 +15,15 @@ internal sealed record UserCommand(string Line) : IScenarioStep
     public string Description => $"run {Line}";
 
     /// <param name="text">A line for the shell, or the path of an executable file, which needs neither quotes nor <c>./</c>.</param>
-    /// <exception cref="CommandException">It is empty.</exception>
-    public static UserCommand Of(string text, string flag) =>
-        string.IsNullOrWhiteSpace(text) ? throw new CommandException($"{flag} must not be empty")
-        : new(ProgramFile.Runnable(text) is null ? text : Installation.Quote(text.Contains('/') ? text : $"./{text}"));
+    /// <exception cref="CommandException">It is empty, or begins with a script that cannot run.</exception>
+    public static UserCommand Of(string text, string flag)
+    {
+        if (string.IsNullOrWhiteSpace(text)) throw new CommandException($"{flag} must not be empty");
+        var file = ProgramFile.Runnable(text);
+        if ((file ?? ProgramFile.Runnable(text.TrimStart().Split(' ')[0])) is { } script && ProgramFile.HasWindowsLineEndings(script))
+            throw new CommandException($"{flag}: the script {script} has Windows line endings (CRLF); convert them to LF");
+        return new(file is null ? text : Installation.Quote(text.Contains('/') ? text : $"./{text}"));
+    }
 
     public Task RunAsync(TestCluster cluster, CancellationToken cancellationToken) =>
         RunAsync(cluster.KubeconfigPath, cluster.ScenarioOutput, cancellationToken);

@@ -14,7 +14,11 @@ public sealed class ExploreInputTests : IDisposable
 
     [Theory]
     [InlineData("-- true", "either --scenario or --scenario-command")]
-    [InlineData("--scenario a --scenario-command b -- true", "either --scenario or --scenario-command")]
+    [InlineData("--scenario a --scenario-command b -- true", "cannot be combined; repeat --scenario")]
+    [InlineData("--shard 0/2 -- true", "--shard must be I/N")]
+    [InlineData("--shard 3/2 -- true", "--shard must be I/N")]
+    [InlineData("--shard 2 -- true", "--shard must be I/N")]
+    [InlineData("--scenario-command true --from-program true -- true", "needs --from-filename or --from-kustomize")]
     [InlineData("--scenario-command true", "name the program after --")]
     [InlineData("--scenario go test -- true", "unexpected argument \"test\"")]
     [InlineData("--scenario missing/ -- true", "\"missing/\" does not exist")]
@@ -57,6 +61,7 @@ public sealed class ExploreInputTests : IDisposable
     [InlineData("s/a.yaml", "a: [", "s", "error parsing")]
     [InlineData("s/a.delete.yaml", "{apiVersion: v1, kind: Pod, metadata: {generateName: a}}", "s", "needs a metadata.name")]
     [InlineData("run.sh", "true", "run.sh", "chmod +x")]
+    [InlineData("s/Chart.yaml", "name: shop", "s", "helm template NAME")]
     public async Task A_scenario_that_cannot_work_is_refused(string file, string text, string scenario, string message)
     {
         _files.Write(file, text);
@@ -64,11 +69,22 @@ public sealed class ExploreInputTests : IDisposable
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("#!/bin/sh", "")]
+    [InlineData("#!/usr/bin/env python3", " --fast")]
+    public async Task A_script_with_CRLF_is_refused(string first, string arguments)
+    {
+        var script = _files.Write("run", $"{first}\r\ntrue\r\n", isExecutable: true);
+        var error = await Assert.ThrowsAsync<CommandException>(() => _files.ReadAsync("--scenario", script + arguments, "--", "true"));
+        Assert.Contains("Windows line endings", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_shell_reads_the_repeating_command_as_it_was_meant()
     {
         const string Fault = "crash after the scenario's create pods default/a-* #2";
         var input = await _files.ReadAsync("--scenario", "echo \"$HOME\"\n`id`", "--only=crash *", "--skip=x", "--pod-args=false",
+            "--only=y", "--shard=1/2", "--resume",
             "--env", "TOKEN=hunter2", "--env", "WEBHOOKS=false", "--cert-manager", "--", "true", "--only", "");
 
         var line = (input.Repeat with { Command = "printf '%s|'" }).For(Fault, word => word);

@@ -36,6 +36,21 @@ public sealed class ExploreReportTests : IDisposable
     }
 
     [Fact]
+    public void A_search_that_did_not_finish_keeps_its_runs_and_suspects()
+    {
+        var suspect = Found().Result.Findings[0];
+        FaultResult[] results =
+            [new("a", Verdict.Suspect, default, suspect), new("b", Verdict.Passed, default), new("c", Verdict.NotRun, default)];
+        var report = Found() with { Error = "stop", Result = new() { Suspects = [suspect], Results = results, Faults = ["a", "b"] } };
+
+        var cases = XDocument.Parse(JUnitReport.Text(report)).Descendants("testcase");
+
+        Assert.Equal(["error", "skipped", null, "skipped"], cases.Select(test => test.Elements().SingleOrDefault()?.Name.LocalName));
+        Assert.Contains("<small>Suspect 1</small>", new SearchPage(report).Text(), StringComparison.Ordinal);
+        Assert.StartsWith("The search did not finish. It has 1 suspect in 2 runs", report.Result.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Text_stays_text() =>
         Assert.All([new SearchPage(Found()).Text(), JUnitReport.Text(Found())], text =>
         {
@@ -66,7 +81,7 @@ public sealed class ExploreReportTests : IDisposable
     public void Only_earlier_reports_are_deleted()
     {
         var folder = new ReportFolder(_files.Root);
-        foreach (var at in new[] { folder, new(folder.OfRepeats) }) at.Write(new SearchPage(Found()).Text(), JUnitReport.Text(Found()));
+        foreach (var at in new[] { folder, new(folder.OfRepeats) }) at.Write(Found());
         var mine = _files.Write("junit.xml", "<testsuites/>");
 
         Assert.Contains("junit.xml is not a report", Assert.Throws<CommandException>(folder.Prepare).Message, StringComparison.Ordinal);
@@ -126,6 +141,8 @@ public sealed class ExploreReportTests : IDisposable
                 Findings = [finding],
                 Results = [failed, new("b", Verdict.Passed, default), new("c", Verdict.NotFired, default)],
                 Noise = [Awkward],
+                Steps = [new(Awkward, [write])],
+                UnusedPermissions = [Awkward],
             },
         };
     }

@@ -7,15 +7,19 @@ namespace MiniKube.Cli.Mk.Exploring.Reports;
 /// </summary>
 internal static class JUnitReport
 {
+    /// <summary>CI systems limit the size of the file. The page has the whole log.</summary>
+    private const int MaxLogLines = 200;
+
     public static string Text(SearchReport report)
     {
-        List<string> cases = report.Error is { } error
-            ? [Case(report, "the search", report.Duration, Problem("error", "SearchFailed", error.Split('\n')[0], error))]
-            : [.. report.Result.Results.Select(result => Case(report, result.Name, result.Duration, Outcome(result)))];
+        List<string> cases = [.. report.Result.Results.Select(result => Case(report, result.Name, result.Duration, Outcome(result)))];
+        if (report.Error is { } error)
+            cases.Insert(0, Case(report, "the search", report.Duration, Problem("error", "SearchFailed", error.Split('\n')[0], error)));
         var totals = $"tests=\"{cases.Count}\" failures=\"{report.Count(Verdict.Failed)}\" errors=\"{(report.Error is null ? 0 : 1)}\" "
             + $"time=\"{report.Duration.TotalSeconds:F3}\"";
-        var skipped = report.Count(Verdict.NotFired) + report.Count(Verdict.Unconfirmed);
-        var output = report.Notices.Concat(report.Error is null ? [report.Result.ToString()] : report.FailedRun.Log);
+        var skipped = report.Result.Results.Count - report.Count(Verdict.Passed) - report.Count(Verdict.Failed);
+        var output = report.Notices.Concat(!report.HasResult ? report.FailedRun.Log
+            : [report.Result.ToString(), "", "The operator's log without faults:", .. report.Result.GoodRun.Log.Take(MaxLogLines)]);
         return $"""
             <?xml version="1.0" encoding="UTF-8"?>
             {ReportFolder.Mark}
@@ -35,6 +39,8 @@ internal static class JUnitReport
 
     private static string Outcome(FaultResult result) => result switch
     {
+        { Verdict: Verdict.Suspect, Finding: { } suspect } =>
+            $"<skipped message=\"{SearchReport.Describe(result.Verdict)}\">{Markup(suspect.ToString())}</skipped>",
         { Finding: { } finding } => Problem("failure", $"{finding.Kind}", finding.Problem.Split('\n')[0], finding.ToString()),
         { Verdict: Verdict.Passed } => "",
         _ => $"<skipped message=\"{SearchReport.Describe(result.Verdict)}\"/>",

@@ -13,6 +13,9 @@ internal sealed class ReportFolder(string path)
 
     public string JUnit => Path.Combine(path, "junit.xml");
 
+    /// <summary>See <see cref="ProgressFile"/>.</summary>
+    public string Progress => Path.Combine(path, "progress.jsonl");
+
     /// <summary>Where the repetition of one finding goes, so that it does not replace the report of the whole search.</summary>
     public string OfRepeats => Path.GetFileName(Path.TrimEndingDirectorySeparator(path)) == Repeat ? path : Path.Combine(path, Repeat);
 
@@ -39,7 +42,9 @@ internal sealed class ReportFolder(string path)
     }
 
     /// <inheritdoc cref="Prepare" path="/exception"/>
-    public void Write(string page, string junit)
+    public void Write(SearchReport report) => Write(new SearchPage(report).Text(), JUnitReport.Text(report));
+
+    private void Write(string page, string junit)
     {
         try
         {

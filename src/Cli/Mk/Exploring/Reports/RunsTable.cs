@@ -1,4 +1,5 @@
 using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Exploring.Evidence;
 using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
@@ -13,6 +14,15 @@ internal sealed class RunsTable(RunComparison runs, int number)
         <table class="runs"><thead><tr><th>Without faults<th>With the fault</thead>
         {string.Concat(runs.Rows.Select(Row))}</table>
         """;
+
+    /// <summary>One step of a single run. The writes of Kubernetes are left out.</summary>
+    public static string Of(StepRecord step)
+    {
+        var rows = step.Writes.Where(write => write.Author != Author.Kubernetes)
+            .Select((write, index) => $"<tr>{Cell("good", new(write, index, []), isParting: false)}</tr>\n");
+        return $"<details class=\"step\"><summary><b>{Markup(step.Title)}</b>: {Markup(step.Summary())}</summary>"
+            + $"<table class=\"runs\">{string.Concat(rows)}</table></details>\n";
+    }
 
     private string Switch =>
         $"<input type=\"checkbox\" id=\"all-{number}\"> <label for=\"all-{number}\">Show the writes of Kubernetes too</label>";

@@ -11,7 +11,10 @@ internal sealed class SearchPage(SearchReport report)
 {
     private ExploreResult Result => report.Result;
 
-    private string Title => report.Error is not null ? "The search failed"
+    /// <summary>Only a search that did not finish has suspects.</summary>
+    private List<Finding> Shown => [.. Result.Findings, .. Result.Suspects ?? []];
+
+    private string Title => report.Error is not null ? report.HasResult ? "The search did not finish" : "The search failed"
         : Result.Findings.Count == 0 ? "No findings"
         : Report.Count(Result.Findings.Count, "finding");
 
@@ -30,10 +33,13 @@ internal sealed class SearchPage(SearchReport report)
         <main>
         <p class="quiet">mk explore · {Markup(report.Program)} · {report.StartedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC</p>
         <h1 id="verdict" class="{(report.ExitCode == 0 ? "passed" : "failed")}">{Title}</h1>
-        {(report.Error is { } error ? $"<pre class=\"problem\">{Markup(error)}</pre>{Logs(report.FailedRun, "log", "")}" : Overview())}
-        {string.Concat(Result.Findings.Select((finding, index) => Section(finding, index + 1)))}
+        {(report.Error is { } error ? $"<pre class=\"problem\">{Markup(error)}</pre>{Logs(report.FailedRun, "log", "")}" : "")}
+        {(report.HasResult ? Overview() : "")}
+        {List("warnings", "Warnings", "These are not findings, but deserve a look.", Result.Warnings)}
+        {string.Concat(Shown.Select((finding, index) => Section(finding, index + 1)))}
+        {(Result.Steps is [] ? "" : GoodRun())}
         {Reservations()}
-        {(report.Error is null ? Faults() : "")}
+        {(report.HasResult ? Faults() : "")}
         </main>
         </html>
 
@@ -41,31 +47,45 @@ internal sealed class SearchPage(SearchReport report)
 
     private string Overview() => $"""
         <dl>
-        {Number("faults tried", $"{Result.Results.Count}")}
+        {Number("faults tried", $"{Result.Results.Count - report.Count(Verdict.NotRun)}")}
         {Number("passed", $"{report.Count(Verdict.Passed)}")}
         {Number("failed", $"{report.Count(Verdict.Failed)}")}
         {Number("did not fire", $"{report.Count(Verdict.NotFired)}")}
-        {Number("unconfirmed", $"{report.Count(Verdict.Unconfirmed)}")}
+        {Number("unconfirmed", $"{report.Count(Verdict.Unconfirmed) + report.Count(Verdict.Suspect)}")}
+        {(Result.Suspects is null ? "" : Number("not run", $"{report.Count(Verdict.NotRun)}"))}
         {Number("duration", Age.Short(report.Duration))}
         </dl>
-        {(Result.Findings.Count > 1 ? $"<ol>{string.Concat(Result.Findings.Select(f => $"<li>{Link(f, f.Faults[0])}</li>"))}</ol>" : "")}
+        {(Shown.Count > 1 ? $"<ol>{string.Concat(Shown.Select(f => $"<li>{Link(f, f.Faults[0])}</li>"))}</ol>" : "")}
         """;
 
     private string Section(Finding finding, int number) => $"""
         <section class="finding" id="finding-{number}">
-        <h2><small>Finding {number}</small> {Markup(finding.Faults[0])}</h2>
+        <h2><small>{(number > Result.Findings.Count ? "Suspect" : "Finding")} {number}</small> {Markup(finding.Faults[0])}</h2>
         <p>{Report.Title(finding.Kind)}:</p>
         <pre class="problem">{Markup(finding.Problem)}</pre>
         {(finding.Note is "" ? "" : $"<p class=\"quiet\">{Markup(finding.Note)}</p>")}
         {Folded("same", $"The same happens with {Report.Count(finding.Faults.Count - 1, "other fault")}", [.. finding.Faults.Skip(1)])}
         <h3>To repeat it</h3>
         <pre class="repeat">{Markup(finding.Repeat)}</pre>
+        {(finding.BadRun == RunRecord.Empty ? "<p>See the last step of <a href=\"#good-run\">the run</a>.</p>" : TwoRuns(finding, number))}
+        </section>
+
+        """;
+
+    private string TwoRuns(Finding finding, int number) => $"""
         <h3>The two runs</h3>
         {new RunsTable(RunComparison.Of(Result.GoodRun, finding.BadRun, finding.Problem, Result.Noise), number).Text()}
         {Logs(finding.BadRun, "log", " with the fault")}
-        {Logs(Result.GoodRun, "good-log", " without faults")}
-        </section>
+        <p><a href="#good-log">The log without faults</a></p>
+        """;
 
+    private string GoodRun() => $"""
+        <section id="good-run">
+        <h2>The run without faults</h2>
+        <p class="quiet">The other runs are compared with this one. Check that the operator does its work in each step.</p>
+        {string.Concat(Result.Steps.Select(RunsTable.Of))}
+        <div id="good-log">{Logs(Result.GoodRun, "good-log", " without faults")}</div>
+        </section>
         """;
 
     private static string Logs(RunRecord run, string style, string which) =>
@@ -73,13 +93,14 @@ internal sealed class SearchPage(SearchReport report)
         + Folded("output", $"The output of your commands{which}", run.ScenarioOutput);
 
     private string Reservations() => string.Concat(
-        List("warnings", "Warnings", "These are not findings, but deserve a look.", Result.Warnings),
         List("without-faults", "Failures without faults", "A finding like these may need no fault.", Result.FailuresWithoutFaults),
         List("unconfirmed", "Unconfirmed", "These runs failed, but not when they were repeated.", Result.Unconfirmed),
         List("not-fired", "Faults that never fired", "Their runs took another course, so they tested nothing.", Result.NotFired),
         List("not-applicable", "Kinds of fault that did not apply", "These were not tried.", Result.NotApplied),
         List("not-compared", "Not compared", "These differ even without faults, or you have left them out.",
             [.. Result.Noise, .. report.Ignored.Select(rule => $"--ignore {rule}")]),
+        List("permissions", "Permissions that no run used",
+            "The operator's roles allow these. Another scenario may need them.", Result.UnusedPermissions),
         List("notices", "Notices", "These were printed during the search.", report.Notices));
 
     private string Faults() => $"""
@@ -92,13 +113,15 @@ internal sealed class SearchPage(SearchReport report)
 
     private string Row(FaultResult result) => $"<tr><td>{Markup(result.Name)}" + result switch
     {
-        { Finding: { } finding } => $"<td class=\"failed\">{Link(finding, $"finding {NumberOf(finding)}")}",
+        { Finding: { } finding } => $"<td class=\"failed\">{Link(finding, $"{Noun(result)} {NumberOf(finding)}")}",
         _ => $"<td class=\"{(result.Verdict == Verdict.Passed ? "passed" : "quiet")}\">{SearchReport.Describe(result.Verdict)}",
     } + $"<td class=\"n\">{result.Duration.TotalSeconds:F1} s</tr>\n";
 
+    private static string Noun(FaultResult result) => result.Verdict == Verdict.Suspect ? "suspect" : "finding";
+
     private string Link(Finding finding, string text) => $"<a href=\"#finding-{NumberOf(finding)}\">{Markup(text)}</a>";
 
-    private int NumberOf(Finding finding) => Result.Findings.TakeWhile(other => other != finding).Count() + 1;
+    private int NumberOf(Finding finding) => Shown.IndexOf(finding) + 1;
 
     private static string List(string id, string title, string meaning, IReadOnlyList<string> items) => items is [] ? "" : $"""
         <section id="{id}"><h2>{title}</h2><p class="quiet">{meaning}</p>

@@ -9,7 +9,7 @@ internal sealed record SearchReport(string Program, DateTimeOffset StartedAt)
 {
     public TimeSpan Duration { get; init; }
 
-    /// <summary>Empty if there is an <see cref="Error"/>.</summary>
+    /// <summary>With an <see cref="Error"/>, it has the runs that had ended by then.</summary>
     public ExploreResult Result { get; init; } = new();
 
     /// <summary>Why the search could not begin or go on.</summary>
@@ -23,6 +23,9 @@ internal sealed record SearchReport(string Program, DateTimeOffset StartedAt)
     /// <summary>The rules of <c>--ignore</c>.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
+    /// <summary>False if the search has not got past its runs without faults.</summary>
+    public bool HasResult => Error is null || Result.Suspects is not null;
+
     public int ExitCode => Error is not null ? 2 : Result.Findings.Count > 0 ? 1 : 0;
 
     public int Count(Verdict verdict) => Result.Results.Count(result => result.Verdict == verdict);
@@ -32,6 +35,8 @@ internal sealed record SearchReport(string Program, DateTimeOffset StartedAt)
         Verdict.Passed => "passed",
         Verdict.Failed => "failed",
         Verdict.NotFired => "did not fire",
+        Verdict.Suspect => "failed, and has not been repeated yet",
+        Verdict.NotRun => "not run",
         _ => "failed, but not when it was repeated",
     };
 }
