@@ -20,6 +20,7 @@ public sealed partial class PortabilityTests
         ["OpenSslHandshakes.cs"] = "changes no setting",
         ["PeerStream.cs"] = "sends on the thread of the link",
         ["PemFiles.cs"] = "does not keep the owner of a file",
+        ["ProcessCalls.cs"] = "asks ps on macOS, and is not used on Windows",
         ["ProcessMetrics.cs"] = "leaves out three metrics",
         ["RegularFiles.cs"] = "opens the file through .NET",
         ["SandboxCalls.cs"] = "is not used, because the library then runs programs without namespaces",

@@ -14,6 +14,12 @@ internal sealed class AssetsFolder(string folder, IReadOnlyList<string> host)
     /// <summary>Only files that start with this are replaced.</summary>
     private const string Header = "#!/bin/sh\n# Written by mk envtest, which replaces this file when it runs again.\n";
 
+    /// <summary>Tells <see cref="Ancestry"/> the parent, which may end before the server has started. The name is empty on macOS.</summary>
+    private const string NotingParent = $$"""
+        export {{SuiteWatch.ParentVariable}}="$PPID:$({ tr '\0' '\n' </proc/$PPID/cmdline | head -n 1; } 2>/dev/null)"
+
+        """;
+
     private const UnixFileMode Executable = (UnixFileMode)0b111_111_111;
 
     private static readonly string[] Servers = ["etcd", "kube-apiserver"];
@@ -34,7 +40,7 @@ internal sealed class AssetsFolder(string folder, IReadOnlyList<string> host)
         }
 
         Directory.CreateDirectory(folder);
-        foreach (var name in Servers) WriteScript(name, Starting(host[^1], [.. host, name]));
+        foreach (var name in Servers) WriteScript(name, NotingParent + Starting(host[^1], [.. host, name]));
         return IsForeign(FileOf("kubectl")) ? null : WriteKubectl(searchPath);
     }
 

@@ -10,15 +10,23 @@ using MiniKube.Testing.Host.Tuning;
 
 namespace MiniKube.Testing.Host.Envtest;
 
-/// <summary>The two programs that envtest starts. Like the originals, they run until they get SIGTERM.</summary>
+/// <summary>The two programs that envtest starts. They run until they get SIGTERM, or until their suite has ended.</summary>
 internal static class EnvtestPrograms
 {
+    /// <summary>The API server uses the store while it stops.</summary>
+    private static readonly TimeSpan StoreStopDelay = TimeSpan.FromSeconds(1);
+
     /// <summary>This is <c>mk-store</c>, whose executable the package for tests does not have.</summary>
     [SuppressMessage("Usage", "VSTHRD002", Justification = "The main thread waits, as it does for any entry point.")]
-    public static int RunStore(string[] args) => ControlPlane.Store.Program.Main(args).GetAwaiter().GetResult();
+    public static int RunStore(string[] args)
+    {
+        SuiteWatch.Start("etcd", StoreStopDelay);
+        return ControlPlane.Store.Program.Main(args).GetAwaiter().GetResult();
+    }
 
     public static async Task<int> RunApiServerAsync(string[] args)
     {
+        SuiteWatch.Start("kube-apiserver");
         var flags = EnvtestOptions.Bind(args, Environment.GetEnvironmentVariable);
         if (flags.Options is not { } options) return flags.Report();
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);

@@ -13,6 +13,7 @@ internal sealed class EnvtestSuite : IDisposable
     /// <summary>An address of its own, so that no other test can take the ports.</summary>
     private readonly IPAddress _address = new([127, 77, (byte)Random.Shared.Next(256), (byte)Random.Shared.Next(1, 255)]);
     private readonly List<Process> _started = [];
+    private readonly List<Task<string>> _logs = [];
     private readonly string _root;
     private readonly HttpClient _anonymous;
 
@@ -30,6 +31,10 @@ internal sealed class EnvtestSuite : IDisposable
     }
 
     public HttpClient Admin { get; }
+
+    /// <summary>A command that starts the programs. It gets their words as arguments, and as <c>WORD1</c>, <c>WORD2</c> and so on.
+    /// </summary>
+    public string[] Launcher { get; init; } = [];
 
     /// <summary>The <c>TMPDIR</c> of the programs.</summary>
     public string TemporaryFolder => Path.Combine(_root, "tmp");
@@ -62,11 +67,14 @@ internal sealed class EnvtestSuite : IDisposable
         return program.ExitCode;
     }
 
+    /// <summary>Completes when all programs have ended, because only then are their outputs closed.</summary>
+    public Task<string[]> ReadLogsAsync() => Task.WhenAll(_logs).WaitAsync(TimeSpan.FromMinutes(5));
+
     public void Dispose()
     {
         foreach (var program in _started)
         {
-            program.Kill();
+            program.Kill(entireProcessTree: true);
             program.WaitForExit();
             program.Dispose();
         }
@@ -77,13 +85,17 @@ internal sealed class EnvtestSuite : IDisposable
 
     private async Task<Process> StartAsync(string file, string healthUrl, string nodes, string[] flags)
     {
-        var program = Process.Start(new ProcessStartInfo(file, flags)
+        string[] words = [.. Launcher, file, .. flags];
+        var start = new ProcessStartInfo(words[0], words[1..])
         {
             RedirectStandardError = true,
             Environment = { ["MK_ENVTEST_NODES"] = nodes, ["TMPDIR"] = TemporaryFolder, ["DOTNET_EnableDiagnostics"] = null },
-        })!;
+        };
+        foreach (var (i, word) in flags.Prepend(file).Index()) start.Environment[FormattableString.Invariant($"WORD{i + 1}")] = word;
+        var program = Process.Start(start)!;
         _started.Add(program);
         var log = program.StandardError.ReadToEndAsync();
+        _logs.Add(log);
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         using var kill = patience.Token.Register(program.Kill);
         while (!await IsHealthyAsync(healthUrl))

@@ -45,6 +45,23 @@ public sealed class EnvtestTests : IDisposable
         Assert.Empty(Directory.EnumerateFileSystemEntries(suite.TemporaryFolder));
     }
 
+    /// <summary>awk plays the test binary. It starts each program through a shell, which waits for the program.</summary>
+    [Fact]
+    public async Task The_programs_end_when_their_suite_is_killed()
+    {
+        await ShellAsync("\"$1\" envtest \"$2\"", TestedPrograms.PathOf("mk-testing-host"), Assets);
+        using var suite = new EnvtestSuite(_root.FullName)
+        {
+            Launcher = ["awk", """BEGIN { for (i = 1; i < ARGC; i++) line = line " \"$WORD" i "\""; system(line "; exit") }"""],
+        };
+        Process[] binaries = [await suite.StartEtcdAsync(Assets), await suite.StartApiServerAsync(Assets, nodes: "")];
+
+        foreach (var binary in binaries) binary.Kill();
+
+        Assert.All(await suite.ReadLogsAsync(),
+            log => Assert.Contains("the process that started it has ended", log, StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Only_its_own_files_are_replaced()
     {
