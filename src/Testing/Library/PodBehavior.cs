@@ -37,6 +37,21 @@ public sealed class PodBehavior
         return new(null, ("crash", "false"), ("exit-code", code.ToString(CultureInfo.InvariantCulture)), ("run-time", Text(after)));
     }
 
+    /// <summary>Containers end with the reason <c>OOMKilled</c> and the code 137. Their restart policy decides what follows.</summary>
+    /// <param name="after">How long they run first.</param>
+    public static PodBehavior OomKilled(TimeSpan after = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(after, TimeSpan.Zero);
+        return new(null, ("oom-killed", "true"), ("run-time", Text(after)));
+    }
+
+    /// <summary>Containers have this message in their status when they end. It does not make them end.</summary>
+    public static PodBehavior TerminationMessage(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return new(null, ("termination-message", text));
+    }
+
     /// <summary>Containers take this long to start.</summary>
     public static PodBehavior StartAfter(TimeSpan delay)
     {

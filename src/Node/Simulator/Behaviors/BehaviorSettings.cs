@@ -17,17 +17,20 @@ internal static class BehaviorSettings
     /// <summary>Later rows override earlier ones.</summary>
     private static readonly Row[] Rows =
     [
-        Switch("crash", (b, on) => b with { Crashes = on }),
+        Switch("crash", (b, on) => b with { Crashes = on, IsOomKilled = b.IsOomKilled && !on }),
         new("exit-code", text => byte.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var code)
-            ? b => b with { ExitCode = code }
+            ? b => b with { ExitCode = code, IsOomKilled = false }
             : throw MustBe(text, "a number from 0 to 255")),
+        Switch("oom-killed", (b, on) => b with { IsOomKilled = on }),
         Duration("run-time", (b, time) => b with { RunTime = time }),
-        Switch("keep-running", (b, on) =>
-            on ? b with { KeepsRunning = true, Crashes = false, ExitCode = null, RunTime = null } : b with { KeepsRunning = false }),
+        Switch("keep-running", (b, on) => on
+            ? b with { KeepsRunning = true, Crashes = false, ExitCode = null, IsOomKilled = false, RunTime = null }
+            : b with { KeepsRunning = false }),
         Switch("never-ready", (b, on) => b with { IsNeverReady = on }),
         Switch("image-pull-error", (b, on) => b with { FailsToPull = on }),
         Duration("start-delay", (b, time) => b with { StartDelay = time }),
         Duration("stop-delay", (b, time) => b with { StopDelay = time }),
+        new("termination-message", text => b => b with { TerminationMessage = text }),
         Output("log", text => text, (o, log) => o with { Log = log }),
         Output("previous-log", text => text, (o, log) => o with { PreviousLog = log }),
         Output("exec", CommandAnswer.ReadAll, (o, answers) => o with { Commands = [.. answers, .. o.Commands] }),

@@ -91,6 +91,18 @@ public sealed partial class SimulatedPodTests(TwoNodes fixture) : IClassFixture<
     }
 
     [Fact]
+    public async Task Rules_end_a_job_as_oom_killed_with_a_message()
+    {
+        await _cluster.SimulatePodsAsync(PodBehavior.TerminationMessage("heap full"), "greedy-*");
+        await _cluster.SimulatePodsAsync(PodBehavior.OomKilled(), "greedy-*");
+        await _cluster.ApplyAsync(Workloads.Job("greedy"));
+
+        await _cluster.WaitForAsync("job/greedy", "Failed");
+        var end = Assert.Single(await _cluster.ListAsync("pods", labelSelector: "app=greedy")).App()!["state"]!["terminated"]!;
+        Assert.Equal("137 OOMKilled heap full", $"{end["exitCode"]} {end["reason"]} {end["message"]}");
+    }
+
+    [Fact]
     public async Task A_running_pod_crashes_until_its_rule_is_lifted()
     {
         await _cluster.ApplyAsync(Workloads.Deployment("api"));
