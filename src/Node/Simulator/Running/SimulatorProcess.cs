@@ -28,6 +28,7 @@ internal static class SimulatorProcess
                 .Add("nodes", nodes.RunAsync)
                 .Add("pods", pods.RunAsync)
                 .Add("volumes", volumes.RunAsync)
+                .Add("snapshots", volumes.Sources.RunAsync)
                 .AddTask("registration", async stop =>
                 {
                     await Task.WhenAll(nodes.RegisterAsync(stop), volumes.EnsureDefaultClassAsync(options.DefaultStorageClass, stop));

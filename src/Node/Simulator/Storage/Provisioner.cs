@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Storage;
@@ -22,18 +23,24 @@ internal sealed class Provisioner
     private readonly SharedInformer<PersistentVolume> _volumes;
     private readonly SharedInformer<StorageClass> _classes;
 
+    /// <summary>The last failure of each pending claim. It is recorded only once.</summary>
+    private readonly ConcurrentDictionary<string, (string Uid, string Why)> _failures = new(StringComparer.Ordinal);
+
     public Provisioner(KubeClient client, InformerFactory informers, IEventRecorder events, TimeProvider time, ILogger log)
     {
         (_client, _events, _log, _queue) = (client, events, log, new WorkQueue<string>(time));
         _classes = informers.For<StorageClass>(startsCurrent: true);
         (_claims, _volumes) = (informers.For<PersistentVolumeClaim>(), informers.For<PersistentVolume>());
-        _claims.AddHandler(claim => _queue.Add(claim.Key), (_, claim) => _queue.Add(claim.Key));
+        Sources = new DataSources(client, _claims, _volumes, time, _queue.Add);
+        _claims.AddHandler(claim => ClaimChanged(claim.Key), (_, claim) => ClaimChanged(claim.Key), claim => ClaimChanged(claim.Key));
         _volumes.AddHandler(VolumeChanged, (_, volume) => VolumeChanged(volume));
         _classes.AddHandler(added =>
         {
             foreach (var claim in _claims.Lister.List().Where(c => c.StorageClass == added.Name)) _queue.Add(claim.Key);
         });
     }
+
+    public DataSources Sources { get; }
 
     /// <param name="name">Empty for none.</param>
     public async Task EnsureDefaultClassAsync(string name, CancellationToken cancellationToken)
@@ -50,30 +57,54 @@ internal sealed class Provisioner
     private void VolumeChanged(PersistentVolume volume)
     {
         _queue.Add(volume.Key);
-        if (volume.Spec?.ClaimRef is { } claim) _queue.Add($"{claim.Namespace}/{claim.Name}");
+        if (volume.Spec?.ClaimRef is { } claim) ClaimChanged($"{claim.Namespace}/{claim.Name}");
     }
 
-    private Task ReconcileAsync(string key, CancellationToken cancellationToken) => _claims.Lister.Get(key) switch
+    private void ClaimChanged(string key)
     {
-        null => ReclaimAsync(_volumes.Lister.Get(key), cancellationToken),
-        { IsBeingDeleted: true } => Task.CompletedTask,
-        { Spec.VolumeName: { Length: > 0 } bound } claim => GrowAsync(claim, _volumes.Lister.Get(bound), cancellationToken),
-        var claim => ProvisionAsync(claim, cancellationToken),
-    };
+        _queue.Add(key);
+        Sources.ClaimChanged(key);
+    }
+
+    private Task ReconcileAsync(string key, CancellationToken cancellationToken)
+    {
+        var claim = _claims.Lister.Get(key);
+        if (claim is { IsBeingDeleted: false, Spec.VolumeName: null or "" }) return ProvisionAsync(claim, cancellationToken);
+        Sources.Forget(key);
+        _failures.TryRemove(key, out _);
+        return claim switch
+        {
+            null => ReclaimAsync(_volumes.Lister.Get(key), cancellationToken),
+            { IsBeingDeleted: false, Spec.VolumeName: { } bound } => GrowAsync(claim, _volumes.Lister.Get(bound), cancellationToken),
+            _ => Task.CompletedTask,
+        };
+    }
 
     private async Task ProvisionAsync(PersistentVolumeClaim claim, CancellationToken cancellationToken)
     {
         if (_classes.Lister.Get(claim.StorageClass) is not { } storageClass || !VolumePlan.IsWanted(claim, storageClass)) return;
         if (_volumes.Lister.Get(VolumePlan.NameFor(claim)) is not null) return;
-        if (VolumePlan.WhyImpossible(claim) is { } why)
+        if (DataSources.NeedsPopulator(claim))
         {
-            _events.Event(claim, "Warning", "ProvisioningFailed",
+            _events.Event(claim, "Normal", "Provisioning", "Assuming an external populator will provision the volume");
+        }
+        else if ((VolumePlan.WhyImpossible(claim) ?? await Sources.WhyUnusableAsync(claim, cancellationToken)) is { } why)
+        {
+            if (_failures.GetValueOrDefault(claim.Key) == (claim.Uid, why)) return;
+            _failures[claim.Key] = (claim.Uid, why);
+            RecordAttempt(claim, "Warning", "ProvisioningFailed",
                 $"failed to provision volume with StorageClass \"{storageClass.Name}\": {why}");
         }
         else if (await TryCreateAsync(VolumePlan.Create(claim, storageClass), cancellationToken))
         {
-            _events.Event(claim, "Normal", "ProvisioningSucceeded", $"Successfully provisioned volume {VolumePlan.NameFor(claim)}");
+            RecordAttempt(claim, "Normal", "ProvisioningSucceeded", $"Successfully provisioned volume {VolumePlan.NameFor(claim)}");
         }
+    }
+
+    private void RecordAttempt(PersistentVolumeClaim claim, string type, string reason, string message)
+    {
+        _events.Event(claim, "Normal", "Provisioning", $"External provisioner is provisioning volume for claim \"{claim.Key}\"");
+        _events.Event(claim, type, reason, message);
     }
 
     private async Task GrowAsync(PersistentVolumeClaim claim, PersistentVolume? volume, CancellationToken cancellationToken)

@@ -32,7 +32,7 @@ internal static class VolumePlan
     /// <summary>Why no volume can be provisioned for the claim, or null.</summary>
     public static string? WhyImpossible(PersistentVolumeClaim claim) =>
         claim.Spec?.Selector is not null ? "claim.Spec.Selector is not supported"
-        : claim.Spec?.DataSource is not null || claim.Spec?.DataSourceRef is not null ? "dataSource is not supported"
+        : claim.Spec?.DataSourceRef?.Namespace is { Length: > 0 } ? "dataSourceRef.namespace is not supported"
         : claim.Spec?.VolumeAttributesClassName is { Length: > 0 } ? "volumeAttributesClassName is not supported"
         : null;
 
