@@ -20,6 +20,7 @@ public sealed partial class DocumentTests
 
         // Custom resources have no records.
         "src/ControlPlane/ApiServer/CustomResources/CustomResourceStrategy.cs", "src/Testing/Host/Observation/OldRevisions.cs",
+        "src/Node/Simulator/Storage/SourceChecks.cs",
 
         // Nor has the beta version of a definition.
         "src/ControlPlane/ApiServer/Storage/BetaDefinition.cs",

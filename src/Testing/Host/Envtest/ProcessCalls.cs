@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Testing.Host.Envtest;
@@ -41,10 +42,10 @@ internal static partial class ProcessCalls
 
     private static ProcessEntry? AskPs(string id)
     {
-        using var ps = Process.Start(new ProcessStartInfo("/bin/ps", ["-ww", "-o", "ppid=", "-o", "args=", "-p", id])
+        using var ps = Programs.Start(new ProcessStartInfo("/bin/ps", ["-ww", "-o", "ppid=", "-o", "args=", "-p", id])
         {
             RedirectStandardOutput = true,
-        })!;
+        });
         var words = ps.StandardOutput.ReadToEnd().Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         ps.WaitForExit();
         return words is [var parent, var program, ..] ? Entry(parent, program) : null;
