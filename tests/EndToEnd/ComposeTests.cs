@@ -7,6 +7,7 @@ namespace MiniKube.EndToEnd.Tests;
 /// The cluster in containers is built and started with one command, runs the example, is broken and repaired through its console, and
 /// tolerates killed containers and crashed processes.
 /// </summary>
+[Collection(WithDocker.Name)]
 public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<ComposeFixture>
 {
     [Fact]

@@ -1,17 +1,14 @@
 namespace MiniKube.EndToEnd.Tests.Machine;
 
 /// <summary>The cluster in containers, built and started with <c>docker compose up</c> as in the README, but with its own port, network and
-/// project name. If no Docker engine responds, one is started with a data folder of its own. The folder is kept, so that the base images
-/// are created only once.</summary>
-public sealed class ComposeFixture : IAsyncLifetime
+/// project name.</summary>
+public sealed class ComposeFixture(DockerEngine engine) : IAsyncLifetime
 {
     public const string ConsolePort = "18080";
     public const string ConsoleUrl = $"http://127.0.0.1:{ConsolePort}";
     public const string WebPort = "18081";
     public const string ControlPlaneAddress = $"{Network}.1";
 
-    private const string Folder = "/var/lib/mk-compose-docker";
-    private const string Socket = $"unix://{Folder}/docker.sock";
     private const string Network = "172.30.77";
 
     private const string Ended = "up has ended with";
@@ -25,20 +22,16 @@ public sealed class ComposeFixture : IAsyncLifetime
         ["MK_CONSOLE_PORT"] = ConsolePort,
         ["MK_WEB_PORT"] = WebPort,
         ["MK_NET"] = Network,
+        ["MK_DEBIAN_IMAGE"] = engine.DebianImage,
+        ["MK_SDK_IMAGE"] = engine.SdkImage,
         ["KUBECONFIG"] = $"{LocalClusterFixture.Root}/.mk/admin.conf",
     };
-
-    private bool _ownEngine;
 
     /// <summary>The address of a node's container, which is reachable from this machine.</summary>
     public static string NodeAddress(int n) => $"{Network}.{10 + n}";
 
     public async Task InitializeAsync()
     {
-        await EnsureEngineAsync();
-        foreach (var setting in (await ShellAsync($"{LocalClusterFixture.Root}/deploy/images/base", Shell.BuildTimeout))
-            .MustSucceed().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
-            _environment[setting.Split('=')[0]] = setting.Split('=')[1];
         await ComposeAsync("down -v");
         await ShellAsync("docker rmi --no-prune mk:local");
         File.Delete(UpLog);
@@ -49,12 +42,6 @@ public sealed class ComposeFixture : IAsyncLifetime
     {
         var down = await ComposeAsync("down -v");
         if (File.Exists(_environment["KUBECONFIG"])) File.Delete(_environment["KUBECONFIG"]);
-        if (_ownEngine)
-        {
-            await EndEngineAsync();
-            await SetShareOfContainersAsync("1024"); // the kernel's default
-        }
-
         down.MustSucceed();
     }
 
@@ -94,33 +81,4 @@ public sealed class ComposeFixture : IAsyncLifetime
     /// <summary>Uses <c>docker compose</c>, or <c>docker-compose</c> if only that is installed.</summary>
     private static string Compose(string arguments) =>
         $"cd {LocalClusterFixture.Root}; if docker compose version >/dev/null 2>&1; then docker compose {arguments}; else docker-compose {arguments}; fi";
-
-    private async Task EnsureEngineAsync()
-    {
-        if ((await ShellAsync("docker version")).ExitCode == 0) return;
-        _environment["DOCKER_HOST"] = Socket;
-        _ownEngine = true;
-        Directory.CreateDirectory(Folder);
-        await SetShareOfContainersAsync("4096");
-        (await ShellAsync(
-            $"setsid dockerd --data-root {Folder}/data --exec-root {Folder}/exec --pidfile {Folder}/pid --host {Socket} >{Folder}/log 2>&1 </dev/null &"))
-            .MustSucceed();
-        await Shell.UntilAsync("a Docker engine that answers", async () =>
-        {
-            var version = await ShellAsync("docker version");
-            return (version.ExitCode == 0, version.Error + (await ShellAsync($"tail -5 {Folder}/log")).Output);
-        });
-    }
-
-    /// <summary>With cgroup v1, all containers together would get as much CPU time as a single process of <c>mk up</c>. Beside other
-    /// tests, that is too little for the controller manager to keep its Lease.</summary>
-    private static async Task SetShareOfContainersAsync(string shares)
-    {
-        const string Controller = "/sys/fs/cgroup/cpu";
-        if (!Directory.Exists(Controller)) return;
-        await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{Controller}/docker").FullName}/cpu.shares", shares);
-    }
-
-    private Task EndEngineAsync() =>
-        ShellAsync($"kill $(cat {Folder}/pid); for i in $(seq 100); do [ -e {Folder}/pid ] || break; sleep 0.1; done; ip link del docker0");
 }

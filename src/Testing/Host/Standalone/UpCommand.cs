@@ -13,6 +13,9 @@ internal sealed record UpOptions
     [Flag("state", "The state folder, in which `mk up --simulated` has saved the settings of the cluster.")]
     public string State { get; init; } = "";
 
+    [Flag("publish-port", "A port on all addresses that leads to the API server, for the image of the cluster. 0 for none.")]
+    public int PublishPort { get; init; }
+
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
 }
@@ -27,8 +30,10 @@ internal static class UpCommand
         var flags = FlagBinder.Bind<UpOptions>("mk-testing-host up", args, "MK_TESTING");
         if (flags.Options is not { } options) return flags.Report();
         if (options.State.Length == 0) return new FlagResult<UpOptions>(null, 1, "Error: --state is required").Report();
+        if (options.PublishPort is < 0 or > ushort.MaxValue)
+            return new FlagResult<UpOptions>(null, 1, "Error: --publish-port must be between 0 and 65535").Report();
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddComponent((logs, stop) => RunAsync(new ClusterPaths(Path.GetFullPath(options.State)), logs, stop));
+        builder.Services.AddComponent((logs, stop) => RunAsync(options, logs, stop));
         return await builder.RunAsProcessAsync("mk-testing-host", options.Logging);
     }
 
@@ -45,15 +50,19 @@ internal static class UpCommand
         ControllerManagerFlags = simulation.ControllerManagerFlags,
     };
 
-    private static async Task RunAsync(ClusterPaths paths, ILoggerFactory logs, CancellationToken cancellationToken)
+    private static async Task RunAsync(UpOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
+        var paths = new ClusterPaths(Path.GetFullPath(options.State));
         if (ClusterSpec.Load(paths) is not { Simulation: { } simulation, Nodes: var nodes })
             throw new ClusterException($"no simulated cluster found in {paths.Root}; start one with `mk up --simulated`");
         await using var cluster = await StartAsync(paths, nodes, simulation, logs, cancellationToken);
         var clock = new ClockLease(cluster.Admin, TimeProvider.System);
         await clock.RenewAsync(cancellationToken);
+        using var published =
+            options.PublishPort == 0 ? null : new PublishedPort(options.PublishPort, simulation.ApiPort, TimeProvider.System);
+        Task[] forwarding = published is null ? [] : [published.Start(cancellationToken)];
         SimulatedFolder.MarkReady(paths);
-        await Task.WhenAny(cluster.Ended, clock.RunAsync(cancellationToken));
+        await Task.WhenAny([cluster.Ended, clock.RunAsync(cancellationToken), .. forwarding]);
         await cluster.StopAsync();
     }
 
