@@ -1,7 +1,7 @@
 namespace MiniKube.EndToEnd.Tests.Machine;
 
-/// <summary>A Docker engine with the base images of the Dockerfile. If no engine responds, one is started with a data folder of its own, and
-/// named in this process's <c>DOCKER_HOST</c>. The folder is kept, so that the base images are created only once.</summary>
+/// <summary>A Docker engine with the base images of the Dockerfile. If no engine responds, one is started with a data folder of its own,
+/// and named in this process's <c>DOCKER_HOST</c>. The folder is kept, so that the base images are created only once.</summary>
 public sealed class DockerEngine : IAsyncLifetime
 {
     private const string Folder = "/var/lib/mk-compose-docker";
