@@ -33,13 +33,13 @@ plan_part() { # name of a part, in lower case
     e2e | endtoend)
       # A machine has room for one cluster of `mk up`, so the first group has all tests that need one.
       others=(.SimulatedTests. .WrapperTests. .ExploreActionTests.)
-      echo "1 EndToEnd EndToEnd Part!=long&$(none_of Compose .OperatorSearchTests. "${others[@]}")"
+      echo "1 EndToEnd EndToEnd Part!=long&$(none_of Compose OperatorSearchTests. "${others[@]}")"
       echo "5 EndToEnd-Others EndToEnd $(any_of "${others[@]}")"
       echo "2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
       plan_part search
       ;;
     long) for part in "${long_parts[@]}"; do plan_part "$part"; done ;;
-    search) echo "4 EndToEnd-Search EndToEnd FullyQualifiedName~.OperatorSearchTests." ;;
+    search) echo "4 EndToEnd-Search EndToEnd FullyQualifiedName~OperatorSearchTests." ;;
     machines)
       echo "1 Machines-Four EndToEnd Part=long&FullyQualifiedName~.MachinesTests.Four_"
       echo "2 Machines-One EndToEnd Part=long&FullyQualifiedName~.MachinesTests.&FullyQualifiedName!~.MachinesTests.Four_"
