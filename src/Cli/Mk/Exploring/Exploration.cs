@@ -101,6 +101,8 @@ internal sealed class Exploration(ExploreInput input, ProgressPrinter progress, 
     {
         var program = input.Program;
         if (plan.HasWorkload || program is not { Workload: null, Container: null }) return TestOperator.FromLocalProgram(program);
+        if (program.Answers.Count > 0)
+            throw new CommandException("--answer needs the operator's workload, such as its Deployment, but the manifests have none");
         Notice("The manifests have no workload, so the program runs as an administrator with KUBECONFIG set, on this machine's network. "
             + "If it listens on a fixed port, turn that off or add --parallelism 1.");
         return TestOperator.FromCommand(kubeconfig => ProgramWithoutPod.Describe(program, kubeconfig));

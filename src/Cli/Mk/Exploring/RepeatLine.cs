@@ -19,7 +19,7 @@ internal sealed partial record RepeatLine(string Command, IReadOnlyList<(string 
     [
         Command, "explore",
         .. Options.Where(option => option.Name is not ("--only" or "--skip" or "--output-dir"))
-            .Select(option => option is ("--scenario" or "--scenario-command" or "--check", { } line)
+            .Select(option => option is ("--scenario" or "--scenario-command" or "--check" or "--answer", { } line)
                 ? Format((option.Name, WithoutSecrets(line, hide)))
                 : Format(option)),
         "--only", Quote(fault), "--output-dir", Quote(OutputFolder),
