@@ -25,6 +25,10 @@ public sealed class RunningProgram : IAsyncDisposable
     /// <summary>The name of the pod whose place the program has taken.</summary>
     public string PodName => _pod.PodName;
 
+    /// <summary>A warning for each Service or pod that the program has called, and that none of its <see cref="LocalProgram.Answers"/>
+    /// has answered. It is empty if the program uses the network of this machine.</summary>
+    public IReadOnlyList<string> UnansweredCalls => _pod.UnansweredCalls;
+
     /// <summary>Waits until the program has ended, and returns its exit code.</summary>
     /// <exception cref="TestClusterException">The cluster has stopped.</exception>
     public Task<int> WaitForExitAsync(CancellationToken cancellationToken = default) => _exit.WaitAsync(cancellationToken);

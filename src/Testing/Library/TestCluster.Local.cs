@@ -16,6 +16,9 @@ public sealed partial class TestCluster
         return await RunningProgram.StartAsync(pod, Options.WaitTimeout, cancellationToken).ConfigureAwait(false);
     }
 
-    internal Task<LocalPod> OpenPodAsync(LocalProgram program, CancellationToken cancellationToken) =>
-        LocalPod.OpenAsync(Api, program, new PodSettings { MaxWait = Options.WaitTimeout.OrInfinite() }, cancellationToken);
+    internal Task<LocalPod> OpenPodAsync(LocalProgram program, CancellationToken cancellationToken)
+    {
+        var settings = new PodSettings { MaxWait = Options.WaitTimeout.OrInfinite(), AdminKubeconfig = _ => KubeconfigPath };
+        return LocalPod.OpenAsync(Api, program, settings, cancellationToken);
+    }
 }

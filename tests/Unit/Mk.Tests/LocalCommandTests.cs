@@ -11,6 +11,10 @@ public sealed class LocalCommandTests : ApiCommandTests
     [InlineData("-- /etc/passwd", "is not executable")]
     [InlineData("-- /etc", "is a folder")]
     [InlineData("--env =1 -- sh", "is not NAME=VALUE")]
+    [InlineData("--answer db=x -- sh", "--answer: \"db\" is not [service/|pod/]NAME")]
+    [InlineData("--answer db:80 -- sh", "--answer: the command is missing")]
+    [InlineData("--answer db:80=x --answer db:80=y -- sh", "--answer names db:80 twice")]
+    [InlineData("--answer db:80=x --host-network -- sh", "--answer cannot be used with --host-network")]
     [InlineData("--as me -- sh", "unknown flag: --as")]
     [InlineData("-n system -- sh --help", "mk up --simulated")]
     public async Task Bad_input_is_refused(string line, string message)

@@ -5,6 +5,8 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Testing;
 using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Local;
@@ -40,17 +42,28 @@ internal static class LocalCommand
             var words = Words.Of(result, all);
             if (words.Before.Count > 1 || words.Before.Any(string.IsNullOrWhiteSpace))
                 throw Words.Mistake(result, "expected one TYPE/NAME, then -- and the program");
+            var program = options.Read(result, words.Before.SingleOrDefault(), words.After);
             var settings = new PodSettings
             {
                 Notice = LocalRun.Say,
                 UsesTerminal = true,
-                PrefersHostNetwork = result.GetValue(options.HostNetwork) is null,
+                PrefersHostNetwork = result.GetValue(options.HostNetwork) is null && program.Answers.Count == 0,
+                AdminKubeconfig = folder => WriteKubeconfig(session.Client.Config, folder),
             };
-            var program = options.Read(result, words.Before.SingleOrDefault(), words.After);
             return RunAsync(session.Client.Config, program, settings, cancellation);
         });
         foreach (var option in command.Options.ExceptBy(honoured, option => option.Name).ToList()) command.Options.Remove(option);
         return command.Requires(Simulation);
+    }
+
+    /// <summary>The user's own file may have another cluster as its current context.</summary>
+    private static string WriteKubeconfig(ClientConfig config, string folder)
+    {
+        var path = Path.Combine(folder, "admin.kubeconfig");
+        var client = new IssuedCertificate(config.ClientCertificate!.Read(), config.ClientKey!.Read());
+        var server = config.Server.GetLeftPart(UriPartial.Authority);
+        File.WriteAllText(path, Kubeconfig.Text(server, config.CertificateAuthority!.Read(), "admin", client));
+        return path;
     }
 
     private static async Task<int> RunAsync(ClientConfig config, LocalProgram program, PodSettings settings,

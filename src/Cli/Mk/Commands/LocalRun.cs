@@ -16,6 +16,7 @@ internal static class LocalRun
     public static async Task<int> RunAsync(LocalPod pod, LocalProgram program, CancellationToken cancellationToken)
     {
         Describe(pod, program);
+        pod.SendAnswerOutputTo(Console.Error.WriteLine);
         using var kill = new CancellationTokenSource();
         var interrupts = 0;
         using var interrupt = Forward(PosixSignal.SIGINT, StopSignal.Interrupt);
@@ -39,7 +40,10 @@ internal static class LocalRun
         Say($"  program  {Installation.Quote(ProgramFile.Find(program))}");
         Say($"  user     {pod.User}");
         foreach (var mount in container.Mounts) Say($"  mount    {mount.Path}");
-        Say($"  network  {(pod.HasOwnNetwork ? "its own, which reaches only the API server" : "that of this machine")}");
+        var reached = program.Answers.Count > 0 ? "the API server and the answers" : "the API server";
+        Say($"  network  {(pod.HasOwnNetwork ? $"its own, which reaches only {reached}" : "that of this machine")}");
+        foreach (var answer in program.Answers) Say($"  answer   {answer.Target}");
+        if (!pod.HasOwnNetwork && pod.HasOwnPaths) Say("  answer   none; calls to Services and pods need --answer");
         foreach (var port in Ports.All(container))
         {
             var use = container.WebhookPorts.Contains(port) ? " (webhooks)" : "";

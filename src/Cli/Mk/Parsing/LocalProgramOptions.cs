@@ -16,17 +16,24 @@ internal sealed class LocalProgramOptions(
         new("--env") { Description = "set a variable for the program, in place of the pod's; can be repeated", HelpName = "NAME=VALUE" };
     private readonly Option<bool> _podArguments =
         new("--pod-args") { Description = "add the container's arguments to those of the program", DefaultValueFactory = _ => true };
+    private readonly Option<string[]> _answers = new("--answer")
+    {
+        Description = "send the program's connections to [service/|pod/]NAME[.NAMESPACE]:PORT to a shell command that listens on "
+            + "127.0.0.1:$PORT; * in NAME stands for any text; can be repeated",
+        HelpName = "NAME:PORT=COMMAND",
+    };
 
     /// <summary>Its value is null if it is not given.</summary>
     public Option<bool?> HostNetwork { get; } = new("--host-network") { Description = hostNetworkHelp };
 
     public void AddTo(Command command)
     {
-        foreach (var option in (Option[])[_namespace, _container, _environment, _podArguments, HostNetwork]) command.Options.Add(option);
+        foreach (var option in (Option[])[_namespace, _container, _environment, _podArguments, _answers, HostNetwork])
+            command.Options.Add(option);
     }
 
     /// <param name="words">The words after <c>--</c>.</param>
-    /// <exception cref="CommandException">The program cannot be run, or a variable is malformed.</exception>
+    /// <exception cref="CommandException">The program cannot be run, or a variable or an answer is malformed.</exception>
     public LocalProgram Read(ParseResult result, string? workload, IReadOnlyList<string> words)
     {
         if (words is [] or ["", ..]) throw Words.Mistake(result, "name the program after --, as in `-- bin/manager`");
@@ -38,16 +45,27 @@ internal sealed class LocalProgramOptions(
             Environment = Variables(result.GetValue(_environment) ?? []),
             UsePodArguments = result.GetValue(_podArguments),
             HostNetwork = result.GetValue(HostNetwork) ?? false,
+            Answers = [.. (result.GetValue(_answers) ?? []).Select(Answer)],
+            IsFromCommandLine = true,
         };
         try
         {
             ProgramFile.Find(program);
-            return program;
+            return LocalPod.WhyNoAnswers(program) is { } reason ? throw new CommandException(reason) : program;
         }
         catch (TestClusterException e)
         {
             throw new CommandException(e.Message);
         }
+    }
+
+    private static LocalAnswer Answer(string text)
+    {
+        var parts = text.Split('=', 2);
+        if (AnswerTarget.Parse(parts[0]) is null) throw new CommandException($"--answer: \"{parts[0]}\" is not {AnswerTarget.Form}");
+        return parts is [var target, var command] && !string.IsNullOrWhiteSpace(command)
+            ? new LocalAnswer(target, command)
+            : throw new CommandException($"--answer: the command is missing; write '{parts[0]}=COMMAND'");
     }
 
     private static Dictionary<string, string> Variables(string[] pairs)

@@ -38,4 +38,6 @@ namespace MiniKube.Testing.Host.Clusters;
 [JsonSerializable(typeof(LocalRequest))]
 [JsonSerializable(typeof(ReadinessRequest))]
 [JsonSerializable(typeof(SessionLine))]
+[JsonSerializable(typeof(CallRequest))]
+[JsonSerializable(typeof(CallResult))]
 internal sealed partial class RouteBodies : JsonSerializerContext;

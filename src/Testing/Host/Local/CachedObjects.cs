@@ -1,5 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Testing.Host.Local;
 
@@ -14,6 +16,17 @@ internal sealed class CachedObjects(IObjectReader reader)
 
     public async Task<IEnumerable<StoredObject>> ListAsync(string group, string resource, CancellationToken cancellationToken) =>
         (await SnapshotAsync(group, resource, cancellationToken)).Readable.Range();
+
+    /// <summary>Includes all earlier writes, because an operator may call a Service that it has just created.</summary>
+    public async Task<CallMap> CallMapAsync(CancellationToken cancellationToken)
+    {
+        return new([.. (await FreshAsync("services")).Select(stored => stored.As<Service>())],
+            [.. (await FreshAsync("pods")).Select(stored => stored.As<Pod>()).Where(pod => !pod.IsTerminal)],
+            [.. (await FreshAsync("namespaces")).Select(stored => stored.Name)]);
+
+        async Task<IEnumerable<StoredObject>> FreshAsync(string resource) =>
+            (await reader.FreshSnapshotAsync(reader.Resource("", resource), cancellationToken)).Readable.Range();
+    }
 
     public async Task<IReadOnlyList<Workload>> WorkloadsAsync(IEnumerable<WorkloadKind> kinds, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -22,7 +23,8 @@ namespace MiniKube.Testing.Host.Local;
 internal sealed record ReadinessRequest(bool Ready);
 
 /// <summary>Lets programs on this machine take the place of pods. <c>POST /testing/local</c> opens a session, which lasts as long as the
-/// request. <c>PUT /testing/local/ID</c> says whether the program is ready, and <c>DELETE</c> returns when the place is free.</summary>
+/// request. <c>PUT /testing/local/ID</c> says whether the program is ready, and <c>DELETE</c> returns when the place is free.
+/// <c>POST /testing/local-calls/ID</c> says where a lookup or a connection of the program leads.</summary>
 internal sealed class LocalPrograms(ClusterPaths paths, Uri apiServer, SimulatorControl simulator, CertManagerStandIn certManager)
 {
     private const string DefaultAccount = "default";
@@ -48,6 +50,14 @@ internal sealed class LocalPrograms(ClusterPaths paths, Uri apiServer, Simulator
             _sessions.SetReady(id, readiness.Ready);
             return readiness;
         });
+        api.Map("POST", "local-calls", async (exchange, id) =>
+        {
+            var (call, answers) = (await api.Json.ReadAsync<CallRequest>(exchange.Http), _sessions.Get(id).Answers);
+            var map = await new CachedObjects(api.Server.Storage.Reader).CallMapAsync(exchange.Http.RequestAborted);
+            return IPAddress.TryParse(call.Address, out var address)
+                ? map.Route(address, call.Port, answers, _sessions.All, apiServer.Port)
+                : map.Resolve(call.Name ?? throw ApiErrors.BadRequest("a call needs a name or an address"), answers);
+        });
         api.Map("DELETE", "local", (_, id) =>
         {
             _sessions.Remove(id);
@@ -65,7 +75,10 @@ internal sealed class LocalPrograms(ClusterPaths paths, Uri apiServer, Simulator
         await server.Storage.Served.CatchUpAsync(end.Token);
         var objects = new CachedObjects(server.Storage.Reader);
         var workload = WorkloadChoice.Choose(await objects.WorkloadsAsync(WorkloadKind.All, end.Token), request);
-        var session = new LocalSession(workload, WorkloadChoice.ContainerOf(workload, request).Name, request.Socket, end.Token);
+        var session = new LocalSession(workload, WorkloadChoice.ContainerOf(workload, request).Name, request.Socket, end.Token)
+        {
+            Answers = new(request.Answers ?? []),
+        };
         var sources = new PodSources(objects, issuer, await File.ReadAllTextAsync(paths.PkiFile("ca.crt"), end.Token));
         var stream = new SessionStream(session, server.Storage, http.Response, json)
         {

@@ -17,6 +17,10 @@ internal sealed class LocalSession(Workload workload, string container, string? 
 
     public string ContainerName => container;
 
+    public string? SocketPath => socketPath;
+
+    public Answers Answers { get; init; } = new([]);
+
     public Workload Workload { get; set; } = workload;
 
     /// <summary>The workload's current template, with the identity of one of its pods.</summary>
@@ -35,21 +39,26 @@ internal sealed class LocalSession(Workload workload, string container, string? 
 
     /// <exception cref="StatusException">503: the program does not listen.</exception>
     public async Task<Stream> ConnectAsync(int port, CancellationToken cancellationToken) =>
-        await TryConnectAsync(port, cancellationToken) ?? throw ApiErrors.ServiceUnavailable(
+        await TryConnectAsync(socketPath, port, cancellationToken) ?? throw ApiErrors.ServiceUnavailable(
             $"connection refused: the local program for {Workload} does not listen on port {port}"
             + (OwnerOf(port) is { } owner && owner != container ? $", which belongs to the container \"{owner}\"" : ""));
 
-    private async Task<Stream?> TryConnectAsync(int port, CancellationToken cancellationToken)
+    /// <exception cref="StatusException">503: the program does not listen.</exception>
+    public async Task<Stream> ConnectToAnswerAsync(int localPort, CancellationToken cancellationToken) =>
+        await TryConnectAsync(path: null, localPort, cancellationToken)
+        ?? throw ApiErrors.ServiceUnavailable("connection refused: the program that answers for this port does not listen");
+
+    private async Task<Stream?> TryConnectAsync(string? path, int port, CancellationToken cancellationToken)
     {
-        var socket = socketPath is null
+        var socket = path is null
             ? new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }
             : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         Connection? connection = null;
         try
         {
-            EndPoint address = socketPath is null ? new IPEndPoint(IPAddress.Loopback, port) : new UnixDomainSocketEndPoint(socketPath);
+            EndPoint address = path is null ? new IPEndPoint(IPAddress.Loopback, port) : new UnixDomainSocketEndPoint(path);
             await socket.ConnectAsync(address, cancellationToken);
-            if (socketPath is null || await AskForPortAsync(socket, port, cancellationToken)) connection = new Connection(socket, ended);
+            if (path is null || await AskForPortAsync(socket, port, cancellationToken)) connection = new Connection(socket, ended);
             return connection;
         }
         catch (SocketException)

@@ -37,6 +37,12 @@ internal sealed class LocalSessions(PodRules rules)
         }
     }
 
+    /// <exception cref="StatusException">404: the session has ended.</exception>
+    public LocalSession Get(string id)
+    {
+        lock (_gate) return Find(id)?.Session ?? throw ApiErrors.NotFound(new GroupResource("", "local program"), id);
+    }
+
     /// <summary>Does nothing if the session has ended.</summary>
     public void Remove(string id)
     {

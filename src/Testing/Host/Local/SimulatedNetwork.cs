@@ -10,13 +10,16 @@ using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Local;
 
-/// <summary>Leads the API server's connections to local programs, and refuses all others to simulated pods, simulated nodes and cluster
-/// IPs. These addresses are made up, and may belong to real machines in the user's network.</summary>
+/// <summary>Leads the API server's connections to local programs and their answers, and refuses all others to simulated pods, simulated
+/// nodes and cluster IPs. These addresses are made up, and may belong to real machines in the user's network.</summary>
 internal sealed class SimulatedNetwork(CachedObjects objects, LocalSessions sessions, SimulatorControl simulator) : IPodNetwork
 {
     /// <summary>The address names the Service and not the session, so it stays valid when one session follows another.</summary>
     public DnsEndPoint? Locate(Service service, ServicePort port) =>
-        RouteOf(service, port.Port) is null ? null : new DnsEndPoint($"{service.Name}.{service.Namespace}.svc.invalid", port.Port);
+        RouteOf(service, port.Port) is not null
+        || sessions.All.Any(session => session.Answers.Find(AnswerRule.OfService, service.Namespace, service.Name, port.Port) is not null)
+            ? new DnsEndPoint($"{service.Name}.{service.Namespace}.svc.invalid", port.Port)
+            : null;
 
     public async ValueTask<Stream?> ConnectAsync(DnsEndPoint endpoint, CancellationToken cancellationToken)
     {
@@ -34,11 +37,24 @@ internal sealed class SimulatedNetwork(CachedObjects objects, LocalSessions sess
             : await ConnectToPodAsync(address, endpoint.Port, cancellationToken);
     }
 
-    private Task<Stream> ConnectToServiceAsync(Service service, int port, CancellationToken cancellationToken) =>
+    private async Task<Stream> ConnectToServiceAsync(Service service, int port, CancellationToken cancellationToken) =>
         RouteOf(service, port) is { } route
-            ? route.Session.ConnectAsync(route.Port, cancellationToken)
-            : throw ApiErrors.ServiceUnavailable($"the pods of service \"{service.Name}\" are simulated and run no containers; "
-                + "to run a program in their place, use mk local");
+            ? await route.Session.ConnectAsync(route.Port, cancellationToken)
+            : await ConnectToAnswerAsync((map, answers) => map.AnswerFor(service, port, answers), cancellationToken)
+                ?? throw ApiErrors.ServiceUnavailable($"the pods of service \"{service.Name}\" are simulated and run no containers; "
+                    + "to run a program in their place, use mk local");
+
+    /// <returns>Null if no session has an answer.</returns>
+    private async Task<Stream?> ConnectToAnswerAsync(Func<CallMap, Answers, int?> find, CancellationToken cancellationToken)
+    {
+        foreach (var session in sessions.All.Where(session => !session.Answers.IsEmpty))
+        {
+            if (find(await objects.CallMapAsync(cancellationToken), session.Answers) is { } port)
+                return await session.ConnectToAnswerAsync(port, cancellationToken);
+        }
+
+        return null;
+    }
 
     private async Task<Stream?> ConnectToPodAsync(IPAddress address, int port, CancellationToken cancellationToken)
     {
@@ -53,7 +69,11 @@ internal sealed class SimulatedNetwork(CachedObjects objects, LocalSessions sess
         if (sessions.All.FirstOrDefault(s => pods.Exists(s.Workload.Owns)) is { } session)
             return await session.ConnectAsync(port, cancellationToken);
         if (pods.Find(pod => pod.Spec?.NodeName is { Length: > 0 } node && IsSimulated(node)) is { } simulated)
-            throw ApiErrors.ServiceUnavailable(await ExplainAsync(simulated, cancellationToken));
+        {
+            return await ConnectToAnswerAsync((map, answers) => map.AnswerFor(simulated, port, answers), cancellationToken)
+                ?? throw ApiErrors.ServiceUnavailable(await ExplainAsync(simulated, cancellationToken));
+        }
+
         return nodes.Readable.Range().Any(node => IsSimulated(node.Name) && Has(node.As<KubeNode>(), address))
             ? throw ApiErrors.ServiceUnavailable($"{text} belongs to a simulated node, which runs no containers")
             : null;

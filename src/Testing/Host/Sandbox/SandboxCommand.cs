@@ -79,6 +79,13 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
         while (SandboxCalls.SignalAll(SandboxCalls.KillSignal)) Thread.Sleep(2);
     }
 
+    /// <param name="option">The option that depends on it. If it is empty, a system without raw sockets only loses the warnings.</param>
+    private static void Intercept(string option)
+    {
+        if (ErrorOf(OutgoingCalls.Intercept) is { } error && option.Length > 0)
+            throw new IOException($"{option} needs raw sockets and routes in a network namespace, which this system refuses: {error}");
+    }
+
     private void Answer(string[] request)
     {
         if (ErrorOf(() => Perform(request)) is { } error) replies.WriteLine(error);
@@ -98,6 +105,7 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
             case ["account", var source, var path]: _root.Add(source, path, MountKind.Account); break;
             case ["replace", var source, var path]: _root.Add(source, path, MountKind.Replacement); break;
             case ["isolate", var port]: SandboxNetwork.Isolate(int.Parse(port, CultureInfo.InvariantCulture)); break;
+            case ["intercept", var option]: Intercept(option); break;
             case ["capture"]: _isCaptured = true; break;
             case ["enter", var hostName, var socket]: Enter(hostName, socket); break;
             case ["set", var name, var value]: _next.Environment[name] = value; break;
@@ -112,6 +120,7 @@ internal sealed class SandboxCommand(string folder, TextWriter replies)
         if (_isCaptured) SandboxCalls.SendErrorsToOutput();
         SandboxNetwork.Publish(socket);
         _root.Enter();
+        Directory.SetCurrentDirectory(_folderInside);
         SandboxCalls.SetHostName(hostName);
         SandboxCalls.WithholdCapabilities();
         replies.WriteLine();

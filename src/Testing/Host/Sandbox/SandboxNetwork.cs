@@ -41,7 +41,7 @@ internal static class SandboxNetwork
         if (server is not null) Join(client, server);
     });
 
-    private static Socket Listen(EndPoint address)
+    public static Socket Listen(EndPoint address)
     {
         var listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
         listener.Bind(address);
@@ -49,7 +49,7 @@ internal static class SandboxNetwork
         return listener;
     }
 
-    private static void Serve(Func<Socket> accept, Action<Socket> serve) => Start(() =>
+    public static void Serve(Func<Socket> accept, Action<Socket> serve) => Start(() =>
     {
         while (true)
         {
@@ -70,7 +70,7 @@ internal static class SandboxNetwork
         return null;
     }
 
-    private static void Join(Socket client, Socket server)
+    public static void Join(Socket client, Socket server)
     {
         var replies = Start(() => Copy(server, client));
         Copy(client, server);
@@ -91,7 +91,7 @@ internal static class SandboxNetwork
         Try(() => to.Shutdown(hasFailed ? SocketShutdown.Both : SocketShutdown.Send));
     }
 
-    private static bool Try(Action action)
+    public static bool Try(Action action)
     {
         try
         {
@@ -104,7 +104,7 @@ internal static class SandboxNetwork
         }
     }
 
-    private static Thread Start(ThreadStart work)
+    public static Thread Start(ThreadStart work)
     {
         var thread = new Thread(work) { IsBackground = true };
         thread.Start();

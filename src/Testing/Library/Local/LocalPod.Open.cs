@@ -18,6 +18,10 @@ internal sealed record PodSettings
 
     /// <summary>How long to wait for the Secrets and ConfigMaps that the pod needs.</summary>
     public TimeSpan MaxWait { get; init; } = Timeout.InfiniteTimeSpan;
+
+    /// <summary>Returns the path of the kubeconfig for the program's answers. It gets a private folder, in case it must write the file.
+    /// </summary>
+    public Func<string, string>? AdminKubeconfig { get; init; }
 }
 
 internal sealed partial class LocalPod
@@ -33,9 +37,11 @@ internal sealed partial class LocalPod
         var pod = new LocalPod(program, settings, settings.Namespaces ?? Namespaces.OfThisSystem);
         try
         {
+            pod.ReserveAnswers();
             await pod.OpenSessionAsync(api, path, cancellationToken).ConfigureAwait(false);
             pod._folder.Write(pod.Container, isStart: true);
             await pod.OpenSandboxAsync(path, cancellationToken).ConfigureAwait(false);
+            await pod.StartAnswersAsync(cancellationToken).ConfigureAwait(false);
             pod._following = pod.FollowAsync();
             return pod;
         }
@@ -52,7 +58,10 @@ internal sealed partial class LocalPod
 
     private async Task OpenSessionAsync(ApiConnection api, string path, CancellationToken cancellationToken)
     {
-        var request = new PodRequest(_program.Workload, _program.Namespace, _program.Container, path, HasOwnPaths ? _folder.Socket : null);
+        var request = new PodRequest(_program.Workload, _program.Namespace, _program.Container, path, HasOwnPaths ? _folder.Socket : null)
+        {
+            Answers = [.. _answers.Select(answer => (answer.Target, answer.Port))],
+        };
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(_settings.MaxWait);
         try
@@ -82,6 +91,7 @@ internal sealed partial class LocalPod
         var conflict = _settings.PrefersHostNetwork ? Ports.WhyNotFree(Ports.All(Container)) : null;
         if (conflict is not null) Notice($"The program gets a network of its own, because {conflict}.");
         HasOwnNetwork = _settings.PrefersHostNetwork ? conflict is not null : !_program.HostNetwork;
+        if (HasOwnNetwork) _relay = new CallRelay(Path.Combine(_folder.Root, "calls"), _session!, Remember);
         _sandbox = await NamespaceSandbox.StartAsync(_namespaces, _folder, [.. Setup(path)], !_settings.UsesTerminal, cancellationToken)
             .ConfigureAwait(false);
     }
@@ -109,6 +119,7 @@ internal sealed partial class LocalPod
             yield return ["replace", hosts, "/etc/hosts"];
         }
 
+        foreach (var request in HasOwnNetwork ? NameSetup() : []) yield return request;
         if (_command.HomeWithKubeconfig is { } home)
             yield return ["replace", Path.GetDirectoryName(_folder.Kubeconfig)!, $"{home}/.kube"];
         foreach (var mount in Container.Mounts)
@@ -118,6 +129,7 @@ internal sealed partial class LocalPod
         }
 
         if (HasOwnNetwork) yield return ["isolate", Container.Environment["KUBERNETES_SERVICE_PORT"]];
+        if (HasOwnNetwork) yield return ["intercept", _answers.Count > 0 ? AnswerOption : ""];
         yield return ["enter", hostName, _folder.Socket];
     }
 }

@@ -14,6 +14,7 @@ internal sealed partial class LocalPod
     public Task<int> RunWithRestartsAsync(Action<string> output, Func<CancellationToken, Task> accompany,
         CancellationToken cancellationToken)
     {
+        SendAnswerOutputTo(output);
         var instances = RepeatAsync(output + _program.Output, accompany, cancellationToken);
         _instance = instances;
         return instances;

@@ -53,6 +53,7 @@ internal sealed partial class LocalPod : IAsyncDisposable
     /// <exception cref="TestClusterException">The program could not be started, or the cluster has stopped.</exception>
     public Task<int> RunAsync(Action<string> output, CancellationToken cancellationToken)
     {
+        SendAnswerOutputTo(output);
         var instance = RunInTurnAsync(output + _program.Output, cancellationToken);
         _instance = instance;
         return instance;
@@ -88,6 +89,7 @@ internal sealed partial class LocalPod : IAsyncDisposable
         await _end.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_following, _instance).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_sandbox is not null) await _sandbox.DisposeAsync().ConfigureAwait(false);
+        await EndCallsAsync().ConfigureAwait(false);
         _folder.Dispose();
         if (_session is not null) await _session.DisposeAsync().ConfigureAwait(false);
         _end.Dispose();

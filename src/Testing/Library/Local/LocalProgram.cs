@@ -37,10 +37,18 @@ public sealed record LocalProgram
     /// <summary>Whether the program gets the container's arguments. The default is true.</summary>
     public bool UsePodArguments { get; init; } = true;
 
-    /// <summary>Whether the program uses the network of this machine. By default it has its own ports, and reaches only the API server.
-    /// </summary>
+    /// <summary>Whether the program uses the network of this machine. By default it has its own ports, and reaches only the API server
+    /// and its <see cref="Answers"/>.</summary>
     public bool HostNetwork { get; init; }
 
-    /// <summary>Receives each line of the program's standard output and standard error.</summary>
+    /// <summary>The programs that answer its connections to Services and pods. If several match a call, the first one gets it.
+    /// They need Linux namespaces, and cannot be combined with <see cref="HostNetwork"/>.</summary>
+    public IReadOnlyList<LocalAnswer> Answers { get; init; } = [];
+
+    /// <summary>Receives each line of the program's standard output and standard error. Lines of its <see cref="Answers"/> begin with
+    /// <c>[answer TARGET]</c>.</summary>
     public Action<string>? Output { get; init; }
+
+    /// <summary>Messages name the flags of <c>mk</c> instead of these members.</summary>
+    internal bool IsFromCommandLine { get; init; }
 }

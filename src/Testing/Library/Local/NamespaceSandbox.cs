@@ -63,9 +63,13 @@ internal sealed class NamespaceSandbox : ISandbox
 
     public void Send(StopSignal signal) => Request([["signal", signal.ToString("D")]]);
 
-    public async Task<Stream?> ConnectAsync(int port, CancellationToken cancellationToken)
+    public Task<Stream?> ConnectAsync(int port, CancellationToken cancellationToken) =>
+        ConnectAsync(_folder.Socket, port, cancellationToken);
+
+    /// <param name="socket">The <see cref="PodFolder.Socket"/> of any sandbox.</param>
+    public static async Task<Stream?> ConnectAsync(string socket, int port, CancellationToken cancellationToken)
     {
-        var stream = await Ports.ConnectAsync(new UnixDomainSocketEndPoint(_folder.Socket), cancellationToken).ConfigureAwait(false);
+        var stream = await Ports.ConnectAsync(new UnixDomainSocketEndPoint(socket), cancellationToken).ConfigureAwait(false);
         if (stream is null) return null;
         var answer = new byte[1];
         try

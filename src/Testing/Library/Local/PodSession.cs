@@ -6,7 +6,10 @@ namespace MiniKube.Testing.Local;
 /// <summary>Which container a local program replaces. The host chooses whatever is null.</summary>
 /// <param name="Program">The path of the program, whose name helps to choose.</param>
 /// <param name="Socket">The unix socket through which the program is reached; null if it listens on this machine's loopback.</param>
-internal sealed record PodRequest(string? Workload, string? Namespace, string? Container, string Program, string? Socket);
+internal sealed record PodRequest(string? Workload, string? Namespace, string? Container, string Program, string? Socket)
+{
+    public IReadOnlyList<(AnswerTarget Target, int LocalPort)> Answers { get; init; } = [];
+}
 
 /// <summary>Holds the place of a workload's pods: until it is disposed, the API server's calls to them go to a local program.</summary>
 internal sealed class PodSession : IAsyncDisposable
@@ -31,6 +34,14 @@ internal sealed class PodSession : IAsyncDisposable
             ["container"] = request.Container,
             ["program"] = request.Program,
             ["socket"] = request.Socket,
+            ["answers"] = new JsonArray([.. request.Answers.Select(answer => new JsonObject
+            {
+                ["kind"] = answer.Target.Kind,
+                ["name"] = answer.Target.Name,
+                ["namespace"] = answer.Target.Namespace,
+                ["port"] = answer.Target.Port,
+                ["localPort"] = answer.LocalPort,
+            })]),
         };
         _lines = api.StreamAsync(HttpMethod.Post, Route, body, _end.Token).GetAsyncEnumerator(_end.Token);
     }
@@ -70,6 +81,10 @@ internal sealed class PodSession : IAsyncDisposable
     /// <summary>Sets the readiness of the workload's simulated pods. Before the first call, the session has no effect on it.</summary>
     public Task SetReadyAsync(bool isReady, CancellationToken cancellationToken) =>
         _api.SendAsync(HttpMethod.Put, $"{Route}/{_id}", new JsonObject { ["ready"] = isReady }, cancellationToken);
+
+    /// <summary>Asks where a call of the program leads. The host's <c>CallRequest</c> and <c>CallResult</c> describe the bodies.</summary>
+    public Task<JsonNode> RouteAsync(JsonObject call, CancellationToken cancellationToken) =>
+        _api.SendAsync(HttpMethod.Post, $"{Route}-calls/{_id}", call, cancellationToken);
 
     /// <summary>When this returns, another session can take the place.</summary>
     public async ValueTask DisposeAsync()

@@ -1,0 +1,48 @@
+using System.IO.Enumeration;
+using System.Net;
+
+namespace MiniKube.Testing.Host.Local;
+
+/// <summary>A program of the user's that answers calls to Services or pods.</summary>
+/// <param name="Kind"><c>service</c>, <c>pod</c>, or empty for both.</param>
+/// <param name="Name">In this and in the namespace, <c>*</c> stands for any text.</param>
+/// <param name="LocalPort">Where the program listens on this machine's loopback.</param>
+internal sealed record AnswerRule(string Kind, string Name, string Namespace, int Port, int LocalPort)
+{
+    public const string OfService = "service", OfPod = "pod";
+
+    public bool Names(string kind, string ns, string name) => (Kind.Length == 0 || Kind == kind)
+        && FileSystemName.MatchesSimpleExpression(Name, name) && FileSystemName.MatchesSimpleExpression(Namespace, ns);
+}
+
+/// <summary>The answers of one session. Safe for concurrent use.</summary>
+internal sealed class Answers(IReadOnlyList<AnswerRule> rules)
+{
+    private readonly Lock _gate = new();
+    private readonly List<(string Namespace, string Name)> _invented = [];
+
+    public bool IsEmpty => rules.Count == 0;
+
+    /// <returns>The local port of the first rule that matches, or null.</returns>
+    public int? Find(string kind, string ns, string name, int port) =>
+        rules.FirstOrDefault(rule => rule.Port == port && rule.Names(kind, ns, name))?.LocalPort;
+
+    /// <summary>Gives an address of 198.19.0.0/16 to a Service that has none, or that does not exist.</summary>
+    /// <returns>Null if no rule names the Service.</returns>
+    public string? InventAddress(string ns, string service)
+    {
+        if (!rules.Any(rule => rule.Names(AnswerRule.OfService, ns, service))) return null;
+        lock (_gate)
+        {
+            if (!_invented.Contains((ns, service))) _invented.Add((ns, service));
+            var number = _invented.IndexOf((ns, service)) + 1;
+            return number > ushort.MaxValue ? null : new IPAddress([198, 19, (byte)(number >> 8), (byte)number]).ToString();
+        }
+    }
+
+    public (string Namespace, string Name)? ServiceAt(IPAddress address)
+    {
+        if (address.GetAddressBytes() is not [198, 19, var high, var low]) return null;
+        lock (_gate) return (high << 8) + low is > 0 and var number && number <= _invented.Count ? _invented[number - 1] : null;
+    }
+}

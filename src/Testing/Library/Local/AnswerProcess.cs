@@ -1,0 +1,90 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+
+namespace MiniKube.Testing.Local;
+
+/// <summary>The port and the process of one <see cref="LocalAnswer"/>. It runs on this machine, outside the sandbox.</summary>
+/// <param name="name">What messages call it.</param>
+internal sealed class AnswerProcess(LocalAnswer answer, string name) : IAsyncDisposable
+{
+    /// <summary>These lie below the ports of outgoing connections, which could take a free port before the program listens on it.</summary>
+    private const int FirstPort = 20000, PortCount = 10000;
+
+    private const int MaxLinesInErrors = 40, ProbeMilliseconds = 40;
+
+    private static readonly ConcurrentDictionary<int, bool> Reserved = new();
+
+    private readonly CancellationTokenSource _end = new();
+    private readonly ConcurrentQueue<string> _lastLines = new();
+    private Task _running = Task.CompletedTask;
+
+    public AnswerTarget Target => answer.Parsed;
+
+    public string Name => name;
+
+    public int Port { get; } = ReservePort();
+
+    /// <summary>Returns when the program listens.</summary>
+    /// <exception cref="TestClusterException">It ends first, or does not listen in time.</exception>
+    public async Task StartAsync(string folder, string kubeconfig, Action<string> output, TimeSpan maxWait,
+        CancellationToken cancellationToken)
+    {
+        var command = new ProcessStartInfo("/bin/sh", ["-c", answer.Command]) { WorkingDirectory = folder };
+        command.Environment.Remove("KUBERNETES_SERVICE_HOST");
+        command.Environment.Remove("KUBERNETES_SERVICE_PORT");
+        (command.Environment["PORT"], command.Environment["KUBECONFIG"]) = (Port.ToString(CultureInfo.InvariantCulture), kubeconfig);
+        PodCommand.Unbuffer(command);
+        _running = RunAsync(command, line =>
+        {
+            _lastLines.Enqueue(line);
+            if (_lastLines.Count > MaxLinesInErrors) _lastLines.TryDequeue(out _);
+            output($"[answer {answer.Target}] {line}");
+        });
+        for (var clock = Stopwatch.StartNew(); !await ListensAsync(cancellationToken).ConfigureAwait(false);)
+        {
+            if (_running.IsFaulted) await _running.ConfigureAwait(false);
+            if (_running.IsCompleted) throw Failure("ended before it listened on 127.0.0.1:$PORT");
+            if (clock.Elapsed > maxWait)
+                throw Failure(FormattableString.Invariant($"did not listen on 127.0.0.1:$PORT within {maxWait.TotalSeconds:0.#} seconds"));
+            await Task.Delay(ProbeMilliseconds, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync().ConfigureAwait(false);
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Reserved.TryRemove(Port, out _);
+        _end.Dispose();
+    }
+
+    private static int ReservePort()
+    {
+        var start = RandomNumberGenerator.GetInt32(PortCount);
+        foreach (var port in Enumerable.Range(start, PortCount).Select(offset => FirstPort + (offset % PortCount)))
+        {
+            if (!Reserved.ContainsKey(port) && Ports.WhyNotFree([port]) is null && Reserved.TryAdd(port, true)) return port;
+        }
+
+        throw new TestClusterException("This machine has no free port for the program of an answer.");
+    }
+
+    private async Task RunAsync(ProcessStartInfo command, Action<string> output)
+    {
+        await using var sandbox = new PlainSandbox();
+        var code = await sandbox.RunAsync(command, output, _end.Token).ConfigureAwait(false);
+        if (!_end.IsCancellationRequested) output(FormattableString.Invariant($"(exit code {code})"));
+    }
+
+    private async Task<bool> ListensAsync(CancellationToken cancellationToken)
+    {
+        await using var probe = await Ports.ConnectAsync(new IPEndPoint(IPAddress.Loopback, Port), cancellationToken).ConfigureAwait(false);
+        return probe is not null;
+    }
+
+    private TestClusterException Failure(string problem) => new(string.Join("\n  ",
+        _lastLines.Prepend($"The program of {name} {problem}. {(_lastLines.IsEmpty ? "It printed nothing." : "The end of its output:")}")));
+}
