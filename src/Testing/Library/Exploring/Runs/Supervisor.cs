@@ -44,7 +44,8 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     public string? WhyNotReady { get => field is null ? null : _launcher.Pod?.WhyNotReady ?? field; private set; }
 
     /// <summary>What the pods of this run have to warn of, including the pod before an upgrade.</summary>
-    public IEnumerable<string> Warnings => _earlierWarnings.Concat(new[] { _launcher.Pod?.Warning }.OfType<string>());
+    public IEnumerable<string> Warnings =>
+        _earlierWarnings.Append(_launcher.Pod?.Warning).OfType<string>().Concat(_launcher.Pod?.UnansweredCalls ?? []);
 
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
