@@ -29,7 +29,6 @@ internal static class Exceptions
         new(Machinery + "Raft/Configuration/RaftConfig.cs", "Log and Tracking read it, which are below the root folder"),
         new(Machinery + "Raft/Log/RecoveredState.cs", "the log starts from it"),
         new(Library + "Connecting/TestClusterException.cs", "every layer throws it"),
-        new(Library + "Local/LocalAnswer.cs", "Local runs it, which is below the root folder"),
         new(Library + "Local/LocalProgram.cs", "Local runs it, which is below the root folder"),
     ];
 
