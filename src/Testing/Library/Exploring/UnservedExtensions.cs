@@ -15,7 +15,7 @@ internal static class UnservedExtensions
     {
         List<Manifest> extensions = [.. plan.Webhooks, .. plan.First.Where(item => item.Kind == "APIService")];
         if (plan.Workloads < 2 || extensions.Count == 0) return [];
-        var pod = await cluster.OpenPodAsync(program, cancellationToken).ConfigureAwait(false);
+        var pod = await cluster.OpenPodAsync(program with { Answers = [] }, cancellationToken).ConfigureAwait(false);
         await pod.DisposeAsync().ConfigureAwait(false);
         var workload = await cluster.GetAsync(pod.Container.Workload, pod.Container.Namespace, cancellationToken).ConfigureAwait(false);
         var services = await cluster.ListAsync("services", TestCluster.AllNamespaces, cancellationToken: cancellationToken)

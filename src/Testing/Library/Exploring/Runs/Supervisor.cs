@@ -50,6 +50,7 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
     {
+        _launcher.Pod?.SendAnswerOutputTo(Output.Add);
         var stop = new CancellationTokenSource();
         var token = stop.Token;
         _started = new(stop, Task.Run(() => KeepRunningAsync(token), CancellationToken.None));
