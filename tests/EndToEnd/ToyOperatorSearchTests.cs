@@ -18,6 +18,7 @@ public sealed class ToyOperatorSearchTests : IDisposable
         echo "pin $PIN"
         api api/v1 'configmaps?watch=1&fieldSelector=metadata.name%3Da' | while read -r _; do
           [ "$1" != exec ] || api api/v1 "pods/$(hostname)/exec?command=pg_isready&stdout=1" -X POST
+          [ "$1" != exec ] || { echo "db says $(curl -s --noproxy '*' http://db)"; curl -s --noproxy '*' http://cache; }
           [ "$1" != migrate ] || { secret one && secret two; }
           api apis/apps/v1 'statefulsets/db?fieldManager=toy' -o /dev/null -X PATCH -H 'Content-Type: application/apply-patch+yaml' -d "
             {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}},
@@ -96,12 +97,19 @@ public sealed class ToyOperatorSearchTests : IDisposable
     [Fact]
     public async Task An_upgrade_between_equal_builds_passes_and_shows_its_evidence()
     {
-        var search = await RunAsync($"{Explore} --env PIN=7Q3z --from-filename new.yaml --from-program './toy exec' -- ./toy exec");
+        await File.WriteAllTextAsync($"{_folder}/db.pl", """
+            use IO::Socket::INET; $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:$ENV{PORT}", Listen => 5) or die;
+            while ($call = $server->accept) { print $call "HTTP/1.0 200 OK\r\n\r\nhello" if sysread $call, $_, 9999; close $call }
+            """);
+
+        var search = await RunAsync(
+            $"{Explore} --env PIN=7Q3z --answer 'db:80=perl db.pl' --from-filename new.yaml --from-program './toy exec' -- ./toy exec");
 
         search.MustSucceed().MustSay("step 1, apply a.yaml: patch statefulsets.apps").MustSay("upgrade the operator: nothing")
-            .MustSay("refused the command \"pg_isready\"").MustSay("--pod-rules").MustSay("fewer than 5 characters");
+            .MustSay("refused the command \"pg_isready\"").MustSay("--pod-rules").MustSay("fewer than 5 characters")
+            .MustSay("looked up service/cache");
         var page = await File.ReadAllTextAsync($"{_folder}/mk-explore/report.html");
-        Assert.All(["patch statefulsets.apps default/db", "pin 7Q3z", "pg_isready", "Role toy: statefulsets.apps: watch, delete<"],
+        Assert.All(["patch statefulsets.apps default/db", "db says hello", "pg_isready", "Role toy: statefulsets.apps: watch, delete<"],
             text => Assert.Contains(text, page, StringComparison.Ordinal));
     }
 

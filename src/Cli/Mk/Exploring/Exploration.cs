@@ -106,7 +106,7 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
     private void Show(SearchProgress step)
     {
         progress.Show(step);
-        if (step.Phase != SearchPhase.Recording && time.GetUtcNow() - _saved >= SaveInterval)
+        if (step.Phase != SearchPhase.Recording && (step.Done == step.Total || time.GetUtcNow() - _saved >= SaveInterval))
             Save("The search was still running when this report was written.");
     }
 

@@ -24,9 +24,15 @@ internal static class InputDigest
             .Concat(new[] { input.Program, input.From?.Program }.OfType<Testing.LocalProgram>().Select(ProgramFile.Find));
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var text in texts) digest.AppendData(Encoding.UTF8.GetBytes(text + '\0'));
-        foreach (var file in files.Distinct(StringComparer.Ordinal)) digest.AppendData(HashOf(file));
+        foreach (var file in files.SelectMany(WithAssemblies).Distinct(StringComparer.Ordinal)) digest.AppendData(HashOf(file));
         return Convert.ToHexStringLower(digest.GetHashAndReset());
     }
+
+    /// <summary>The executable of a .NET program stays the same when its code changes.</summary>
+    private static IEnumerable<string> WithAssemblies(string file) =>
+        File.Exists(file) && File.Exists(file.EndsWith(".dll", StringComparison.Ordinal) ? file : $"{file}.dll")
+            ? Directory.GetFiles(Path.GetDirectoryName(Path.GetFullPath(file))!, "*.dll").Order(StringComparer.Ordinal).Prepend(file)
+            : [file];
 
     /// <returns>Nothing for a word that is not a readable file. A pipe or a device has no length, and is not opened.</returns>
     private static byte[] HashOf(string word)

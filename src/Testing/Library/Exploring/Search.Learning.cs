@@ -22,9 +22,13 @@ internal sealed partial class Search
             Options.Progress?.Invoke(new(SearchPhase.Recording, 0, 2));
             var first = await RecordAsync(1, _experiment with { Expected = null, Pauses = [], Watches = null }, cancellationToken);
             if (first.Failure is null) Expect(first);
-            var second = await RecordAsync(2, _experiment, cancellationToken);
+
+            // A refused write changes no state, so an upgrade must not end as soon as its state is as expected.
+            var again = Options.UpgradeStep is null ? _experiment : _experiment with { Expected = null };
+            var second = await RecordAsync(2, again, cancellationToken);
             if (first.Failure?.Kind != second.Failure?.Kind) throw FailsWithoutFaults(first.Failure is null ? second : first);
-            (_reference, _upgrade) = (first, UpgradeFinding(first, second));
+            _reference = first;
+            JudgeUpgrade(first, second);
             if (first.Failure is not null) return (first, second);
             var pairs = second.Pauses.Zip(first.Pauses, (own, other) => (Own: own.State, Other: other.State))
                 .Append((Own: second.State, Other: first.State));
@@ -51,8 +55,9 @@ internal sealed partial class Search
         var run = await _pool.RunAsync(settings, null, null, cancellationToken);
         RunPool.Tell(new(SearchPhase.Recording, number, 2), run, settings);
 
-        // If it is the upgrade that fails, that is a finding.
-        return run.Failure is null || run.Pauses.Count >= Options.UpgradeStep ? run : throw FailsWithoutFaults(run);
+        // If it is the upgrade that fails, that is a finding. A check may just be wrong, because it has not run before the upgrade.
+        var isOfUpgrade = run.Pauses.Count >= Options.UpgradeStep && run.Failure?.Kind != FindingKind.CheckFailed;
+        return run.Failure is null || isOfUpgrade ? run : throw FailsWithoutFaults(run);
     }
 
     private static TestClusterException FailsWithoutFaults(Outcome run) =>

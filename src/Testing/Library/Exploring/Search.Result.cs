@@ -9,6 +9,9 @@ internal sealed partial class Search
     /// <summary>What the upgrade does without any fault, if that is a finding.</summary>
     private Finding? _upgrade;
 
+    /// <summary>What only one of the two runs without faults has disturbed.</summary>
+    private List<Disruption> _seenOnce = [];
+
     /// <param name="confirmed">Null if the search has not ended. Runs that have failed are then only suspects.</param>
     /// <param name="controls">How later runs without faults have gone wrong.</param>
     private ExploreResult ResultOf(List<Finding>? confirmed, List<string> controls)
@@ -57,13 +60,20 @@ internal sealed partial class Search
         .. Warnings.OfRemarks(_runs.Where(run => run.Outcome is not null).Select(run => ($"with \"{run.Trial.Name}\"", run.Outcome!))
             .Prepend((RunPool.WithoutFaults, reference))),
         .. Warnings.OfGoodRun(reference, steps, Options),
+        .. _seenOnce.Select(disruption => $"In one of the two upgrades without faults, {disruption.Text}"),
         .. Warnings.OfSecrets(shown.Select(finding => finding.BadRun).Append(reference.Record), Options),
     ];
 
     /// <summary>Reports what both runs without faults have in common.</summary>
-    private Finding? UpgradeFinding(Outcome first, Outcome second)
+    private void JudgeUpgrade(Outcome first, Outcome second)
     {
-        var lines = first.Disruptions.IntersectBy(second.Disruptions.Select(other => other.Key), own => own.Key).Select(own => own.Text);
+        var common = first.Disruptions.Select(own => own.Key).Intersect(second.Disruptions.Select(own => own.Key)).ToHashSet();
+        _seenOnce = [.. first.Disruptions.Concat(second.Disruptions).Where(own => !common.Contains(own.Key))];
+        _upgrade = UpgradeFinding(first, first.Disruptions.Where(own => common.Contains(own.Key)).Select(own => own.Text));
+    }
+
+    private Finding? UpgradeFinding(Outcome first, IEnumerable<string> lines)
+    {
         var problem = string.Join('\n', first.Failure is { } failure ? lines.Prepend(failure.Problem) : lines);
         if (problem is "") return null;
         var upgrade = first with { Hit = first.Writes.FirstOrDefault(write => write.Sequence > first.UpgradeStart) };

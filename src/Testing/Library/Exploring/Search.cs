@@ -12,6 +12,9 @@ internal sealed partial class Search(Experiment experiment)
     /// <summary>How often a fault that did not fire is tried again.</summary>
     private const int Retries = 2;
 
+    /// <summary>A shard with so few faults may by chance have only those that never fire.</summary>
+    private const int MaxIdleShard = 2;
+
     private readonly RunPool _pool = new(experiment.Options);
     private Experiment _experiment = experiment;
     private Attempt[] _runs = [];
@@ -69,8 +72,8 @@ internal sealed partial class Search(Experiment experiment)
             }, cancellationToken);
         }
 
-        // A shard may have only a fault or two.
-        if (_runs is [] || Options.Shard is not null || Array.Exists(_runs, run => run.Outcome!.Fired)) return;
+        var isSmallShard = Options.Shard?.Count > 1 && _runs.Length <= MaxIdleShard;
+        if (_runs is [] || isSmallShard || Array.Exists(_runs, run => run.Outcome!.Fired)) return;
         var selected = Options.Selectors.Any() ? $" that {Options.Wording.Option(nameof(Options.Only))} selects" : "";
         throw _runs[0].Outcome!.Error($"No fault{selected} has fired in {Report.Count(Retries + 1, "attempt")}, so nothing was tested:\n  "
             + string.Join("\n  ", _runs.Select(run => run.Trial.Name).Concat(FailuresBeforeFaults())));

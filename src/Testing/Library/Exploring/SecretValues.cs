@@ -10,6 +10,7 @@ internal sealed class SecretValues
     /// <summary>Shorter values, such as <c>true</c> or a port, would occur in other texts by chance.</summary>
     public const int MinLength = 5;
 
+    private const int MinCutLength = 32;
     private const string Hidden = "<secret>";
 
     /// <summary>By their first characters, the longest first.</summary>
@@ -72,6 +73,10 @@ internal sealed class SecretValues
 
     private int LengthAt(string text, int at) =>
         at + MinLength <= text.Length && _texts.TryGetValue(text.Substring(at, MinLength), out var alike)
-            ? alike.Find(value => text.AsSpan(at).StartsWith(value, StringComparison.Ordinal))?.Length ?? 0
+            ? alike.Find(value => text.AsSpan(at).StartsWith(value, StringComparison.Ordinal))?.Length
+                ?? (alike.Exists(value => IsCutOff(value, text.AsSpan(at))) ? text.Length - at : 0)
             : 0;
+
+    /// <summary>The host shortens long messages and commands, perhaps in the middle of a value.</summary>
+    private static bool IsCutOff(string value, ReadOnlySpan<char> end) => end.Length >= MinCutLength && value.AsSpan().StartsWith(end);
 }

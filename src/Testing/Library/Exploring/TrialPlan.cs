@@ -23,6 +23,8 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
         (string Start, string Line)[] kinds =
         [
             ("conflict ", "conflict: no write of the operator names a resource version"),
+            ("pause ", "pause: no write of the operator gives Kubernetes' controllers anything to do"),
+            ("missed edit ", "missed edit: no two steps in a row edit an object that the operator watches; a script is one step"),
             ("operator down ", $"operator down: {noStep}"),
             ("stale ", $"stale watch: {noWatch ?? "nothing changes that the operator watches"}"),
             ("expired ", $"expired watch: {noWatch ?? noStep ?? "no step changes anything that the operator watches"}"),
@@ -75,6 +77,7 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
                 Name = $"next edit right after {point}",
                 Handling = Handling.RestartAtRest,
                 Spans = NextPause(write),
+                MissesEdit = true,
             };
         }
 

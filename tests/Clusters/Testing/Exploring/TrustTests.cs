@@ -47,7 +47,8 @@ public sealed class TrustTests : IAsyncLifetime
         var result = await _cluster.ExploreAsync(replacing, (run, stop) => run.DeleteAsync("secret/member", null, stop), _options);
 
         Assert.StartsWith("configmaps default/head was not replaced", Assert.Single(result.Findings).Problem, StringComparison.Ordinal);
-        Assert.Equal(["conflict: no write of the operator names a resource version"], result.NotApplied);
+        Assert.Equal(["conflict", "pause", "missed edit"], result.NotApplied.Select(line => line.Split(':')[0]));
+        Assert.Equal("conflict: no write of the operator names a resource version", result.NotApplied[0]);
         Assert.Contains("(metadata.uid)\nThe difference lasted at least 3 s.", result.ToString(), StringComparison.Ordinal);
     }
 

@@ -32,11 +32,12 @@ public sealed class ResumeTests : IDisposable
     {
         Open("old", resumes: false).Add(RunOf("a"));
 
-        Assert.Empty(Open("old", resumes: false).Earlier);
         Open("new", resumes: true).Add(RunOf("b"));
 
         Assert.Contains("have changed", Assert.Single(_notices), StringComparison.Ordinal);
         Assert.Equal(["b"], Open("new", resumes: true).Earlier.Keys);
+        Assert.Empty(Open("new", resumes: false).Earlier);
+        Assert.Empty(Open("new", resumes: true).Earlier);
     }
 
     [Theory]
@@ -60,7 +61,7 @@ public sealed class ResumeTests : IDisposable
 
         Assert.Equal(first, await DigestAsync("--resume", "--only=x", "--shard=1/2", "--parallelism=1"));
         List<string> others = [first, await DigestAsync("--patience=20s")];
-        foreach (var file in new[] { program, script })
+        foreach (var file in new[] { program, script, _files.At("operator.dll"), _files.At("library.dll") })
         {
             await File.WriteAllTextAsync(file, "2");
             others.Add(await DigestAsync());

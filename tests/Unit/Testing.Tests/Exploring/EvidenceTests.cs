@@ -66,6 +66,15 @@ public sealed class EvidenceTests
     }
 
     [Fact]
+    public void A_value_is_hidden_even_if_its_text_was_cut_off()
+    {
+        var (secrets, token) = (new SecretValues(), string.Concat(Enumerable.Repeat("token", 300)));
+        secrets.AddText(token);
+
+        Assert.Equal(("echo <secret>", "a token"), (secrets.Hide($"echo {token}"[..1000]), secrets.Hide("a token")));
+    }
+
+    [Fact]
     public void Unused_permissions_are_listed_by_role_and_a_wildcard_with_its_use()
     {
         var grants = Permissions.Grants(

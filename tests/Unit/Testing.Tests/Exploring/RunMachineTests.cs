@@ -163,6 +163,27 @@ public sealed class RunMachineTests
         """);
 
     [Fact]
+    public void Between_two_steps_a_slow_machine_does_not_cut_a_fault_short() => Begun(Later, TrialOf(Handling.Release)).Play("""
+        fired => AwaitRest 2s
+        pause => AwaitRest 1s
+        stall 60s =>
+        +10s => Cancel AwaitRest, ReleaseFault
+        """);
+
+    [Fact]
+    public void A_pause_that_comes_after_its_fault_has_given_up_is_an_ordinary_one() =>
+        Assert.False(Begun(Later, TrialOf(Handling.Release) with { Spans = 0 }).Play("""
+        fired => AwaitRest 2s
+        rest 2 =>
+        +3s => AwaitRest 2s
+        rest 2 => ReleaseFault
+        done => ReadSequence
+        sequence 2 =>
+        pause => AwaitRest 1s
+        rest 3 => ReadObjects
+        """).Run.HasSpannedStep);
+
+    [Fact]
     public void A_missed_edit_lasts_until_the_next_step_has_been_taken()
     {
         var script = Begun(Later, TrialOf(Handling.ReleaseAndRelist) with { Spans = 0, MissesEdit = true }).Play("""

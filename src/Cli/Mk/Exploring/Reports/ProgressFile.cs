@@ -18,7 +18,7 @@ internal sealed class ProgressFile
     /// <summary>The runs that need not be repeated, by their keys.</summary>
     public Dictionary<string, PassedRun> Earlier { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Changes nothing. An earlier file is replaced when the first run has passed.</summary>
+    /// <summary>Unless the search resumes, this deletes the file of an earlier search, whose runs may no longer pass.</summary>
     public static ProgressFile Open(string path, string digest, bool resumes, Action<string> notice)
     {
         var file = new ProgressFile(path, digest, notice);
@@ -41,6 +41,7 @@ internal sealed class ProgressFile
         var header = lines.FirstOrDefault();
         if (Path.Exists(_path) && header?.StartsWith(Start, StringComparison.Ordinal) != true)
             throw new IOException("the file was not written by mk explore. Move it, or choose another --output-dir.");
+        if (header is not null && !resumes) File.Delete(_path);
         if (!resumes) return;
         _isBegun = header == _header;
         if (_isBegun)

@@ -18,6 +18,7 @@ internal sealed class Calling(RunState run, Effect code) : Activity
         if (last is not null)
         {
             Problem = last is Ended ended ? ended.Problem : TimeoutText(run.Options);
+            if (code is RunScenario) run.ScenarioDeadline = null;
             return null;
         }
 
@@ -56,7 +57,7 @@ internal sealed class Pausing(RunState run) : Activity
 
     public override IStep? Next(IStep? last)
     {
-        _awaitsFault = last is null && run.Trial?.Spans == run.Pauses.Count;
+        _awaitsFault = last is null && run.Trial?.Spans == run.Pauses.Count && !run.IsFaultOver;
         switch (last)
         {
             case null when _awaitsFault:

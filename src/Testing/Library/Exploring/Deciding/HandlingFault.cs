@@ -33,21 +33,22 @@ internal sealed class HandlingFault(RunState run, Trial trial) : Activity
     }
 }
 
-/// <summary>A wait while a fault lasts. The scenario's own waits do not slow down on a busy machine, and the fault must not make them
-/// time out.</summary>
+/// <summary>A wait while a fault lasts. Its limit is working time, except while the scenario runs its own code. The scenario's own waits
+/// do not slow down on a busy machine, and the fault must not make them time out.</summary>
 internal abstract class WhileFaultLasts(RunState run) : Activity
 {
     private const double ShareOfWaitTimeout = 0.25;
 
-    private TimeSpan? _end;
+    private TimeSpan? _end, _realEnd;
 
-    public override bool Interrupts => run.Seen.Elapsed >= _end;
+    public override bool Interrupts => run.Seen.Now >= _end || (run.ScenarioDeadline is not null && run.Seen.Elapsed >= _realEnd);
 
     protected RunState Run => run;
 
     public sealed override IStep? Next(IStep? last)
     {
-        if (last is null && run.WaitTimeout > TimeSpan.Zero) _end = run.Seen.Elapsed + (run.WaitTimeout * ShareOfWaitTimeout);
+        var limit = run.WaitTimeout * ShareOfWaitTimeout;
+        if (last is null && limit > TimeSpan.Zero) (_end, _realEnd) = (run.Seen.Now + limit, run.Seen.Elapsed + limit);
         return Interrupts ? null : Wait(last);
     }
 
@@ -79,7 +80,8 @@ internal sealed class AwaitingNextStep(RunState run, int pause) : WhileFaultLast
     {
         if (last is null) _deadline = Run.Seen.Now + Run.Options.Patience;
         Run.AwaitsNextStep = true;
-        if (Run.Seen.Now >= _deadline || (last is WritesRead read && read.Writes.Exists(write => write.IsStep(Run.Seen.User)))) return null;
+        Run.HasSpannedStep = last is WritesRead read && read.Writes.Exists(write => write.IsStep(Run.Seen.User));
+        if (Run.HasSpannedStep || Run.Seen.Now >= _deadline) return null;
         return last is Until && Run.Pauses.Count > pause ? new ReadWrites(Run.Pauses[pause].Sequence) : Run.After(PollInterval);
     }
 }

@@ -69,7 +69,7 @@ internal sealed class RunState(Experiment experiment, Trial? trial, long start, 
     /// <summary>That of the last write before the new operator was started, or null.</summary>
     public long? UpgradeStart { get; set; }
 
-    /// <summary>When the scenario has taken too long. Null while it waits for the search.</summary>
+    /// <summary>When the scenario has taken too long. Null while it waits for the search, and when it is not running.</summary>
     public TimeSpan? ScenarioDeadline { get; set; }
 
     public List<Pause> Pauses { get; } = [];
@@ -88,6 +88,9 @@ internal sealed class RunState(Experiment experiment, Trial? trial, long start, 
 
     /// <summary>Whether a fault that lasts through a pause is waiting for the next step.</summary>
     public bool AwaitsNextStep { get; set; }
+
+    /// <summary>Whether that step was taken while the fault lasted.</summary>
+    public bool HasSpannedStep { get; set; }
 
     /// <summary>Whether the run only waits from now on, so that another can have its share of the processors.</summary>
     public bool IsIdle { get; set; }

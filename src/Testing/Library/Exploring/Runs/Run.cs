@@ -26,7 +26,7 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
         var options = experiment.Options;
         await using var cluster = await experiment.Template.CopyAsync(cancellationToken);
         var open = await experiment.Operator.PrepareAsync(cluster, options.User, cancellationToken);
-        await UserCode.SetUpAsync(cluster, options, cancellationToken);
+        await UserCode.SetUpAsync(cluster, experiment, cancellationToken);
         foreach (var key in trial is { Point.IsOfStart: true } ? [] : experiment.Keys) await key.WriteAsync(cluster, cancellationToken);
         var (launcher, observer, clock) = (await open(), new Observer(cluster.Api, options.Ignore), new RunClock());
         await using var supervisor = new Supervisor(experiment, cluster, launcher, observer, clock);
@@ -37,7 +37,12 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
         if (options.UpgradeStep is null) await effects.PerformAsync(new InjectTrial(), cancellationToken);
         var (run, recorder) = (new Run(state, effects, clock, idle), new RunRecorder(state, cluster, observer, supervisor));
         run.Serve(cluster, recorder.ScenarioOutput.Add);
-        if (await run.DecideAsync(cancellationToken) is not Finish end) throw await recorder.StartErrorAsync(cancellationToken);
+        if (await run.DecideAsync(cancellationToken) is not Finish end)
+        {
+            throw clock.HasStalled ? new TimeoutException("the machine stood still while the operator was starting")
+                : await recorder.StartErrorAsync(cancellationToken);
+        }
+
         var hasFired = await effects.HasFiredAsync(cancellationToken);
         var outcome = await recorder.OutcomeAsync(end.State, end.Failure, hasFired, cancellationToken);
         return outcome with { Keys = effects.Keys, WasStalled = clock.HasStalled };

@@ -37,7 +37,8 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
             : await observer.HistoryAsync(run.Experiment.RandomNames, run.Start, cancellationToken);
         history?.Secrets.ForEach(Options.Secrets.Add);
         outcome = outcome with { Remarks = [.. RemarksOn(outcome, usage).DistinctBy(remark => remark.Key)] };
-        return hasPassed ? outcome with { State = null, Pauses = [], Writes = [] } : WithDisruptions(outcome) with
+        if (hasPassed) return outcome with { State = null, Pauses = [], Writes = outcome.Fired ? [] : outcome.Writes };
+        return WithDisruptions(outcome) with
         {
             Record = RecordOf(outcome, history!),
             Failure = failure is null ? null : failure with { Problem = Options.Secrets.Hide(failure.Problem) },
@@ -51,7 +52,8 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
 
         // A step that did not wait for the operator may rightly fail.
         var isTooEarly = run.Trial?.Spans is not null && failure?.Kind == FindingKind.ScenarioFailed;
-        var fired = hasFired && run.Trial?.HasMissed(searched) != true && !isTooEarly;
+        var sawBothEdits = run.Trial?.MissesEdit == true && !run.HasSpannedStep;
+        var fired = hasFired && run.Trial?.HasMissed(searched) != true && !isTooEarly && !sawBothEdits;
         return new(supervisor.User, fired, state, failure, writes, await observer.ReadsAsync(supervisor.User, cancellationToken))
         {
             FirstUser = _firstUser,

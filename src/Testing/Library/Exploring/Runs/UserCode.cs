@@ -20,9 +20,11 @@ internal static class UserCode
         }
     }
 
-    /// <exception cref="TestClusterException"><see cref="ExploreOptions.Setup"/> fails, or takes too long.</exception>
-    public static async Task SetUpAsync(TestCluster cluster, ExploreOptions options, CancellationToken cancellationToken)
+    /// <exception cref="TestClusterException"><see cref="ExploreOptions.Setup"/> fails, or takes too long. If it has worked in an
+    /// earlier run, the error carries no run, so that this one is repeated.</exception>
+    public static async Task SetUpAsync(TestCluster cluster, Experiment experiment, CancellationToken cancellationToken)
     {
+        var (options, run) = (experiment.Options, experiment.Expected is null ? RunRecord.Empty : null);
         if (options.Setup is not { } setup) return;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Timeout);
@@ -30,6 +32,6 @@ internal static class UserCode
         await ((Task)calling).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         if ((calling.IsCompletedSuccessfully ? await calling : Calling.TimeoutText(options)) is { } problem)
-            throw new TestClusterException($"{options.Wording.Option(nameof(options.Setup))} fails: {problem}") { Run = RunRecord.Empty };
+            throw new TestClusterException($"{options.Wording.Option(nameof(options.Setup))} fails: {problem}") { Run = run };
     }
 }
