@@ -85,11 +85,11 @@ public sealed class ToyOperatorSearchTests : IDisposable
 
         search.MustSay("""
             Finding 1: upgrade without faults
-            The upgrade disturbs what was running:
+            The upgrade is not safe:
               statefulsets.apps default/db: spec.template.spec.containers[db].image changed from "old" to "new"
               pods default/db-0 was replaced
             If a change
-            """).MustSay("Finding 2: crash after create secrets default/one").MustSay("2 findings in 3 runs");
+            """).MustSay("Finding 2: crash after create secrets default/one").MustSay("2 findings in the upgrade and in 3 runs");
         Assert.Equal(1, search.ExitCode);
         Assert.Equal(["failure", "failure", "passed", "passed"], Results());
     }

@@ -68,8 +68,9 @@ public sealed class ExploreResult
     /// <summary>Returns the report.</summary>
     public override string ToString()
     {
+        var upgrade = Results is [{ Name: FaultChoice.Upgrade }, ..] ? "the upgrade and in " : "";
         var text = new StringBuilder(Suspects is null
-            ? $"{Report.Count(Findings.Count, "finding")} in {Report.Count(Faults.Count, "run")} with a fault.\n"
+            ? $"{Report.Count(Findings.Count, "finding")} in {upgrade}{Report.Count(Faults.Count, "run")} with a fault.\n"
             : $"The search did not finish. It has {Report.Count(Suspects.Count, "suspect")} in {Report.Count(Faults.Count, "run")} with a "
                 + $"fault, and {Report.Count(Results.Count(result => result.Verdict == Verdict.NotRun), "run")} to go.\n");
         for (var i = 0; i < Findings.Count; i++) text.Append("\nFinding ").Append(i + 1).Append(": ").Append(Findings[i]).Append('\n');

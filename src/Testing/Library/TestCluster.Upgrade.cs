@@ -9,14 +9,20 @@ namespace MiniKube.Testing;
 public sealed partial class TestCluster
 {
     /// <summary>Creates the new objects, and patches the others with the difference between their two manifests.</summary>
-    /// <param name="old">All objects of the old release.</param>
     internal async Task UpgradeAsync(ReleaseObjects old, IEnumerable<Manifest> next, CancellationToken cancellationToken)
     {
         foreach (var manifest in next)
         {
             var earlier = old.Find(manifest);
-            if (earlier is null || !await PatchAsync(earlier, manifest, old.Namespace, cancellationToken).ConfigureAwait(false))
-                await InstallAsync(manifest, old.Namespace, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                if (earlier is null || !await PatchAsync(earlier, manifest, old.Namespace, cancellationToken).ConfigureAwait(false))
+                    await InstallAsync(manifest, old.Namespace, cancellationToken).ConfigureAwait(false);
+            }
+            catch (TestClusterException e) when (e.StatusCode < HttpStatusCode.InternalServerError)
+            {
+                throw new TestClusterException($"a new manifest was refused: {e.Message}", e);
+            }
         }
     }
 

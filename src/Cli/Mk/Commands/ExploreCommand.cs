@@ -20,8 +20,11 @@ internal static class ExploreCommand
         command.SetAction(async (result, cancellation) =>
         {
             var folder = flags.Output(result);
-            folder.Prepare();
+
+            // Old reports must not pass for those of a refused command. But a typo must not cost the reports of a search to be resumed.
+            if (!flags.Resumes(result)) folder.Prepare();
             var input = await flags.ReadAsync(result, new ManifestReader(Kubectl.Find()), cancellation);
+            if (input.Resumes) folder.Prepare();
             var report = await SearchAsync(input, folder, time, cancellation);
             await PrintAsync(report, folder);
             cancellation.ThrowIfCancellationRequested();

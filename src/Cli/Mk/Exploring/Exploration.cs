@@ -80,7 +80,6 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
     {
         TestingHost.Locate();
         var passed = ProgressFile.Open(folder.Progress, InputDigest.Of(input), input.Resumes, Notice);
-        if (input.Options.Shard is { } shard) Notice($"This is shard {shard.Number} of {shard.Count}. The other shards try other faults.");
         var installer = new Installer(input, progress.Line, Notice);
         var installed =
             await new Repeater(Notice).RunAsync("the install", () => installer.RunAsync(cancellationToken), _ => 1, cancellationToken);

@@ -16,6 +16,8 @@ namespace MiniKube.Cli.Mk.Exploring;
 /// <summary>The command line of <c>mk explore</c>.</summary>
 internal sealed class ExploreFlags
 {
+    private const int HorizonSeconds = 70;
+
     private static readonly ExploreOptions Usual = new();
 
     private readonly Argument<string[]> _words = Words.Argument("PROGRAM", "after --, the operator's program and its arguments");
@@ -39,7 +41,8 @@ internal sealed class ExploreFlags
         _fromProgram = Flag<string?>("--from-program", "COMMAND", "the program of the older release, and its arguments"),
         _shard = Flag<string?>("--shard", "I/N", "try the Ith of N shares of the faults, to split a search over several jobs"),
         _patience = Flag<string?>("--patience", "DURATION",
-            $"how long a wrong state must stay; must exceed the operator's longest pause (default {Usual.Patience.TotalSeconds}s)"),
+            $"how long a wrong state must stay; must exceed the operator's longest pause (default {Usual.Patience.TotalSeconds}s, "
+            + $"and {HorizonSeconds}s to confirm a finding)"),
         _quiet = Flag<string?>("--quiet-period", "DURATION",
             $"how long nothing must happen for a cluster to be at rest (default {Usual.QuietPeriod.TotalSeconds}s)"),
         _timeout = Flag<string?>("--timeout", "DURATION",
@@ -71,6 +74,8 @@ internal sealed class ExploreFlags
 
     public ReportFolder Output(ParseResult result) => new(result.GetValue(_output) ?? "mk-explore");
 
+    public bool Resumes(ParseResult result) => result.GetValue(_resume);
+
     /// <summary>Finds all mistakes that can be found without a cluster.</summary>
     public async Task<ExploreInput> ReadAsync(ParseResult result, ManifestReader reader, CancellationToken cancellationToken)
     {
@@ -85,7 +90,7 @@ internal sealed class ExploreFlags
             Install = await InstallAsync(result, _kustomizations, _files, reader, cancellationToken)
                 ?? throw Words.Mistake(result, "must specify one of -f and -k"),
             PodRules = [.. Values(result, _podRules).Select(file => (file, ManifestSources.ReadText(file)))],
-            Resumes = result.GetValue(_resume),
+            Resumes = Resumes(result),
         };
         return input with { From = await FromAsync(result, input, reader, cancellationToken) };
     }
@@ -125,8 +130,15 @@ internal sealed class ExploreFlags
         if (manifests is null)
             throw Words.Mistake(result, $"an upgrade needs {_fromFiles.Name} or {_fromKustomizations.Name}, the older release's manifests");
         List<string> words = Path.Exists(line) ? [line] : [.. CommandLineParser.SplitCommandLine(line)];
-        return words is [[_, ..], ..] ? new(_program.Read(result, input.Program.Workload, words), manifests)
-            : throw new CommandException($"{_fromProgram.Name} must not be empty");
+        if (words is not [[_, ..], ..]) throw new CommandException($"{_fromProgram.Name} must not be empty");
+        try
+        {
+            return new(_program.Read(result, input.Program.Workload, words), manifests);
+        }
+        catch (CommandException e)
+        {
+            throw new CommandException($"{_fromProgram.Name}: {e.Message}");
+        }
     }
 
     private async Task<List<IScenarioStep>> StepsAsync(ParseResult result, ManifestReader reader, CancellationToken cancellationToken)
@@ -162,7 +174,7 @@ internal sealed class ExploreFlags
             Ignore = Values(result, _ignore),
             Patience = Duration(result, _patience, maxHours: 1) ?? Usual.Patience,
             // Many operators poll or requeue every 30 or 60 seconds. Whoever sets the patience knows the operator's timers.
-            Horizon = TimeSpan.FromSeconds(result.GetValue(_patience) is null ? 70 : 0),
+            Horizon = TimeSpan.FromSeconds(result.GetValue(_patience) is null ? HorizonSeconds : 0),
             QuietPeriod = Duration(result, _quiet, maxHours: 1) ?? Usual.QuietPeriod,
             Timeout = Duration(result, _timeout, maxHours: 10) ?? Usual.Timeout,
             Parallelism = Number(result, _parallelism, min: 1) ?? Usual.Parallelism,

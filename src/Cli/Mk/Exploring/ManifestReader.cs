@@ -26,12 +26,7 @@ internal sealed class ManifestReader(string? kubectl)
     {
         if (source.Length == 0) throw new CommandException("the name of a manifest must not be empty");
         if (KustomizationIn(source) is { } file && !OnlyListsFiles(file)) return [await KustomizeAsync(source, cancellationToken)];
-        if (File.Exists(Path.Combine(source, "Chart.yaml")) || source.EndsWith(".tgz", StringComparison.Ordinal))
-        {
-            throw new CommandException($"{source} is a Helm chart; render it first, as in "
-                + $"`helm template NAME {Installation.Quote(source)} --include-crds >install.yaml`, and pass that file");
-        }
-
+        RefuseChart(source);
         // Standard input and downloads cannot be cancelled.
         var files = await Task.Run(() => ManifestSources.Expand([source], recursive: false).Where(IsManifest).Select(Read)
             .Where(found => found.Objects.Count > 0).ToList(), cancellationToken).WaitAsync(cancellationToken);
@@ -40,6 +35,7 @@ internal sealed class ManifestReader(string? kubectl)
 
     public async Task<ManifestFile> KustomizeAsync(string folder, CancellationToken cancellationToken)
     {
+        if (KustomizationIn(folder) is null) RefuseChart(folder);
         if (kubectl is null)
             throw new CommandException($"building {folder} needs kubectl; install it, or pass the output of `kustomize build`");
         using var process = Programs.Start(new ProcessStartInfo(kubectl, ["kustomize", "--", folder])
@@ -54,6 +50,15 @@ internal sealed class ManifestReader(string? kubectl)
         if (process.ExitCode != 0) throw new CommandException($"kubectl kustomize {folder} failed:\n{texts[1].TrimEnd()}");
         return Parse(folder, texts[0]) is { Objects.Count: > 0 } built ? built
             : throw new CommandException($"there are no objects in {folder}");
+    }
+
+    private static void RefuseChart(string source)
+    {
+        var path = Path.TrimEndingDirectorySeparator(source);
+        var chart = Path.GetFileName(path) == "Chart.yaml" ? Path.Combine(".", Path.GetDirectoryName(path) ?? "") : source;
+        if (!File.Exists(Path.Combine(chart, "Chart.yaml")) && !source.EndsWith(".tgz", StringComparison.Ordinal)) return;
+        throw new CommandException($"{chart} is a Helm chart; render it first, as in "
+            + $"`helm template NAME {Installation.Quote(chart)} --include-crds >install.yaml`, and pass that file");
     }
 
     private static string NameOf(string source) => source == ManifestSources.StandardInput ? Manifests.StandardInput : source;

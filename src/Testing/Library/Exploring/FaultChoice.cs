@@ -31,16 +31,23 @@ internal static class FaultChoice
             chosen.UnionWith(matches);
         }
 
-        return all.FindAll(trial => chosen.Contains(trial) && options.Shard?.Has(trial) != false);
+        var own = all.FindAll(trial => chosen.Contains(trial) && options.Shard?.Has(trial) != false);
+        if (options.Shard is var (number, count))
+            options.Notice?.Invoke($"Shard {number} of {count} has {own.Count} of {Report.Count(chosen.Count, "fault")}.");
+        return own;
     }
 
     private static Trial? Named(List<Trial> all, string? name) => name is null ? null
         : all.Find(trial => trial.Name == name || trial.ShortName == name)
         ?? all.FindLast(trial => trial.HasContentOf(name)) ?? all.Find(trial => trial.ShortName == name.Split(" (")[0]);
 
-    private static TestClusterException NoFault(List<Trial> all, string? only, ExploreOptions options) =>
-        new($"{options.Wording.Option(nameof(options.Only))}{(options.Selectors.Count() > 1 ? $" \"{only}\"" : "")} and "
-            + $"{options.Wording.Option(nameof(options.Skip))} leave no fault to run. The faults are:\n  "
-            + string.Join("\n  ", all.Where(trial => !trial.IsRedundant).Select(trial => trial.Name)
-                .Concat(options.UpgradeStep is null ? [] : [Upgrade])));
+    private static TestClusterException NoFault(List<Trial> all, string? only, ExploreOptions options)
+    {
+        var (onlyName, skipName) = (options.Wording.Option(nameof(options.Only)), options.Wording.Option(nameof(options.Skip)));
+        var problem = only is null ? $"{skipName} leaves no fault to run"
+            : options.Skip.Count == 0 ? $"{onlyName} \"{only}\" matches no fault"
+            : $"{onlyName} \"{only}\" and {skipName} leave no fault to run";
+        var names = all.Where(trial => !trial.IsRedundant).Select(trial => trial.Name).Concat(options.UpgradeStep is null ? [] : [Upgrade]);
+        return new($"{problem}. The faults are:\n  {string.Join("\n  ", names)}");
+    }
 }

@@ -14,7 +14,7 @@ internal static class Report
         FindingKind.DifferentState => "The state differs from the run without faults",
         FindingKind.CheckFailed => "The check fails",
         FindingKind.ScenarioFailed => "The scenario fails",
-        FindingKind.DisruptiveUpgrade => "The upgrade disturbs what was running",
+        FindingKind.DisruptiveUpgrade => "The upgrade is not safe",
         _ => "The cluster never comes to rest",
     };
 

@@ -76,12 +76,13 @@ internal sealed partial class Search
     {
         var problem = string.Join('\n', first.Failure is { } failure ? lines.Prepend(failure.Problem) : lines);
         if (problem is "") return null;
-        var upgrade = first with { Hit = first.Writes.FirstOrDefault(write => write.Sequence > first.UpgradeStart) };
+        var upgrade = first with { Hit = first.Writes.FirstOrDefault(write => write.Sequence > first.Pauses[^1].Sequence) };
         var log = first.Record with { FaultLine = first.Record.Log.ToList().IndexOf(Supervisor.Upgraded) is >= 0 and var at ? at : null };
-        return new(first.Failure?.Kind ?? FindingKind.DisruptiveUpgrade, problem, [FaultChoice.Upgrade], Excerpts.OfWrites(upgrade),
-            Excerpts.OfLog(log))
+        var kind = first.Failure?.Kind == FindingKind.NeverAtRest ? FindingKind.NeverAtRest : FindingKind.DisruptiveUpgrade;
+        return new(kind, problem, [FaultChoice.Upgrade], Excerpts.OfWrites(upgrade), Excerpts.OfLog(log))
         {
-            Note = first.Failure is not null ? ""
+            Note = problem.Contains(" was refused: ", StringComparison.Ordinal)
+                ? "A refusal usually means that a field is immutable, or that the new role lacks a permission."
                 : $"If a change is intended, leave it out with {Options.Wording.Option(nameof(Options.Ignore))}.",
             Wording = Options.Wording,
         };

@@ -100,7 +100,8 @@ internal sealed class EnvtestSuite : IDisposable
         using var kill = patience.Token.Register(program.Kill);
         while (!await IsHealthyAsync(healthUrl))
         {
-            if (program.HasExited) Assert.Fail($"{file} did not become healthy:\n{string.Join('\n', (await log).Split('\n').TakeLast(30))}");
+            if (program.HasExited)
+                Assert.Fail($"{file} did not become healthy:\n{string.Join('\n', (await log).Split('\n').TakeLast(30))}");
             await Task.Delay(100);
         }
 

@@ -27,7 +27,7 @@ public sealed class PlanTests
         Names(new() { MoreOnly = ["missed *", "next *", "pause *"] }));
 
     [Fact]
-    public void Each_of_several_selectors_must_match() => Assert.StartsWith("ExploreOptions.Only \"typo\" and",
+    public void Each_of_several_selectors_must_match() => Assert.StartsWith("ExploreOptions.Only \"typo\" matches no fault.",
         Assert.Throws<TestClusterException>(() => Names(new() { MoreOnly = ["crash *", "typo"] })).Message, StringComparison.Ordinal);
 
     [Fact]

@@ -60,7 +60,7 @@ internal sealed class ProgressFile
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             _isUnusable = true;
-            _notice($"--resume cannot use {_path}: {e.Message}");
+            _notice($"Progress cannot be saved in {_path}, so a later --resume will repeat this search's faults: {e.Message}");
         }
     }
 }

@@ -23,8 +23,8 @@ internal sealed record SearchReport(string Program, DateTimeOffset StartedAt)
     /// <summary>The rules of <c>--ignore</c>.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
-    /// <summary>False if the search has not got past its runs without faults.</summary>
-    public bool HasResult => Error is null || Result.Suspects is not null;
+    /// <summary>False if the search has ended before it had chosen its faults.</summary>
+    public bool HasResult => Error is null || Result.Results.Count > 0;
 
     public int ExitCode => Error is not null ? 2 : Result.Findings.Count > 0 ? 1 : 0;
 
