@@ -33,8 +33,8 @@ public sealed class ToyOperatorSearchTests : IDisposable
         {apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: toy},
           roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: toy}, subjects: [{kind: ServiceAccount, name: default}]}
         ---
-        {apiVersion: apps/v1, kind: Deployment, metadata: {name: toy}, spec: {selector: {matchLabels: {app: toy}},
-          template: {metadata: {labels: {app: toy}}, spec: {containers: [{name: manager, image: toy, env: [VARIABLES]}]}}}}
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: op}, spec: {selector: {matchLabels: {app: toy}},
+          template: {metadata: {labels: {app: toy}}, spec: {containers: [{name: manager, image: op, env: [VARIABLES]}]}}}}
         """;
 
     private const string Explore = "mk explore -f new.yaml --scenario a.yaml --patience 1s --timeout 5m";

@@ -35,11 +35,16 @@ internal sealed class Installer(ExploreInput input, Action<string> say, Action<s
         }
     }
 
-    /// <summary>An install in a cluster of its own shows the mistakes of the new manifests, and which objects must be left out.</summary>
+    /// <summary>An install in a cluster of its own shows the mistakes of the new manifests, and which objects must be left out. The
+    /// workload is chosen there too, because at the upgrade, the workloads that the operator has created would be candidates.</summary>
     private async Task<InstalledRelease> TryAsync(Release release, CancellationToken cancellationToken)
     {
         await using var cluster = await TestCluster.StartAsync(input.Cluster, cancellationToken);
-        return await InstallAsync(cluster, release, " of the new release", cancellationToken);
+        var installed = await InstallAsync(cluster, release, " of the new release", cancellationToken);
+        if (installed.Operator.Program is not { } program) return installed;
+        await using var pod = await cluster.OpenPodAsync(program with { Answers = [] }, cancellationToken);
+        var chosen = program with { Workload = pod.Container.Workload, Namespace = pod.Container.Namespace };
+        return installed with { Operator = TestOperator.FromLocalProgram(chosen) };
     }
 
     private async Task<InstalledRelease> InstallAsync(TestCluster cluster, Release release, string which,
