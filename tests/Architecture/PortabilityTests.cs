@@ -52,6 +52,7 @@ public sealed partial class PortabilityTests
         ["ClusterPaths.cs"] = "Delete, which the host does not call",
         ["DrillProcess.cs"] = "scheduled backups, which the host switches off",
         ["NodeCniPrograms.cs"] = "real nodes, which the host does not have",
+        ["PacketTap.cs"] = "the network of a sandbox, which the library uses only on Linux",
         ["SandboxCommand.cs"] = "namespaces, which the library uses only on Linux",
         ["UploadProcess.cs"] = "scheduled backups, which the host switches off",
     };
