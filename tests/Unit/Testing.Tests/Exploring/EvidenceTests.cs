@@ -110,7 +110,8 @@ public sealed class EvidenceTests
             Item("statefulsets.apps db", "4", owner: "3", image: "2"), Item("pods db-0", "8", owner: "4"), Item("services new", "9")]);
         var run = Writes.RunOf("operator create leases l Forbidden", "user patch deployments.apps op", "user patch widgets w",
             "operator create leases l Forbidden", "operator update widgets w Conflict", "operator update jobs j Invalid",
-            "operator update jobs j Invalid") with { UpgradeStart = 3 };
+            "operator update jobs j Invalid");
+        run = run with { UpgradeStart = 3 };
 
         Assert.Equal(
             [
