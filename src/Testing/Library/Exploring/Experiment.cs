@@ -81,4 +81,13 @@ internal sealed partial record Experiment(TestCluster Template, TestOperator Ope
 }
 
 /// <summary>How a run has gone wrong.</summary>
-internal sealed record Failure(FindingKind Kind, string Problem);
+internal sealed record Failure(FindingKind Kind, string Problem)
+{
+    /// <summary>Whether two failures of one kind may have the same cause. Two states must differ in at least one common object.</summary>
+    public bool Resembles(Failure other) => Kind != FindingKind.DifferentState || Objects().Intersect(other.Objects()).Any();
+
+    /// <summary>Each difference begins with the resource and the name.</summary>
+    private IEnumerable<string> Objects() => Problem.Split('\n')
+        .Select(line => line.StartsWith("after step ", StringComparison.Ordinal) ? line.Split(": ", 2)[^1] : line)
+        .Select(line => string.Join(' ', line.Split(' ').Take(2)).TrimEnd(':'));
+}

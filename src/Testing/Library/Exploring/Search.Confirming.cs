@@ -36,14 +36,15 @@ internal sealed partial class Search
     };
 
     /// <summary>Repeats runs of each group with more patience, now that the load of the search is over. The fault must fire again, and
-    /// the run must fail in the same kind of way. Timers also change a right state, so a run without faults waits as long.</summary>
+    /// the run must fail in the same kind of way. If it shows only other damage, a race may have hidden the first, so the group is tried
+    /// again. Timers also change a right state, so a run without faults waits as long.</summary>
     /// <returns>For each group, that repetition, or null. Like the first run, it has begun without saved keys.</returns>
     private async Task<Attempt?[]> ConfirmAsync(Experiment patient, List<List<Attempt>> groups, CancellationToken cancellationToken)
     {
-        var confirmed = new Attempt?[groups.Count];
+        var (confirmed, isSettled) = (new Attempt?[groups.Count], new bool[groups.Count]);
         for (var attempt = 0; attempt < MaxConfirmations; attempt++)
         {
-            var open = Enumerable.Range(0, groups.Count).Where(i => confirmed[i] is null).ToList();
+            var open = Enumerable.Range(0, groups.Count).Where(i => !isSettled[i]).ToList();
             var runs = open.ConvertAll(i => groups[i][attempt % groups[i].Count]);
             List<Trial?> trials = [.. runs.Select(run => run.Trial)];
             if (attempt == 0 && runs.Count > 0 && Options.Horizon > TimeSpan.Zero) trials.Add(null);
@@ -51,8 +52,9 @@ internal sealed partial class Search
             if (trials is [.., null]) patient = WithLaterStates(patient, outcomes[^1]);
             foreach (var (i, run, again) in open.Zip(runs, outcomes))
             {
-                if (again.Fired && patient.FailureOf(again)?.Kind == FailureOf(run.Outcome!)!.Kind)
-                    confirmed[i] = run with { Outcome = again };
+                var (first, second) = (FailureOf(run.Outcome!)!, patient.FailureOf(again));
+                if (!again.Fired || second?.Kind != first.Kind) continue;
+                (confirmed[i], isSettled[i]) = (run with { Outcome = again }, second.Resembles(first));
             }
         }
 

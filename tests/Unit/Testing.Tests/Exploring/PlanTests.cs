@@ -1,4 +1,5 @@
 using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Exploring.Deciding;
 using MiniKube.Testing.Exploring.Runs;
 
 namespace MiniKube.Testing.Tests.Exploring;
@@ -78,6 +79,22 @@ public sealed class PlanTests
         static ObjectState Copy(string namespaceName) => new("secrets", namespaceName, "copy", []);
         string GroupWithout(params ObjectState[] missing) => experiment.GroupOf(Scaling with { State = new([.. good.Except(missing)]) });
     }
+
+    /// <summary>The widget is removed at revision 11. Its entry is written after that of the garbage collector, and says 13.</summary>
+    [Fact]
+    public void A_rewind_goes_to_before_a_removal_that_the_journal_has_recorded_late()
+    {
+        List<Write> writes = [.. Writes.All("user delete widgets w", "system delete pods p", "operator update widgets w")
+            .Zip([10L, 12, 13], (write, revision) => write with { Revision = revision })];
+
+        Assert.Equal(10, Rewinding.RevisionBefore(writes[2], writes));
+    }
+
+    [Theory]
+    [InlineData("services default/b is missing\nafter step 2: claims default/a: status.phase is 1, expected 2", true)]
+    [InlineData("services default/a is missing", false)]
+    public void A_repeated_run_settles_a_suspect_only_if_it_damages_one_of_the_same_objects(string again, bool settles) => Assert.Equal(
+        settles, new Failure(FindingKind.DifferentState, again).Resembles(new(FindingKind.DifferentState, "claims default/a is missing")));
 
     /// <summary>Each letter is an attempt: it works, stalls, times out, gets an odd error, or finds that the operator is broken.</summary>
     [Theory]

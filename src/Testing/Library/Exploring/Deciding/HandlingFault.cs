@@ -114,9 +114,17 @@ internal sealed class Rewinding(RunState run, Trial trial) : Activity
         Reaching => new Holding(run),
         Holding => new ReadWrites(0),
         WritesRead read when trial.Point.In(read.Writes.Where(write => write.Sequence > run.Start)) is { } point =>
-            Restart(read.Writes.FindLast(w => w.Sequence < point.Sequence && w.Revision < point.Revision)?.Revision ?? point.Revision - 1),
+            Restart(RevisionBefore(point, read.Writes)),
         _ => null,
     };
+
+    /// <summary>The journal's revision of a removal can be too high, and the garbage collector's writes can lie below it. So the
+    /// previous write of the same resource is the safest mark.</summary>
+    public static long? RevisionBefore(Write point, List<Write> writes)
+    {
+        var earlier = writes.FindAll(write => write.Sequence < point.Sequence && write.Revision < point.Revision);
+        return (earlier.FindLast(write => write.Resource == point.Resource) ?? earlier.LastOrDefault())?.Revision ?? point.Revision - 1;
+    }
 
     /// <summary>The operator is cut off first, so that it cannot tidy up as it stops.</summary>
     private Sequence Restart(long? revision) => new(

@@ -90,9 +90,11 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
         var (effects, hit) = (history.Items.ToDictionary(effect => effect.Sequence), run.Trial?.HitIn([.. outcome.SearchedWrites]));
         var recorded = outcome.Writes.Where(write => write.Changed || write.Reason is not null).Select(write =>
             RecordOf(write, outcome.IsOfOperator(write), effects.GetValueOrDefault(write.Sequence)) with { IsHit = write == hit });
-        return new([.. recorded], [.. supervisor.Output.Lines.Select(Options.Secrets.Hide)])
+        List<string> log = [.. supervisor.Output.Lines.Select(Options.Secrets.Hide)];
+        return new([.. recorded], log)
         {
-            FaultLine = outcome.Hit is null ? null : supervisor.Output.CountBefore(outcome.Hit.Time),
+            FaultLine = outcome.Hit is not null ? supervisor.Output.CountBefore(outcome.Hit.Time)
+                : run.Trial is not null && log.IndexOf(Supervisor.Restarted) is >= 0 and var restart ? restart : null,
             ScenarioOutput = [.. ScenarioOutput.Lines.Select(Options.Secrets.Hide)],
         };
     }

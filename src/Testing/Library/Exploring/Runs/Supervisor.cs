@@ -8,8 +8,8 @@ namespace MiniKube.Testing.Exploring.Runs;
 internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Launcher first, Observer observer, RunClock clock)
     : IAsyncDisposable
 {
-    /// <summary>The line of the output at which the new operator begins.</summary>
-    public const string Upgraded = "(upgraded)";
+    /// <summary>The lines of the output at which another instance, or the new release, begins.</summary>
+    public const string Restarted = "(restarted)", Upgraded = "(upgraded)";
 
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100), MaxBackoff = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -125,7 +125,7 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
         using var instance = CancellationTokenSource.CreateLinkedTokenSource(stop);
         if (_starts++ > 0)
         {
-            Output.Add("(restarted)");
+            Output.Add(Restarted);
             await DeleteLeasesAsync(stop);
         }
 
