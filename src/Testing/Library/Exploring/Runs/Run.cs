@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 using MiniKube.Testing.Exploring.Deciding;
 using MiniKube.Testing.Waiting;
@@ -127,14 +128,20 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
     /// <summary>Hands an error to the loop of inputs, unless the work was cancelled.</summary>
     private async Task GuardAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        var working = Task.Run(() => work(cancellationToken), CancellationToken.None);
-        await working.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (working.IsCompletedSuccessfully || cancellationToken.IsCancellationRequested) return;
-        _inputs.Writer.TryWrite(_ =>
+        try
         {
-            working.GetAwaiter().GetResult();
-            return [];
-        });
+            await Task.Run(() => work(cancellationToken), CancellationToken.None);
+        }
+        catch (Exception e)
+        {
+            if (cancellationToken.IsCancellationRequested) return;
+            var error = ExceptionDispatchInfo.Capture(e);
+            _inputs.Writer.TryWrite(_ =>
+            {
+                error.Throw();
+                return [];
+            });
+        }
     }
 
     private async Task TickAsync(CancellationToken cancellationToken)
