@@ -15,7 +15,8 @@ RUN cd /src && deploy/images/drop-foreign-bundle artifacts/bundle \
 # The executables. They are compiled here, unless this machine has done that since the last change.
 FROM ${SDK} AS build
 COPY --from=context /src /src
-RUN /src/mk --version && rm -f /src/artifacts/bundle/*.pdb && /src/deploy/images/runtime /src/artifacts/bundle /out \
+RUN /src/mk --version && rm -f /src/artifacts/bundle/*.pdb /src/artifacts/bundle/*.xml \
+  && /src/deploy/images/runtime /src/artifacts/bundle /out \
   && find /src/artifacts/bundle /src/deploy/images/simulated /out ! -perm -o=r -exec chmod a+rX {} +
 
 # A simulated cluster, for any user and without privileges. It writes only to the volume.
