@@ -5,7 +5,7 @@ namespace MiniKube.Testing.Exploring;
 /// <summary>How runs that have failed become findings.</summary>
 internal sealed partial class Search
 {
-    /// <summary>How many runs of a group are repeated before the group counts as unconfirmed.</summary>
+    /// <summary>How many rounds of repetitions there are before the group counts as unconfirmed.</summary>
     private const int MaxConfirmations = 3;
 
     private TimeSpan ConfirmingPatience => Options.Patience * 2;
@@ -44,22 +44,27 @@ internal sealed partial class Search
         var (confirmed, isSettled) = (new Attempt?[groups.Count], new bool[groups.Count]);
         for (var attempt = 0; attempt < MaxConfirmations; attempt++)
         {
-            var open = Enumerable.Range(0, groups.Count).Where(i => !isSettled[i]).ToList();
-            var runs = open.ConvertAll(i => groups[i][attempt % groups[i].Count]);
-            List<Trial?> trials = [.. runs.Select(run => run.Trial)];
+            var runs = Enumerable.Range(0, groups.Count).Where(i => !isSettled[i])
+                .SelectMany(i => ToRepeat(groups[i], attempt).Select(run => (Group: i, Run: run))).ToList();
+            List<Trial?> trials = [.. runs.Select(pair => pair.Run.Trial)];
             if (attempt == 0 && runs.Count > 0 && Options.Horizon > TimeSpan.Zero) trials.Add(null);
             var outcomes = await _pool.RunAllAsync(SearchPhase.Confirming, patient, trials, null, cancellationToken);
             if (trials is [.., null]) patient = WithLaterStates(patient, outcomes[^1]);
-            foreach (var (i, run, again) in open.Zip(runs, outcomes))
+            foreach (var ((i, run), again) in runs.Zip(outcomes))
             {
                 var (first, second) = (FailureOf(run.Outcome!)!, patient.FailureOf(again));
-                if (!again.Fired || second?.Kind != first.Kind) continue;
+                if (isSettled[i] || !again.Fired || second?.Kind != first.Kind) continue;
                 (confirmed[i], isSettled[i]) = (run with { Outcome = again }, second.Resembles(first));
             }
         }
 
         return confirmed;
     }
+
+    /// <summary>The last round takes all runs that have not had their turn, because a run that always fails can stand behind several
+    /// that failed by chance.</summary>
+    internal static IEnumerable<T> ToRepeat<T>(List<T> group, int round) =>
+        round == MaxConfirmations - 1 && group.Count > round ? group.Skip(round) : [group[round % group.Count]];
 
     private static Experiment WithLaterStates(Experiment settings, Outcome control) => settings with
     {

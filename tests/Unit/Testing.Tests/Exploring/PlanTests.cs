@@ -96,6 +96,13 @@ public sealed class PlanTests
     public void A_repeated_run_settles_a_suspect_only_if_it_damages_one_of_the_same_objects(string again, bool settles) => Assert.Equal(
         settles, new Failure(FindingKind.DifferentState, again).Resembles(new(FindingKind.DifferentState, "claims default/a is missing")));
 
+    [Theory]
+    [InlineData("a", "a a a")]
+    [InlineData("ab", "a b a")]
+    [InlineData("abcde", "a b cde")]
+    public void Each_suspect_is_repeated_before_its_group_counts_as_unconfirmed(string group, string rounds) =>
+        Assert.Equal(rounds.Split(' '), Enumerable.Range(0, 3).Select(round => string.Concat(Search.ToRepeat(group.ToList(), round))));
+
     /// <summary>Each letter is an attempt: it works, stalls, times out, gets an odd error, or finds that the operator is broken.</summary>
     [Theory]
     [InlineData("ttw", null)]
