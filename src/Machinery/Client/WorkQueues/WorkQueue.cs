@@ -160,9 +160,10 @@ public sealed partial class WorkQueue<TKey>
     {
         lock (_gate)
         {
-            _working.Remove(key);
-            _order.Done(key);
+            // Reading a clock for tests runs its due timers, which may add the key. So it counts as working until that is over.
             Metrics?.Done(key);
+            _order.Done(key);
+            _working.Remove(key);
             if (_cancelled.Remove(key)) DropDelay(key);
             if (_waiting.Contains(key)) _order.Push(key);
             Wake();
