@@ -21,23 +21,23 @@ public static class TerminationMessage
         return message.Length > 0 ? message : status.Message;
     }
 
-    private static string ReadFile(string? path) => ReadPart(path, MaxBytes, fromEnd: false);
+    private static string ReadFile(string? path) => ReadEnd(path, MaxBytes);
 
     private static string ReadLog(string path)
     {
-        var lines = ReadPart(path, LogTailBytes, fromEnd: true).TrimEnd('\n').Split('\n').TakeLast(MaxLogLines);
+        var lines = ReadEnd(path, LogTailBytes).TrimEnd('\n').Split('\n').TakeLast(MaxLogLines);
         var message = string.Join('\n', lines.Select(line => line.Split(' ', 4) is [_, _, _, var text] ? text : line));
         return message.Length <= MaxLogBytes ? message : message[^MaxLogBytes..];
     }
 
     // A container writes what it likes: what cannot be read says nothing, and never holds up its pod.
-    private static string ReadPart(string? path, int size, bool fromEnd)
+    private static string ReadEnd(string? path, int size)
     {
         if (string.IsNullOrEmpty(path)) return "";
         try
         {
             using var file = ContainerFile.OpenRead(path);
-            if (fromEnd) file.Position = Math.Max(0, file.Length - size);
+            file.Position = Math.Max(0, file.Length - size);
             var buffer = new byte[size];
             return Encoding.UTF8.GetString(buffer, 0, file.ReadAtLeast(buffer, size, throwOnEndOfStream: false));
         }

@@ -143,6 +143,14 @@ public sealed class HostileVolumeTests : IDisposable
     }
 
     [Fact]
+    public void The_end_of_a_long_termination_message_is_kept()
+    {
+        Make("message", new string('a', 5000) + "the reason");
+        var status = new Cri.ContainerStatus { Labels = { [RuntimeLabels.TerminationMessageFile] = Path.Combine(_folder, "message") } };
+        Assert.Equal(new string('a', 4086) + "the reason", TerminationMessage.Read(status));
+    }
+
+    [Fact]
     public void The_end_of_an_endless_log_is_the_message_of_a_failed_container()
     {
         Make("pod/main/0.log",
