@@ -15,19 +15,21 @@ internal sealed class StarvationMonitor
     /// </summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>With more items in an interval, each takes less than five milliseconds, and more threads would not help.</summary>
-    private static readonly int ManyItems = 100 * Environment.ProcessorCount;
+    /// <summary>If items take less CPU time than this, more threads would not help.</summary>
+    private static readonly TimeSpan LongItem = TimeSpan.FromMilliseconds(5);
 
     private long _pending;
     private long _completed;
     private TimeSpan _paused;
+    private TimeSpan _computed;
 
     /// <summary>Runs on its own thread until cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(() =>
     {
         while (!cancellationToken.WaitHandle.WaitOne(Interval))
         {
-            if (!IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount, GC.GetTotalPauseDuration()))
+            if (!IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount, GC.GetTotalPauseDuration(),
+                    Environment.CpuUsage.TotalTime))
                 continue;
             SpareThreads.Change(Threads);
             cancellationToken.WaitHandle.WaitOne(KeepThreads);
@@ -37,10 +39,14 @@ internal sealed class StarvationMonitor
 
     /// <summary>Whether the pool is slow, and has completed fewer items than were queued at the previous call.</summary>
     /// <param name="paused">The time of all garbage collections so far. While one runs, no number of threads completes an item.</param>
-    internal bool IsStarved(long pending, long completed, TimeSpan paused = default)
+    /// <param name="computed">The CPU time of the process so far; null if it has had all processors. A process that others keep from
+    /// running completes few items too, however short they are.</param>
+    internal bool IsStarved(long pending, long completed, TimeSpan paused = default, TimeSpan? computed = null)
     {
-        bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, ManyItems) && paused - _paused < Interval / 2;
-        (_pending, _completed, _paused) = (pending, completed, paused);
+        TimeSpan work = (computed - _computed) ?? (Interval * Environment.ProcessorCount);
+        double manyItems = Math.Max(work / LongItem, 1);
+        bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, manyItems) && paused - _paused < Interval / 2;
+        (_pending, _completed, _paused, _computed) = (pending, completed, paused, computed ?? _computed);
         return isStarved;
     }
 }

@@ -17,6 +17,18 @@ public sealed class StarvationMonitorTests
         Assert.Equal(isStarved, monitor.IsStarved(pending, 1000 + completed));
     }
 
+    [Theory]
+    [InlineData(1000, 40, true)]
+    [InlineData(50, 40, false)]
+    [InlineData(50, 2, true)]
+    [InlineData(0, 0, true)] // all threads are blocked
+    public void Items_are_long_by_their_CPU_time_and_not_because_the_machine_is_busy(int milliseconds, int completed, bool isStarved)
+    {
+        var (monitor, before) = (new StarvationMonitor(), TimeSpan.FromSeconds(7));
+        Assert.False(monitor.IsStarved(500, 1000, computed: before));
+        Assert.Equal(isStarved, monitor.IsStarved(500, 1000 + completed, computed: before + TimeSpan.FromMilliseconds(milliseconds)));
+    }
+
     [Fact]
     public void A_garbage_collection_is_not_starvation()
     {
