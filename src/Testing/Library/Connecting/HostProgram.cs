@@ -66,6 +66,8 @@ internal static class HostProgram
         foreach (var name in command.Environment.Keys.Where(IsForeign).ToList()) command.Environment.Remove(name);
         // The sockets for debuggers would be left behind if the host were killed.
         command.Environment.TryAdd("DOTNET_EnableDiagnostics", "0");
+        // On an overloaded machine, a blocking collection of the old heap would stop all clusters for many seconds.
+        command.Environment.TryAdd("DOTNET_gcConcurrent", "1");
         command.Environment.TryAdd("DOTNET_ROOT", DotnetRoot);
         return command;
     }

@@ -52,7 +52,7 @@ internal sealed partial class Search
 
     private async Task<Outcome> RecordAsync(int number, Experiment settings, CancellationToken cancellationToken)
     {
-        var run = await _pool.RunAsync(settings, null, null, cancellationToken);
+        var run = await _pool.RunAsync(settings, null, cancellationToken);
         RunPool.Tell(new(SearchPhase.Recording, number, 2), run, settings);
 
         // If it is the upgrade that fails, that is a finding. A check may just be wrong, because it has not run before the upgrade.
@@ -118,7 +118,7 @@ internal sealed partial class Search
         if (reference.Keys.Count == 0 || Options.UpgradeStep is not null) return;
         var withKeys = _experiment with { Keys = reference.Keys };
         var test = withKeys with { Options = Options with { Timeout = reference.Duration } };
-        if (FailureOf(await _pool.RunAsync(test, null, null, cancellationToken)) is null) _experiment = withKeys;
+        if (FailureOf(await _pool.RunAsync(test, null, cancellationToken)) is null) _experiment = withKeys;
     }
 
     /// <summary>Learns more noise from further runs without faults.</summary>

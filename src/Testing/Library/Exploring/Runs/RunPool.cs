@@ -9,6 +9,7 @@ internal sealed class RunPool
     private const int ActiveRunsPerProcessor = 3;
 
     private readonly object _logging = new();
+    private readonly RunSlots _slots = new(Environment.ProcessorCount, ActiveRunsPerProcessor * Environment.ProcessorCount);
     private readonly Repeater _repeater;
 
     public RunPool(ExploreOptions options) => _repeater = new(text =>
@@ -18,10 +19,9 @@ internal sealed class RunPool
 
     /// <summary>Performs one run, and repeats it if it has failed for a reason of ours.</summary>
     /// <param name="trial">Null for a run without faults.</param>
-    /// <param name="idle">See <see cref="Run.ExecuteAsync"/>.</param>
-    public Task<Outcome> RunAsync(Experiment settings, Trial? trial, Action? idle, CancellationToken cancellationToken) =>
+    public Task<Outcome> RunAsync(Experiment settings, Trial? trial, CancellationToken cancellationToken) =>
         _repeater.RunAsync(trial is null ? $"a run {WithoutFaults}" : $"the run with \"{trial.Name}\"",
-            () => Run.ExecuteAsync(settings, trial, idle ?? (() => { }), cancellationToken),
+            () => AttemptAsync(settings, trial, cancellationToken),
             run => !run.WasStalled ? 1 : settings.FailureOf(run) is null ? Repeater.MaxAttemptsIfPassed : Repeater.MaxAttempts,
             cancellationToken);
 
@@ -32,27 +32,17 @@ internal sealed class RunPool
     {
         var (outcomes, done) = (new Outcome[trials.Count], 0);
         if (trials.Count > 0) settings.Options.Progress?.Invoke(new(phase, 0, trials.Count));
-        using var active = new SemaphoreSlim(ActiveRunsPerProcessor * Environment.ProcessorCount);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = settings.Options.Parallelism, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, trials.Count, parallel, async (i, token) =>
         {
-            await active.WaitAsync(token);
-            var leave = new Lazy<int>(active.Release);
-            try
-            {
-                outcomes[i] = await RunAsync(settings, trials[i], () => _ = leave.Value, token);
+            outcomes[i] = await RunAsync(settings, trials[i], token);
 
-                // Ctrl-C also reaches the operators, and what follows from that is not a result.
-                token.ThrowIfCancellationRequested();
-                lock (_logging)
-                {
-                    ended?.Invoke(i, outcomes[i]);
-                    Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i], settings);
-                }
-            }
-            finally
+            // Ctrl-C also reaches the operators, and what follows from that is not a result.
+            token.ThrowIfCancellationRequested();
+            lock (_logging)
             {
-                _ = leave.Value;
+                ended?.Invoke(i, outcomes[i]);
+                Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i], settings);
             }
         });
         return outcomes;
@@ -66,5 +56,20 @@ internal sealed class RunPool
             : (Verdict.Passed, "ok");
         settings.Options.Log?.Invoke($"{progress.Fault ?? WithoutFaults}: {text}");
         settings.Options.Progress?.Invoke(progress with { Verdict = verdict });
+    }
+
+    private async Task<Outcome> AttemptAsync(Experiment settings, Trial? trial, CancellationToken cancellationToken)
+    {
+        var (slot, hasStalled) = (await _slots.TakeAsync(cancellationToken), true);
+        try
+        {
+            var outcome = await Run.ExecuteAsync(settings, trial, slot.Leave, cancellationToken);
+            hasStalled = outcome.WasStalled;
+            return outcome;
+        }
+        finally
+        {
+            slot.End(hasStalled);
+        }
     }
 }
