@@ -26,9 +26,10 @@ internal sealed class ExploreMeasurement
         var script = $"exec >\"$2\" 2>&1 \"$0\" explore --output-dir \"$1\" {arguments}";
         var clock = Stopwatch.StartNew();
         using var search = Scratch.Start(new ProcessStartInfo("/bin/sh", ["-c", script, mk, Path.Combine(folder, "report"), log]));
+        long peak = 0;
         while (!search.HasExited)
         {
-            foreach (var pid in ProcessTree.Below(search.Id).Append(search.Id)) Sample(pid);
+            peak = Math.Max(peak, ProcessTree.Below(search.Id).Append(search.Id).Distinct().Sum(Sample));
             await Task.Delay(SampleInterval, Scratch.Interrupted);
         }
 
@@ -40,6 +41,7 @@ internal sealed class ExploreMeasurement
             FormattableString.Invariant($"mk {own:0.00}, host {host:0.00}, namespace helper {helpers:0.00}")));
         Console.WriteLine(FormattableString.Invariant($"{"the same of the operator",-58}{Seconds(Part.Other) / runs,8:0.00} {"s",-32}")
             + FormattableString.Invariant($"{runs} runs in {clock.Elapsed.TotalSeconds:0} s, exit code {search.ExitCode}"));
+        Console.WriteLine(FormattableString.Invariant($"{"peak memory of our processes",-58}{peak >> 20,8} MB"));
     }
 
     /// <summary>The kernel rounds user and system time down, which loses one tick of a process on average.</summary>
@@ -47,17 +49,26 @@ internal sealed class ExploreMeasurement
         (double)_samples.Values.Where(sample => sample.Part == part && sample.Ticks > 0).Sum(sample => sample.Ticks + 1)
         / ProcessStat.TicksPerSecond;
 
-    private void Sample(int pid)
+    /// <returns>The resident bytes of the process if it is ours, otherwise 0.</returns>
+    private long Sample(int pid)
     {
         try
         {
             // A process that is ending has no command line.
-            if (File.ReadAllText($"/proc/{pid}/cmdline").Split('\0') is [var program, var command, ..] && ProcessStat.Read(pid) is { } stat)
-                _samples[(pid, stat.StartTicks)] = (PartOf(Path.GetFileName(program), command), stat.CpuTicks);
+            if (File.ReadAllText($"/proc/{pid}/cmdline").Split('\0') is not [var program, var command, ..]
+                || ProcessStat.Read(pid) is not { } stat)
+            {
+                return 0;
+            }
+
+            var part = PartOf(Path.GetFileName(program), command);
+            _samples[(pid, stat.StartTicks)] = (part, stat.CpuTicks);
+            return part == Part.Other ? 0 : stat.ResidentBytes;
         }
         catch (IOException)
         {
             // It has ended, and its last sample counts.
+            return 0;
         }
     }
 
