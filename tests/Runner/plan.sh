@@ -42,8 +42,9 @@ plan_part() { # name of a part, in lower case
     search) echo "4 EndToEnd-Search EndToEnd FullyQualifiedName~OperatorSearchTests." ;;
     machines)
       echo "1 Machines-Four EndToEnd Part=long&FullyQualifiedName~.MachinesTests.Four_"
-      echo "2 Machines-One EndToEnd Part=long&FullyQualifiedName~.MachinesTests.&FullyQualifiedName!~.MachinesTests.Four_"
+      plan_part one-machine
       ;;
+    one-machine) echo "2 Machines-One EndToEnd Part=long&FullyQualifiedName~.MachinesTests.&FullyQualifiedName!~.MachinesTests.Four_" ;;
     guest) [ -n "${native:-}" ] && echo "1 Guest EndToEnd FullyQualifiedName~.GuestTests." ;;
     packages) echo "4 Packages EndToEnd $(group_filter Packages)" ;;
     etcd) echo "3 Etcd Integration Part=long" ;;
