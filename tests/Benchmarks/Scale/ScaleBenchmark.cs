@@ -21,6 +21,7 @@ internal static class ScaleBenchmark
             return 2;
         }
 
+        options = WithSavedSize(options);
         await CheckAsync(options);
         if (options.RunsOurs) runs.Add(await DescribeAsync(Side.Ours(options), options));
         if (options.RunsOriginals) runs.Add(await DescribeAsync(Side.Originals(options), options));
@@ -35,6 +36,15 @@ internal static class ScaleBenchmark
         return Verdict.Of(runs[0].Result).IsMet ? 0 : 1;
     }
 
+    /// <exception cref="OptionException">A side has no saved cluster, or the two differ in size.</exception>
+    private static ScaleOptions WithSavedSize(ScaleOptions options)
+    {
+        if (options.Load.Length == 0) return options;
+        var sizes = options.Sides.Select(side => SavedCluster.Read(options.Load, side)).Select(saved => (saved.Nodes, saved.Pods));
+        return sizes.Distinct().ToList() is [var (nodes, pods)] ? options with { GivenNodes = nodes, GivenPods = pods }
+            : throw new OptionException("load", "the two saved clusters differ in size; choose one with --only");
+    }
+
     /// <exception cref="OptionException">The machine cannot run the test.</exception>
     private static async Task CheckAsync(ScaleOptions options)
     {
@@ -42,6 +52,7 @@ internal static class ScaleBenchmark
         if (limit < needed)
             throw new OptionException("nodes", $"{options.Nodes} needs {needed} open files, but the limit (ulimit -Hn) is {limit}");
         await ProgramVersion.OfAsync("bundle", $"{options.Bundle}/mk-simulator");
+        foreach (var side in options.Save.Length > 0 ? options.Sides : []) SavedCluster.RequireRoom(options.Save, side);
     }
 
     private static async Task<(Side, RunResult)> DescribeAsync(Side side, ScaleOptions options)
@@ -56,7 +67,7 @@ internal static class ScaleBenchmark
                 + $"and {Count(options.MaxStarting)} at a time",
         ];
         var name = side.Key == "ours" ? $"{side.Name} ({ProgramForm.Of(side.ApiServer)})" : side.Name;
-        return (side, new RunResult(name, settings) { Skipped = [.. options.Skip] });
+        return (side, new RunResult(name, settings) { Skipped = [.. options.Skip], IsLoaded = options.Load.Length > 0 });
     }
 
     private static async Task<string> VersionAsync(string flag, string program)
@@ -85,6 +96,7 @@ internal static class ScaleBenchmark
         }));
         await run.RunAsync();
         Console.WriteLine($"\n{Verdict.Of(result)}\n");
+        if (run.Saving is { } saving) Console.WriteLine(saving);
         output.Save(side.Key, result);
         Array.ForEach(registrations, registration => registration.Dispose());
         return !isInterrupted;

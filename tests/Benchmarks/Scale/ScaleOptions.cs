@@ -12,8 +12,8 @@ internal sealed record ScaleOptions : IBenchmarkOptions
 
     private static readonly string Artifacts = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", ".."));
 
-    [Flag("nodes", "The number of simulated nodes.")]
-    public int Nodes { get; init; } = 5000;
+    [Flag("nodes", "The number of simulated nodes. The default is 5000.")]
+    public int? GivenNodes { get; init; }
 
     [Flag("pods", "The number of pods in the whole cluster. The default is 30 for each node.")]
     public int? GivenPods { get; init; }
@@ -27,10 +27,19 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     [Flag("rollout", "The share of the pods that is rolled out.")]
     public double Rollout { get; init; } = 0.1;
 
-    [Flag("grow", "After the rollout, add this many nodes and 30 pods for each, again and again, until an objective is missed.")]
+    [Flag("churn", "For how long 20 pods a second are replaced in the full cluster, if it has enough of them.")]
+    public TimeSpan Churn { get; init; } = TimeSpan.FromMinutes(5);
+
+    [Flag("save", "Keep the filled cluster in this folder, instead of deleting its pods.")]
+    public string Save { get; init; } = "";
+
+    [Flag("load", "Begin with a copy of the cluster that --save has kept in this folder, instead of filling one.")]
+    public string Load { get; init; } = "";
+
+    [Flag("grow", "After the churn, add this many nodes and 30 pods for each, again and again, until an objective is missed.")]
     public int Grow { get; init; }
 
-    [Flag("skip", "What to leave out: kill, rollout, delete.")]
+    [Flag("skip", "What to leave out: kill, rollout, churn, delete.")]
     public IReadOnlyList<string> Skip { get; init; } = [];
 
     [Flag("time-limit", "The longest time for each side, once it is ready. The default is enough for 20 pods a second, and at least 2h.")]
@@ -57,6 +66,8 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     [Flag("kube-controller-manager", "Path to kube-controller-manager.")]
     public string KubeControllerManager { get; init; } = "";
 
+    public int Nodes => GivenNodes ?? 5000;
+
     public int Pods => GivenPods ?? Nodes * LoadPlan.PodsPerNode;
 
     /// <summary>By default, the time of all phases at the lowest rate that passes, and half an hour for nodes and lists.</summary>
@@ -66,6 +77,9 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     public bool RunsOurs => Only != "originals";
 
     public bool RunsOriginals => Only != "ours" && Etcd.Length > 0;
+
+    /// <summary>The keys of the sides that run.</summary>
+    public IEnumerable<string> Sides => [.. RunsOurs ? ["ours"] : (string[])[], .. RunsOriginals ? ["originals"] : (string[])[]];
 
     public string? Validate()
     {
@@ -78,10 +92,14 @@ internal sealed record ScaleOptions : IBenchmarkOptions
         if (Grow is < 0 or > MaxNodes) return "--grow must be between 0 and 10000";
         if (TimeLimit <= TimeSpan.Zero || TimeLimit > TimeSpan.FromDays(1)) return "--time-limit must be greater than 0 and at most 24h";
         if (Output.Length == 0 || Bundle.Length == 0) return "--output and --bundle must not be empty";
+        if (Churn < TimeSpan.FromSeconds(1) || Churn > TimeSpan.FromHours(1)) return "--churn must be between 1s and 1h";
+        if (Save.Length > 0 && (Grow > 0 || Load.Length > 0)) return "--save cannot be combined with --grow or --load";
+        if (Load.Length > 0 && (GivenNodes ?? GivenPods) is not null) return "--load decides the size, so leave out --nodes and --pods";
+        if (Load.Length > 0 && Skip.Contains(Phase.Churn)) return "--load with --skip churn leaves nothing to judge";
         string[] originals = [Etcd, KubeApiServer, KubeScheduler, KubeControllerManager];
         if (originals.Contains("") && (Only == "originals" || originals.Any(path => path.Length > 0)))
             return "the originals need all of --etcd, --kube-apiserver, --kube-scheduler and --kube-controller-manager";
-        return BenchmarkCommand.Choose("skip", Skip, "kill", "rollout", "delete")
+        return BenchmarkCommand.Choose("skip", Skip, "kill", "rollout", "churn", "delete")
             ?? BenchmarkCommand.Choose("only", Only.Length > 0 ? [Only] : [], "ours", "originals");
     }
 }

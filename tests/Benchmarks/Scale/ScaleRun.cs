@@ -23,23 +23,45 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
         if (_ending.TrySetResult(reason)) _stop.Cancel();
     }
 
+    /// <summary>What has become of the cluster, in a sentence; null without <c>--save</c>.</summary>
+    public string? Saving { get; private set; } = options.Save.Length > 0 ? "The cluster is not saved, because it was not filled." : null;
+
     public async Task RunAsync()
     {
-        var output = Path.GetFullPath(options.Output);
-        var paths = new ClusterPaths(Path.Combine(output, $"data-{Guid.NewGuid():N}")) { Binaries = options.Bundle };
+        // A cluster is saved by renaming its folder.
+        var parent = Path.GetFullPath(options.Save.Length > 0 ? options.Save : options.Output);
+        var paths = new ClusterPaths(Path.Combine(parent, $"data-{Guid.NewGuid():N}")) { Binaries = options.Bundle };
+        var isKept = false;
         result.Ending = "its results were last written before its end";
         await GuardAsync(async stop =>
         {
-            var layout = new ScaleLayout(side, paths, options.Nodes);
+            var ports = result.IsLoaded ? SavedCluster.Read(options.Load, side.Key).Ports : null;
+            var layout = new ScaleLayout(side, paths, options.Nodes, ports);
+            if (result.IsLoaded) SavedCluster.CopyTo(paths, options.Load, side.Key);
             layout.WriteCredentials();
             RunningProcesses.DeleteLogs(layout, logs);
             await MeasureAsync(layout, stop);
+            isKept = options.Save.Length > 0 && result.Stages is [{ IsComplete: true }, ..];
+            if (isKept) Saving = Save(new SavedCluster(options.Nodes, options.Pods, layout.Ports), paths, parent);
         });
         result.Ending = await _ending.Task;
-        if (Directory.Exists(paths.Root)) paths.Delete();
+        if (!isKept && Directory.Exists(paths.Root)) paths.Delete();
     }
 
     public void Dispose() => _stop.Dispose();
+
+    private string Save(SavedCluster cluster, ClusterPaths paths, string folder)
+    {
+        try
+        {
+            cluster.Write(paths, folder, side.Key);
+            return $"The cluster is saved. To begin with it, use --load {options.Save}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"The cluster cannot be saved, and its data remains in {paths.Root}: {e.Message}";
+        }
+    }
 
     private async Task MeasureAsync(ScaleLayout layout, CancellationToken stop)
     {
@@ -57,9 +79,11 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
                 End(null);
             }));
         recorder.Finish();
+        result.LostLeases = plane.CountLostLeases();
     }
 
-    /// <summary>The controllers are working when the namespace <c>default</c> has its service account.</summary>
+    /// <summary>The controllers are working when the namespace <c>default</c> has its service account. Those of a saved
+    /// cluster start later, when its nodes are back.</summary>
     private async Task StartAsync(ScaleLayout layout, RunningProcesses plane, Observers observers, CancellationToken stop)
     {
         await using var limit = new Timer(_ => End("the control plane did not become ready"), null, MaxStart, Timeout.InfiniteTimeSpan);
@@ -68,7 +92,7 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
         plane.Start(layout.ApiServer());
         await ServedAsync("/readyz");
         plane.Start(layout.Scheduler());
-        plane.Start(layout.ControllerManager());
+        if (!result.IsLoaded) plane.Start(layout.ControllerManager());
         await ServedAsync("/api/v1/namespaces/default/serviceaccounts/default");
         await observers.CreateProbesAsync(stop);
         plane.Usage.Follow("driver", Environment.ProcessId);

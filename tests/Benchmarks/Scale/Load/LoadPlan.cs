@@ -38,6 +38,14 @@ internal static class LoadPlan
         return [.. plan.TakeWhile(w => (taken += w.Replicas) - w.Replicas < wanted)];
     }
 
+    /// <summary>The first Deployments of up to five replicas that together have this many pods, or all of them. A large Deployment would
+    /// change its pods in a burst.</summary>
+    public static Workload[] Smallest(IEnumerable<Workload> plan, int pods)
+    {
+        var taken = 0;
+        return [.. plan.Where(w => w.Replicas <= 5).TakeWhile(w => (taken += w.Replicas) - w.Replicas < pods)];
+    }
+
     private static int[] Sizes(int pods)
     {
         var (large, medium) = (pods / 4 / 250, pods / 4 / 30);

@@ -23,9 +23,10 @@ internal sealed class WorkloadCalls(TimedCalls calls, PodWatch pods)
         await calls.SendAsync(HttpMethod.Post, "deployments", Deployments(workload), Deployment(workload), cancellationToken);
     }
 
-    public Task RollOutAsync(Workload workload, CancellationToken cancellationToken) =>
-        calls.SendAsync(HttpMethod.Patch, "deployments", $"{Deployments(workload)}/{workload.Name}",
-            $$"""{"spec":{"template":{"metadata":{"labels":{"{{PodWatch.UpdatedLabel}}":"true"} } } } }""", cancellationToken);
+    public Task RollOutAsync(Workload workload, CancellationToken cancellationToken) => UpdateAsync(workload, "25%", cancellationToken);
+
+    /// <summary>Replaces all pods in one step, so that they change at the moment that the caller has chosen.</summary>
+    public Task ReplaceAsync(Workload workload, CancellationToken cancellationToken) => UpdateAsync(workload, "100%", cancellationToken);
 
     /// <summary>The garbage collector deletes the ReplicaSets and the pods.</summary>
     public async Task DeleteAsync(Workload workload, CancellationToken cancellationToken)
@@ -34,6 +35,17 @@ internal sealed class WorkloadCalls(TimedCalls calls, PodWatch pods)
         if (workload.HasService)
             await calls.SendAsync(HttpMethod.Delete, "services", $"{Services(workload)}/{workload.Name}", null, cancellationToken);
     }
+
+    /// <param name="step">The share of the pods that may be added, and that may be unavailable.</param>
+    private Task<bool> UpdateAsync(Workload workload, string step, CancellationToken cancellationToken) =>
+        calls.SendAsync(HttpMethod.Patch, "deployments", $"{Deployments(workload)}/{workload.Name}", $$"""
+            {
+              "spec": {
+                "strategy": { "rollingUpdate": { "maxSurge": "{{step}}", "maxUnavailable": "{{step}}" } },
+                "template": { "metadata": { "labels": { "{{PodWatch.UpdatedLabel}}": "{{pods.Rollout}}" } } }
+              }
+            }
+            """, cancellationToken);
 
     private static string Deployments(Workload workload) => $"/apis/apps/v1/namespaces/{workload.Namespace}/deployments";
 

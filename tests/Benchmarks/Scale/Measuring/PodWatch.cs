@@ -20,6 +20,7 @@ internal sealed class PodWatch(Tally tally, TimeProvider time) : IReflectorSink<
     private readonly Dictionary<string, DateTimeOffset> _ordered = [];
     private int _running;
     private int _updated;
+    private bool _hasListed;
 
     /// <summary>Skips most of a pod, because the driver shares the processors with what it measures.</summary>
     public static ObjectReader Reader { get; } =
@@ -30,8 +31,20 @@ internal sealed class PodWatch(Tally tally, TimeProvider time) : IReflectorSink<
     /// <summary>Without those that are being deleted.</summary>
     public int Running => Locked(() => _running);
 
-    /// <summary>The running pods that a rollout has created.</summary>
+    /// <summary>The running pods that the current rollout has created.</summary>
     public int Updated => Locked(() => _updated);
+
+    /// <summary>The value of <see cref="UpdatedLabel"/> in the current rollout. It differs from those in a saved cluster too.</summary>
+    public string? Rollout { get; private set; }
+
+    public void BeginRollout()
+    {
+        lock (_gate)
+        {
+            (Rollout, _updated) = (Guid.NewGuid().ToString("N")[..8], 0);
+            foreach (var (uid, pod) in _pods.Where(p => p.Value.IsUpdated).ToList()) _pods[uid] = (pod.IsRunning, false);
+        }
+    }
 
     /// <summary>Records that a Deployment is being created now.</summary>
     public void Ordered(string deployment)
@@ -54,6 +67,9 @@ internal sealed class PodWatch(Tally tally, TimeProvider time) : IReflectorSink<
         lock (_gate)
         {
             foreach (var uid in _pods.Keys.Except(items.Select(pod => Guid.Parse(pod.Uid))).ToList()) Remove(uid);
+            // The pods of a saved cluster have started in another run.
+            foreach (var pod in _hasListed ? [] : items) _pods.TryAdd(Guid.Parse(pod.Uid), default);
+            _hasListed = true;
             foreach (var pod in items) Set(pod);
         }
     }
@@ -86,7 +102,7 @@ internal sealed class PodWatch(Tally tally, TimeProvider time) : IReflectorSink<
             _starting[uid] = latest < now ? latest : now;
         }
 
-        var (isRunning, isUpdated) = (pod.Status?.Phase == "Running", pod.Labels.ContainsKey(UpdatedLabel));
+        var (isRunning, isUpdated) = (pod.Status?.Phase == "Running", pod.Labels.GetValueOrDefault(UpdatedLabel, "") == Rollout);
         Count(_pods[uid] = (isRunning && !pod.IsBeingDeleted, isUpdated), 1);
         if (!isRunning || !_starting.Remove(uid, out var created)) return;
         tally.Add(Measure.PodStart, Series, (now - created).TotalSeconds);

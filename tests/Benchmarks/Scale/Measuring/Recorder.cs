@@ -20,6 +20,9 @@ internal sealed class Recorder(RunResult result, Observers observers, RunningPro
 
     public double Seconds => _clock.Elapsed.TotalSeconds;
 
+    /// <summary>The open watches of pods at the last sample.</summary>
+    public int Watches => (int)_counts.Watches;
+
     /// <summary>Samples until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -111,8 +114,7 @@ internal sealed class Recorder(RunResult result, Observers observers, RunningPro
         observers.Pods.AddOverdue(overdue);
         observers.Calls.AddOverdue(overdue);
 
-        // As in ClusterLoader2, the objectives apply once the nodes are there.
-        if (phase.Name != Phase.Nodes) stage.Figures = new Tally().Add(ofStage.Add(window)).Add(overdue).Figures();
+        if (phase.IsJudged) stage.Figures = new Tally().Add(ofStage.Add(window)).Add(overdue).Figures();
         phase.Slowest = Slowest(new Tally().Add(open.Tally.Add(window)).Add(overdue));
         (phase.Seconds, phase.Done) = ((open.End ?? Seconds) - phase.Start, Math.Clamp(open.Done(), 0, phase.Wanted));
         phase.RequestRate = (_counts.Requests - open.Counts.Requests) / (Seconds - phase.Start);

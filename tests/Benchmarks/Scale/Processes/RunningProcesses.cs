@@ -79,6 +79,11 @@ internal sealed class RunningProcesses(ScaleLayout layout, string logs, Action<s
             .Count(fields => fields[1].EndsWith(port, StringComparison.Ordinal) && fields[3] == Established);
     }
 
+    /// <summary>How often the scheduler and the controller manager have stopped leading. The originals exit instead.</summary>
+    public int CountLostLeases() => new[] { layout.Scheduler(), layout.ControllerManager() }
+        .Select(launch => LogOf(launch, logs)).Where(File.Exists).SelectMany(File.ReadLines)
+        .Count(line => line.Contains("is no longer the leader", StringComparison.Ordinal));
+
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_running.Keys.Select(KillAsync));

@@ -13,9 +13,10 @@ internal sealed record Launch(string Name, string Component, string Program, IRe
 
 /// <summary>The processes of <c>mk up</c>, with their certificates, flags and runtime settings, on free ports of 127.0.0.1. Both sides get
 /// the same flags.</summary>
-internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNodes)
+/// <param name="ports">Those of a saved cluster; null for new ones.</param>
+internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNodes, int[]? ports)
 {
-    public const int Stores = 3;
+    public const int Stores = 3, PortCount = 3 + (3 * Stores);
 
     /// <summary>From this many nodes on, the servers run with <see cref="LargeHeaps"/>.</summary>
     private const int ManyNodes = 1000;
@@ -33,7 +34,9 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
     private static readonly string[] ClientRate = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
 
     private readonly ClusterSpec _spec = new() { Stores = Stores, PodCidr = "10.128.0.0/9" };
-    private readonly int[] _ports = LoopbackPorts.Free(3 + (3 * Stores));
+    private readonly int[] _ports = ports ?? LoopbackPorts.Free(PortCount);
+
+    public int[] Ports => [.. _ports];
 
     public int ApiPort => _ports[0];
 

@@ -42,7 +42,10 @@ internal sealed record LeaderKill(double At, string Member, double? SecondsWitho
 /// <param name="Wanted">The nodes or pods that it changes.</param>
 internal sealed record Phase(string Name, int Wanted)
 {
-    public const string Nodes = "nodes", Create = "create", Rollout = "rollout", Delete = "delete";
+    public const string Nodes = "nodes", Create = "create", Rollout = "rollout", Resume = "resume", Churn = "churn", Delete = "delete";
+
+    /// <summary>Whether the objectives apply. As in ClusterLoader2, they do not while the nodes register.</summary>
+    public bool IsJudged { get; init; } = Name != Nodes;
 
     public double Start { get; set; }
 
@@ -72,12 +75,15 @@ internal sealed record Phase(string Name, int Wanted)
 
 internal enum StageKind
 {
-    /// <summary>The size that was asked for. It is the first stage.</summary>
+    /// <summary>The filling of the cluster to the size that was asked for. It is the first stage, unless the cluster was saved.</summary>
     Base,
+
+    /// <summary>The churn in a cluster of that size, which is what Kubernetes' objectives are about.</summary>
+    Full,
 
     Growth,
 
-    /// <summary>The deletion of a cluster that has grown.</summary>
+    /// <summary>The deletion after the churn, or after growth.</summary>
     Deletion,
 }
 
@@ -109,6 +115,16 @@ internal sealed record RunResult(string Name, List<string> Settings)
     public LeaderKill? Kill { get; set; }
 
     public int LostNodes { get; set; }
+
+    /// <summary>How often the scheduler and the controller manager have stopped leading.</summary>
+    public int LostLeases { get; set; }
+
+    /// <summary>Whether the run began with a saved cluster.</summary>
+    public bool IsLoaded { get; init; }
+
+    /// <summary>The stage that decides the verdict: the full cluster, or the filling if the run has no churn.</summary>
+    [JsonIgnore]
+    public Stage? Judged => Stages.Find(stage => stage.Kind == StageKind.Full) ?? Stages.FirstOrDefault();
 
     /// <summary>The parts of the test that the options have left out.</summary>
     public List<string> Skipped { get; init; } = [];

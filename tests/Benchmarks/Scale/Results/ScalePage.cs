@@ -33,7 +33,7 @@ internal static class ScalePage
         <style>{Style}</style>
         <h1>The scale test</h1>
         {string.Concat(runs.Select(Summary))}
-        <p class="note">Each point covers up to ten seconds. The verdict is on the whole run, so one point may be above an objective.
+        <p class="note">Each point covers up to ten seconds. The verdict is on whole phases, so one point may be above an objective.
         Calls are timed by the API server, and by the driver, which is the program that makes the load.</p>
         {Charts(ScaleCharts.Of(runs))}
         {string.Concat(runs.Select(Details))}
@@ -62,7 +62,7 @@ internal static class ScalePage
         {Table(["process", "most memory", "CPU time"], run.Samples.SelectMany(sample => sample.Usage).GroupBy(usage => usage.Component)
             .Select(all => new[] { all.Key, Memory(all.Max(usage => usage.Megabytes)), Time(all.Max(usage => usage.CpuSeconds)) }))}
         <details><summary>All kinds of calls, at the size that was asked for</summary>
-        {Table(["kind", "count", "median", "p99"], run.Stages.Take(1).SelectMany(stage => stage.Figures)
+        {Table(["kind", "count", "median", "p99"], (run.Judged?.Figures ?? [])
             .Where(figure => figure.Measure is Measure.Call or Measure.List)
             .Select(figure => new[] { figure.Name, Count(figure.Count), Time(figure.P50), Time(figure.P99) }))}
         </details>

@@ -8,21 +8,21 @@ internal sealed record Check(bool? IsMet, string Text)
     public override string ToString() => $"{IsMet switch { true => '✓', false => '✗', null => '·' }} {Text}";
 }
 
-/// <summary>What a run has shown, in words. Only the size that was asked for decides <paramref name="IsMet"/>.</summary>
+/// <summary>What a run has shown, in words. Only <see cref="RunResult.Judged"/> decides <paramref name="IsMet"/>.</summary>
 internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check> Checks)
 {
     private const double MemoryGoal = 5 * 1024;
 
     public static Verdict Of(RunResult run)
     {
-        if (run.Stages is not [var stage, ..]) return new(false, $"{run.Name} was not measured: {run.Ending?.TrimEnd('.')}.", []);
+        if (run.Judged is not { } stage) return new(false, $"{run.Name} was not measured: {run.Ending?.TrimEnd('.')}.", []);
         var required = Requirements(stage).ToList();
         var isMissed = required.Exists(check => check.IsMet == false);
         var isMet = Meets(stage);
         var headline = isMet ? $"{run.Name} meets Kubernetes' objectives with {Size(stage)}."
             : isMissed ? $"{run.Name} misses Kubernetes' objectives with {Size(stage)}."
             : $"{run.Name} did not finish the test with {Size(stage)}.";
-        return new(isMet, headline, [.. required, .. Remarks(run, stage), .. Growth(run)]);
+        return new(isMet, headline, [.. required, .. Remarks(run, stage), .. OtherStages(run, stage)]);
     }
 
     public static bool Meets(Stage stage) => stage.IsComplete && Requirements(stage).All(check => check.IsMet == true);
@@ -42,7 +42,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
                     $"{name}: p99 {Time(slowest.P99)}, at most {Time(limit)} allowed ({which}{Count(slowest.Count)} measured)");
         }
 
-        if (stage.Phases.FindAll(phase => phase.Name != Phase.Nodes && phase.Seconds > 0) is [_, ..] phases)
+        if (stage.Phases.FindAll(phase => phase.IsJudged && phase.Seconds > 0) is [_, ..] phases)
         {
             var seconds = phases.Sum(phase => phase.Seconds);
             var churn = phases.Sum(phase => phase.Done) / seconds;
@@ -54,7 +54,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         if (stage.Phases.FindAll(phase => phase.IsComplete) is [_, ..] complete)
         {
             // A watch is closed for a moment when it is renewed, and the last nodes may be ready before theirs are open.
-            var settled = complete.FindAll(phase => phase.Name != Phase.Nodes) is [_, ..] later ? later : complete;
+            var settled = complete.FindAll(phase => phase.IsJudged) is [_, ..] later ? later : complete;
             var (connections, watches) = (complete.Min(phase => phase.Connections), settled.Min(phase => phase.Watches));
             yield return new(connections >= stage.Nodes && watches >= stage.Nodes * 0.99,
                 $"the API server had {Count(connections, "connection")} and {Count(watches)} {(watches == 1 ? "watch" : "watches")} "
@@ -69,7 +69,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         {
             yield return new(null, stage.HeldUpTo > 0
                 ? $"calls, lists and starts were all within their limits up to {Count(stage.HeldUpTo, "running pod")}"
-                : "at no point of the creation were calls, lists and starts all within their limits");
+                : "at no point were calls, lists and starts all within their limits");
         }
 
         if (run.Skipped.Count > 0) yield return new(null, $"this was not the whole test; left out: {string.Join(", ", run.Skipped)}");
@@ -83,24 +83,27 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         }
 
         if (run.LostNodes > 0) yield return new(null, $"a node stopped being Ready {Count(run.LostNodes, "time")}");
+        if (run.LostLeases > 0)
+            yield return new(null, $"the scheduler or the controller manager lost its Lease {Count(run.LostLeases, "time")}");
         var comparison = stage.PeakMegabytes > MemoryGoal ? "which is above" : stage.IsComplete ? "which is within" : "so far, against";
         yield return new(null, $"peak memory for one of each component: {Memory(stage.PeakMegabytes)}, "
             + $"{comparison} MiniKube's goal of {Memory(MemoryGoal)}");
     }
 
-    private static IEnumerable<Check> Growth(RunResult run)
+    private static IEnumerable<Check> OtherStages(RunResult run, Stage judged)
     {
-        foreach (var stage in run.Stages.Skip(1))
+        foreach (var stage in run.Stages.Where(stage => !ReferenceEquals(stage, judged)))
         {
             var missed = Requirements(stage).Where(check => check.IsMet == false).Select(check => check.Text).ToList();
             var outcome = Meets(stage) ? $"met, in {Memory(stage.PeakMegabytes)}"
                 : missed.Count > 0 ? $"missed; {string.Join("; ", missed)}" : "not finished";
-            yield return new(null, $"{(stage.Kind == StageKind.Growth ? "growing to" : "deleting with")} {Size(stage)}: {outcome}");
+            var doing = stage.Kind switch { StageKind.Base => "filling to", StageKind.Growth => "growing to", _ => "deleting with" };
+            yield return new(null, $"{doing} {Size(stage)}: {outcome}");
         }
 
         if (run.EndOfGrowth is not null) yield return new(null, $"the cluster did not grow further: {run.EndOfGrowth}");
-        var largest = run.Stages.Where(stage => stage.Kind != StageKind.Deletion).TakeWhile(Meets).LastOrDefault();
-        if (largest is not null && (run.Stages.Count > 1 || run.EndOfGrowth is not null))
+        var steps = run.Stages.FindAll(stage => stage.Kind == StageKind.Growth);
+        if (steps.Prepend(judged).TakeWhile(Meets).LastOrDefault() is { } largest && (steps.Count > 0 || run.EndOfGrowth is not null))
             yield return new(null, $"the largest cluster that met the objectives had {Size(largest)}");
     }
 }

@@ -79,6 +79,17 @@ public sealed class MeasuringTests
     }
 
     [Fact]
+    public void The_pods_of_a_saved_cluster_are_counted_but_not_timed()
+    {
+        var watch = new PodWatch(_tally, _clock);
+
+        watch.Replace([NewPod(createdAt: 0) with { Status = new() { Phase = "Running" } }], []);
+
+        Assert.Equal(1, watch.Running);
+        Assert.Empty(_tally.Figures());
+    }
+
+    [Fact]
     public void Neither_a_late_watch_nor_a_pod_that_never_starts_hides_a_slow_start()
     {
         var (watch, overdue) = (new PodWatch(_tally, _clock), new Tally());

@@ -39,6 +39,18 @@ public sealed class VerdictTests
         "growing to 300 nodes and 9,000 pods: missed", "the largest cluster that met the objectives had 200 nodes");
 
     [Fact]
+    public void The_full_cluster_decides_the_verdict_and_the_filling_is_reported_beside_it()
+    {
+        Says(true, Run(Stage(100, slowest: 2), Stage(100, StageKind.Full)), "A meets", "filling to 100 nodes and 3,000 pods: missed");
+        Says(false, Run(Stage(100), Stage(100, StageKind.Full, slowest: 2)), "A misses", "filling to 100 nodes and 3,000 pods: met");
+    }
+
+    [Fact]
+    public void A_missed_filling_does_not_end_the_growth() => Says(true,
+        Run(Stage(100, slowest: 2), Stage(100, StageKind.Full), Stage(200, StageKind.Growth)) with { LostLeases = 1 },
+        "the largest cluster that met the objectives had 200 nodes", "lost its Lease 1 time");
+
+    [Fact]
     public void Separate_runs_make_one_page_on_which_text_stays_text()
     {
         var folder = Directory.CreateTempSubdirectory();
@@ -67,6 +79,10 @@ public sealed class VerdictTests
     [InlineData("--rate NaN", "--rate")]
     [InlineData("--time-limit 5", "--time-limit")]
     [InlineData("--skip create", "--skip")]
+    [InlineData("--churn 0s", "--churn")]
+    [InlineData("--save a --grow 5", "--save cannot be combined")]
+    [InlineData("--load a --nodes 5000", "--load decides the size")]
+    [InlineData("--load a --skip churn", "nothing to judge")]
     [InlineData("--only etcd", "--only")]
     [InlineData("--etcd /bin/etcd", "--kube-apiserver")]
     public void A_wrong_option_is_refused_by_name(string line, string expected)
