@@ -39,14 +39,13 @@ internal sealed class StarvationMonitor
 
     /// <summary>Whether the pool is slow, and has completed fewer items than were queued at the previous call.</summary>
     /// <param name="paused">The time of all garbage collections so far. While one runs, no number of threads completes an item.</param>
-    /// <param name="computed">The CPU time of the process so far; null if it has had all processors. A process that others keep from
-    /// running completes few items too, however short they are.</param>
-    internal bool IsStarved(long pending, long completed, TimeSpan paused = default, TimeSpan? computed = null)
+    /// <param name="computed">The CPU time of the process so far. A process that others keep from running completes few items too,
+    /// however short they are.</param>
+    internal bool IsStarved(long pending, long completed, TimeSpan paused = default, TimeSpan computed = default)
     {
-        TimeSpan work = (computed - _computed) ?? (Interval * Environment.ProcessorCount);
-        double manyItems = Math.Max(work / LongItem, 1);
+        double manyItems = Math.Max((computed - _computed) / LongItem, 1);
         bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, manyItems) && paused - _paused < Interval / 2;
-        (_pending, _completed, _paused, _computed) = (pending, completed, paused, computed ?? _computed);
+        (_pending, _completed, _paused, _computed) = (pending, completed, paused, computed);
         return isStarved;
     }
 }

@@ -14,7 +14,7 @@ public sealed class StarvationMonitorTests
     {
         var monitor = new StarvationMonitor();
         Assert.False(monitor.IsStarved(pendingBefore, 1000));
-        Assert.Equal(isStarved, monitor.IsStarved(pending, 1000 + completed));
+        Assert.Equal(isStarved, monitor.IsStarved(pending, 1000 + completed, computed: TimeSpan.FromSeconds(1)));
     }
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class StarvationMonitorTests
     {
         var monitor = new StarvationMonitor();
         Assert.False(monitor.IsStarved(50, 1000, TimeSpan.FromSeconds(7)));
-        Assert.False(monitor.IsStarved(50, 1002, TimeSpan.FromSeconds(7.4)));
-        Assert.True(monitor.IsStarved(50, 1004, TimeSpan.FromSeconds(7.41)));
+        Assert.False(monitor.IsStarved(50, 1002, TimeSpan.FromSeconds(7.4), TimeSpan.FromSeconds(1)));
+        Assert.True(monitor.IsStarved(50, 1004, TimeSpan.FromSeconds(7.41), TimeSpan.FromSeconds(2)));
     }
 }
