@@ -94,7 +94,11 @@ public sealed class KubeadmTests : IAsyncLifetime
         (await RunAsync("kubectl get pods -o jsonpath='{.items[*].status.message}'")).MustSay("in response to imminent node shutdown");
     }
 
-    private async Task<ToolResult> RunAsync(string script) => (await Shell.RunAsync(script, _environment)).MustSucceed();
+    /// <summary>The cluster is gone after the test, so a failure shows what the load balancer and the kubelet saw of the API server.
+    /// </summary>
+    private async Task<ToolResult> RunAsync(string script) => (await Shell.RunAsync(
+        $"({script}\n) || {{ date; tail -n 12 {Paths.Log("haproxy")} {Paths.Log("kubelet-control-plane-1")}; exit 1; }} >&2",
+        _environment)).MustSucceed();
 
     private Task UntilAsync(string script, string text) => Shell.UntilAsync($"`{script}` says \"{text}\"", async () =>
     {

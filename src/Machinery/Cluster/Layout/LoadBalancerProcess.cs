@@ -60,8 +60,19 @@ public static class LoadBalancerProcess
         backend pods
           stick-table type ip size 100k expire 1m store conn_cur
 
-        {Backends(servers)}
+        {(servers is [var only] ? OnlyBackend(only) : Backends(servers))}
 
+        """;
+
+    /// <summary>With no other server to turn to, clients are better off waiting for a slow one. So failed checks only keep it out of
+    /// service until it is ready: at the start, and after it has refused a connection.</summary>
+    private static string OnlyBackend(string address) => $"""
+        backend apiservers
+          option httpchk
+          http-check send meth GET uri "/readyz?exclude=etcd&exclude=kms-providers" ver HTTP/1.1 hdr Host localhost
+          http-check expect status 200
+          default-server check check-ssl verify none inter 4s downinter 500ms fall 1000000 rise 1
+          server apiserver-1 {address} observe layer4 error-limit 1 on-error mark-down on-marked-down shutdown-sessions
         """;
 
     /// <summary>Only <c>apiservers</c> gets connections. Its check includes the store only while the backend named after the server is
