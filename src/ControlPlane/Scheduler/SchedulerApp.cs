@@ -151,6 +151,7 @@ public static class SchedulerApp
             Name = options.LeaseName,
             Identity = flags.NewIdentity(),
             LeaseDuration = flags.LeaseDuration,
+            LoneLeaseDuration = flags.LoneLeaseDuration,
             RenewDeadline = flags.RenewDeadline,
             RetryPeriod = flags.RetryPeriod,
         };

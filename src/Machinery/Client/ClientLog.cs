@@ -46,6 +46,10 @@ internal static partial class ClientLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "{identity} failed to renew lease {lease} in time and is no longer the leader")]
     public static partial void LeaseLost(ILogger log, string identity, string lease);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The renewal of lease {lease} began {delay:0.0}s late and took {duration:0.0}s; "
+        + "the garbage collector paused this process for {paused:0.0}s")]
+    public static partial void LeaseLate(ILogger log, string lease, double delay, double duration, double paused);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "{identity} released lease {lease}")]
     public static partial void LeaseReleased(ILogger log, string identity, string lease);
 

@@ -66,6 +66,7 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
         Name = name,
         Identity = flags.LeaderElection.NewIdentity(),
         LeaseDuration = flags.LeaderElection.LeaseDuration,
+        LoneLeaseDuration = flags.LeaderElection.LoneLeaseDuration,
         RenewDeadline = flags.LeaderElection.RenewDeadline,
         RetryPeriod = flags.LeaderElection.RetryPeriod,
     };

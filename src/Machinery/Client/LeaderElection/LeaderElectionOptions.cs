@@ -18,6 +18,11 @@ public sealed record LeaderElectionOptions
 
     public TimeSpan RetryPeriod { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>If this is at least twice <see cref="LeaseDuration"/>, a leader without a rival takes the Lease for this long. Between its
+    /// renewals it only reads the Lease, which costs the store no write. A candidate of this library shortens the Lease when it starts to
+    /// wait, so it takes over as quickly as usual. Any other candidate waits for the whole duration.</summary>
+    public TimeSpan LoneLeaseDuration { get; init; }
+
     /// <summary>Whether a leader that is cancelled releases the Lease.</summary>
     public bool ReleaseOnCancel { get; init; } = true;
 

@@ -88,6 +88,7 @@ public sealed class LeaderElector(KubeClient client, LeaderElectionOptions optio
             var retry = Task.Delay(options.RetryPeriod * (1 + (Random.Shared.NextDouble() * 0.2)), time, wake.Token);
             for (var taken = _lease.TakenFor; taken > TimeSpan.Zero && !watching.IsCompleted; taken = _lease.TakenFor)
             {
+                if (_lease.IsHeldAlone) break;
                 var change = changes.WaitToReadAsync(wake.Token).AsTask();
                 await Task.WhenAny(change, Task.Delay(taken + TimeSpan.FromMilliseconds(10), time, wake.Token), watching);
                 while (changes.TryRead(out _)) ReportHolder();
@@ -95,7 +96,7 @@ public sealed class LeaderElector(KubeClient client, LeaderElectionOptions optio
                 if (_lease.TakenFor == TimeSpan.Zero) return;
             }
 
-            // The Lease is free but the last attempt failed, or it is not being watched.
+            // The Lease is free but the last attempt failed, it is not being watched, or the next attempt must shorten it.
             await retry;
         }
         finally
@@ -155,8 +156,17 @@ public sealed class LeaderElector(KubeClient client, LeaderElectionOptions optio
         {
             while (_term.Left > TimeSpan.Zero)
             {
+                var (began, paused) = (time.GetTimestamp(), GC.GetTotalPauseDuration());
                 await Task.Delay(options.RetryPeriod, time, cancellationToken);
-                if (_term.Left is { Ticks: > 0 } left && !await TryTakeAsync(_term, left, cancellationToken) && !_lease.IsMine) return;
+                var woken = time.GetTimestamp();
+                var isLost = _term.Left is { Ticks: > 0 } left && !await TryTakeAsync(_term, left, cancellationToken) && !_lease.IsMine;
+                if (time.GetElapsedTime(began) > 2 * options.RetryPeriod)
+                {
+                    ClientLog.LeaseLate(log, _name, (time.GetElapsedTime(began, woken) - options.RetryPeriod).TotalSeconds,
+                        time.GetElapsedTime(woken).TotalSeconds, (GC.GetTotalPauseDuration() - paused).TotalSeconds);
+                }
+
+                if (isLost) return;
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

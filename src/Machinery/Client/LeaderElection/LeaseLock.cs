@@ -1,3 +1,4 @@
+using System.Globalization;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
@@ -6,12 +7,18 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.Machinery.Client.LeaderElection;
 
 /// <summary>The Lease as a candidate sees it: its last known content, and when the candidate saw that change, by its own clock.</summary>
+/// <remarks>With <see cref="LeaderElectionOptions.LoneLeaseDuration"/>, a read that finds the Lease unchanged counts as a renewal. That is
+/// safe because a rival must first change the Lease, and then waits for the usual duration, which exceeds the renew deadline.</remarks>
 internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOptions options, TimeProvider time)
 {
+    /// <summary>An annotation with the usual duration in seconds, while the Lease has the longer one of a lone leader.</summary>
+    private const string UsualDuration = "mk.dev/usual-lease-duration";
+
     private readonly Lock _gate = new();
     private Lease? _seen;
     private long _seenAt;
     private bool _isGone;
+    private bool _hasRival;
 
     public string? Holder
     {
@@ -21,10 +28,13 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
         }
     }
 
-    /// <summary>The time immediately before the last successful write to the Lease was sent.</summary>
+    /// <summary>The time immediately before the last successful renewal was sent.</summary>
     public LeaderTerm.Moment? Renewed { get; private set; }
 
     public bool IsMine => Holder == options.Identity;
+
+    /// <summary>Whether another candidate holds the Lease as a lone leader. <see cref="TryTakeAsync"/> then shortens it.</summary>
+    public bool IsHeldAlone => !IsMine && Holder is not null && IsLone(_seen!);
 
     /// <summary>How long another candidate still holds the Lease. Zero if it is free, expired or held by this candidate.</summary>
     public TimeSpan TakenFor
@@ -67,16 +77,17 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
     /// <exception cref="StatusException">The server refused the request. A conflict returns false instead.</exception>
     public async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
     {
-        if (IsMine && _seen is { } mine)
-        {
-            // A renewal does not need to read first, because its resourceVersion guards it.
-            if (await TryUpdateAsync(mine, cancellationToken)) return true;
-        }
+        var sent = LeaderTerm.Moment.Now(time);
+        var mine = IsMine ? _seen : null;
+        var onlyReads = mine is not null && IsLone(mine) && time.GetElapsedTime(_seenAt) < options.LoneLeaseDuration / 2;
+
+        // A renewal does not need to read first, because its resourceVersion guards it.
+        if (mine is not null && !onlyReads && await TryUpdateAsync(mine, cancellationToken)) return true;
 
         Lease current;
         try
         {
-            current = await client.GetAsync(options.Namespace, options.Name, cancellationToken);
+            current = await client.GetConfirmedAsync(options.Namespace, options.Name, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
@@ -84,8 +95,17 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
             return TakenFor == TimeSpan.Zero && await TryCreateAsync(cancellationToken);
         }
 
+        if (onlyReads && current.ResourceVersion == mine!.ResourceVersion)
+        {
+            Renewed = sent;
+            return true;
+        }
+
         Observe(current);
-        return TakenFor == TimeSpan.Zero && await TryUpdateAsync(current, cancellationToken);
+        _hasRival = mine is not null && IsMine && (_hasRival || (IsLone(mine) && !IsLone(current)));
+        if (TakenFor == TimeSpan.Zero) return await TryUpdateAsync(current, cancellationToken);
+        if (IsLone(current)) await ShortenAsync(current, cancellationToken);
+        return false;
     }
 
     /// <summary>Releases the Lease if this candidate holds it, so that others do not have to wait until it expires.</summary>
@@ -95,7 +115,37 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
         MicroTime now = time.GetUtcNow();
         // Null instead of an empty name, which the API refuses.
         var spec = mine.Spec! with { HolderIdentity = null, LeaseDurationSeconds = 1, RenewTime = now, AcquireTime = now };
-        Observe(await client.UpdateAsync(mine with { Spec = spec }, cancellationToken));
+        Observe(await client.UpdateAsync(Unmarked(mine) with { Spec = spec }, cancellationToken));
+    }
+
+    private static bool IsLone(Lease lease) => lease.Annotations.ContainsKey(UsualDuration);
+
+    private static Lease Unmarked(Lease lease) => IsLone(lease)
+        ? lease with { Metadata = lease.Metadata! with { Annotations = lease.Annotations.Where(a => a.Key != UsualDuration).ToDictionary() } }
+        : lease;
+
+    private Lease Taken(Lease current)
+    {
+        var (lease, spec) = (Unmarked(current), Mine(current.Spec));
+        if (options.LoneLeaseDuration < 2 * options.LeaseDuration || _hasRival) return lease with { Spec = spec };
+        var annotations = new Dictionary<string, string>(lease.Annotations)
+        {
+            [UsualDuration] = spec.LeaseDurationSeconds!.Value.ToString(CultureInfo.InvariantCulture),
+        };
+        return lease with
+        {
+            Metadata = lease.Metadata! with { Annotations = annotations },
+            Spec = spec with { LeaseDurationSeconds = (int)Math.Ceiling(options.LoneLeaseDuration.TotalSeconds) },
+        };
+    }
+
+    /// <summary>Tells a lone leader that it has a rival. Its usual duration counts from now.</summary>
+    private async Task ShortenAsync(Lease lone, CancellationToken cancellationToken)
+    {
+        var spec = int.TryParse(lone.Annotations[UsualDuration], CultureInfo.InvariantCulture, out var seconds) && seconds > 0
+            ? lone.Spec! with { LeaseDurationSeconds = seconds }
+            : lone.Spec;
+        Observe(await client.UpdateAsync(Unmarked(lone) with { Spec = spec }, cancellationToken));
     }
 
     private Task<bool> TryCreateAsync(CancellationToken cancellationToken)
@@ -112,7 +162,7 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
     {
         try
         {
-            return await TryWriteAsync(() => client.UpdateAsync(current with { Spec = Mine(current.Spec) }, cancellationToken));
+            return await TryWriteAsync(() => client.UpdateAsync(Taken(current), cancellationToken));
         }
         catch (StatusException e) when (e.IsNotFound)
         {
@@ -152,5 +202,5 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
 
     private static bool SameRecord(LeaseSpec? a, LeaseSpec? b) =>
         a?.HolderIdentity == b?.HolderIdentity && a?.RenewTime == b?.RenewTime && a?.AcquireTime == b?.AcquireTime
-            && a?.LeaseTransitions == b?.LeaseTransitions;
+            && a?.LeaseTransitions == b?.LeaseTransitions && a?.LeaseDurationSeconds == b?.LeaseDurationSeconds;
 }

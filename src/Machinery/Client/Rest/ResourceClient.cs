@@ -44,6 +44,15 @@ public sealed class ResourceClient<T>
     public Task<T> GetUnconvertedAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name) + "?skipConversion=true", default, null, cancellationToken);
 
+    /// <summary>A get that fails if the server answers with a warning, as ours does when the store cannot confirm its cache.</summary>
+    internal async Task<T> GetConfirmedAsync(string? ns, string name, CancellationToken cancellationToken)
+    {
+        var response = await _raw.SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, _format.Accept, cancellationToken);
+        return response.EnsureSuccess().Headers.TryGetValues("Warning", out var warnings)
+            ? throw ApiErrors.ServiceUnavailable(string.Join("; ", warnings))
+            : _format.Decode(response.Body);
+    }
+
     /// <summary>The object, or null if it does not exist.</summary>
     public async Task<T?> FindAsync(string? ns, string name, CancellationToken cancellationToken)
     {

@@ -28,6 +28,11 @@ public sealed record LeaderElectionFlags
     [Flag("leader-elect-retry-period", "How long to wait between attempts to acquire or renew the Lease.")]
     public TimeSpan RetryPeriod { get; init; } = TimeSpan.FromSeconds(2);
 
+    [Flag("leader-elect-lone-lease-duration",
+        "While no other candidate waits, the leader takes the Lease for this long, and only reads it between renewals. "
+        + "It applies if it is at least twice --leader-elect-lease-duration.")]
+    public TimeSpan LoneLeaseDuration { get; init; }
+
     [Flag("leader-elect-identity", "The name of this process in the Lease, to which a random part is added. The default is the host name.")]
     public string? Identity { get; init; }
 
