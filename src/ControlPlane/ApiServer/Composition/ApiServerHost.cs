@@ -107,8 +107,8 @@ public static class ApiServerHost
     {
         var self = new ServerAddress(options.Advertised, options.SecurePort);
         var objects = new KubernetesObjects(storage.Reader, services.GetRequiredService<IObjectWriter>(), followsLeases: true);
-        return new ServiceEndpoints(self, new ServerLeases(storage.Client, storage.Keys), objects,
-            services.GetRequiredService<TimeProvider>(), log);
+        var time = services.GetRequiredService<TimeProvider>();
+        return new ServiceEndpoints(self, new ServerLeases(storage.Client, storage.Keys, time), objects, time, log);
     }
 
     /// <summary>The server stops being ready at once; after the delay, watches end and pending requests are completed.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Etcdserverpb;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
@@ -11,19 +12,37 @@ public readonly record struct ServerAddress(string Ip, int Port) : IComparable<S
     public int CompareTo(ServerAddress other) => Port != other.Port ? Port.CompareTo(other.Port) : string.CompareOrdinal(Ip, other.Ip);
 }
 
-/// <summary>The running API servers. Each has a key under <c>/registry/masterleases/</c> that expires unless it is renewed.</summary>
-public sealed class ServerLeases(StoreClient client, StorageKeys keys)
+/// <summary>The running API servers. Each has a key under <c>/registry/masterleases/</c> that expires unless it is renewed. Renewals are
+/// writes to disk, so a server that is alone gives its key a long life. The next server that starts shortens that life again.</summary>
+public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvider time)
 {
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(15);
+    private const string LoneMark = """ "annotations":{"mk.dev/alone":"true"} """;
+    private static readonly TimeSpan Life = TimeSpan.FromSeconds(15), LoneLife = TimeSpan.FromMinutes(20);
+
+    /// <summary>The last lease with a long life.</summary>
+    private (long Id, long Granted) _lone;
 
     private string Folder => $"{keys.Root}masterleases/";
 
     public async Task RenewAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        long lease = await client.GrantLeaseAsync(Life, cancellationToken);
-        string json =
-            $$$"""{"kind":"Endpoints","apiVersion":"v1","metadata":{},"subsets":[{"addresses":[{"ip":"{{{server.Ip}}}"}],"ports":[{"port":{{{server.Port}}}}]}]}""";
-        await client.PutAsync(Key(server), System.Text.Encoding.UTF8.GetBytes(json), lease, cancellationToken);
+        RangeResponse found = await client.RangeAsync(Folder, StorageKeys.EndOf(Folder), 0, 0, false, cancellationToken);
+        Mvccpb.KeyValue[] others = [.. found.Kvs.Where(kv => kv.Key.ToStringUtf8() != Key(server))];
+        if (others is [] && found.Kvs is [var own] && own.Lease == _lone.Id && time.GetElapsedTime(_lone.Granted) < LoneLife / 2)
+            return;
+        long now = time.GetTimestamp();
+        long lease = await client.GrantLeaseAsync(others is [] ? LoneLife : Life, cancellationToken);
+        string json = $$$"""
+            {"kind":"Endpoints","apiVersion":"v1","metadata":{{{{(others is [] ? LoneMark : "")}}}},
+            "subsets":[{"addresses":[{"ip":"{{{server.Ip}}}"}],"ports":[{"port":{{{server.Port}}}}]}]}
+            """;
+        await client.PutAsync(Key(server), Encoding.UTF8.GetBytes(json), lease, cancellationToken);
+        _lone = others is [] ? (lease, now) : default;
+        foreach (Mvccpb.KeyValue other in others.Where(kv => kv.Value.ToStringUtf8().Contains(LoneMark, StringComparison.Ordinal)))
+        {
+            byte[] unmarked = Encoding.UTF8.GetBytes(other.Value.ToStringUtf8().Replace(LoneMark, "", StringComparison.Ordinal));
+            await client.PutAsync(other.Key.ToStringUtf8(), other.ModRevision, unmarked, lease, cancellationToken);
+        }
     }
 
     public Task RemoveAsync(ServerAddress server, CancellationToken cancellationToken) =>
