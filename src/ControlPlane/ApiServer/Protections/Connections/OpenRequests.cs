@@ -36,6 +36,8 @@ public sealed class OpenRequests(long mostBytes)
     /// <summary>The most that an ordinary watch takes, with a token of a service account.</summary>
     private const int WatchBytes = 16 * 1024;
 
+    private const string LeaderLeases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
+
     private const int UsualHeaderLength = 2 * 1024;
     private const int LargeBytes = 64 * 1024;
 
@@ -96,8 +98,11 @@ public sealed class OpenRequests(long mostBytes)
     {
         if (!e.User.InGroup(UserInfo.Masters))
             Add(e.Http, Callers.KeyOf(e.User), mayWatch: e.User.Name != UserInfo.Anonymous.Name);
-        if (!e.IsOpen && e.Http.Features.Get<PacedInput>() is { IsOfComponent: false } connection)
-            connection.IsOfComponent = Callers.IsComponent(e.User);
+        if (e.IsOpen || e.Http.Features.Get<PacedInput>() is not { } connection)
+            return;
+        connection.IsOfComponent = connection.IsOfComponent || Callers.IsComponent(e.User);
+        connection.IsOfElection = e.Http.Request.Path.StartsWithSegments(LeaderLeases, StringComparison.Ordinal)
+            && Callers.IsControlPlane(e.User);
     }
 
     /// <summary>Counts the request until it is complete. An HTTP/1.1 connection has one request at a time anyway.</summary>

@@ -26,6 +26,10 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
     /// <summary>Components of the cluster do all their work over one connection, so a turn starts several of their requests.</summary>
     public bool IsOfComponent { get; set; }
 
+    /// <summary>Whether the last request was that of a leader for its Lease. The next one then needs no turn, for which it could wait
+    /// behind thousands of nodes until the Lease is lost.</summary>
+    internal bool IsOfElection { get; set; }
+
     public OpenStreams Streams { get; } = new();
 
     internal bool IsHeld => !_blockedWrite.IsCompleted;
@@ -40,7 +44,7 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
             _inARow = default;
         ReadResult read = await reading;
         _buffer = read.Buffer;
-        (bool needsTurn, int most) = (turns.AreNeeded, IsOfComponent ? ComponentRequestsInARow : RequestsInARow);
+        (bool needsTurn, int most) = (!IsOfElection && turns.AreNeeded, IsOfComponent ? ComponentRequestsInARow : RequestsInARow);
         Release(needsTurn || IsHeld ? 0 : most - _inARow.Requests);
         if (_holdsFrame && _released == 0 && !read.IsCanceled)
         {

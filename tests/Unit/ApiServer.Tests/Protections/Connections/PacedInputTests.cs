@@ -1,5 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Protections.Connections;
 
 namespace MiniKube.ApiServer.Tests.Protections.Connections;
@@ -46,6 +49,24 @@ public sealed class PacedInputTests
 
         await copying;
         Assert.Equal(sent, received.ToArray());
+    }
+
+    [Theory]
+    [InlineData("system:kube-scheduler", "kube-system", true)]
+    [InlineData("system:kube-scheduler", "default", false)]
+    [InlineData("mallory", "kube-system", false)]
+    public async Task Only_the_connection_of_a_leader_for_its_lease_needs_no_turn(string user, string ns, bool isExempt)
+    {
+        var takesTurns = false;
+        var input = new PacedInput(_socket.Reader, new ConnectionTurns(() => takesTurns = true));
+        var http = new DefaultHttpContext { Request = { Path = $"/apis/coordination.k8s.io/v1/namespaces/{ns}/leases/a" } };
+        http.Features.Set(input);
+        new OpenRequests(1 << 20).Count(new Exchange(http, null!) { User = new UserInfo { Name = user, Groups = [UserInfo.Masters] } });
+        await _socket.Writer.WriteAsync((byte[])[.. Preface, .. Request]);
+
+        await ReadAsync(input);
+
+        Assert.Equal(isExempt, !takesTurns);
     }
 
     [Fact]
