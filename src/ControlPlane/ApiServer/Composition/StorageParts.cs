@@ -29,7 +29,7 @@ public sealed class StorageParts : IDisposable
         Discovery = new MemberDiscovery(Connection, options.Store, time, log);
         Client = new StoreClient(Connection, options.Store);
         Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log,
-            CompressedObjects.For);
+            resource => CompressedObjects.For(resource) ?? new PackedObjects().Pack);
         var apis = ApiEnablement.Parse(options.RuntimeConfig);
         if (apis.AsksForAll)
             ApiLog.OnlyStableApis(log);

@@ -28,7 +28,7 @@ public class StoredObject : ITypedObject
         Fields = null!;
     }
 
-    /// <summary>A namespaced object in another form, from which <see cref="Decode"/> restores the JSON and the fields.</summary>
+    /// <summary>An object in another form, from which <see cref="Unpack"/> or <see cref="Decode"/> restores it.</summary>
     [SetsRequiredMembers]
     private protected StoredObject(StoredObject whole)
     {
@@ -55,10 +55,10 @@ public class StoredObject : ITypedObject
     /// <summary>Values of the kind's selectable fields, in the order of their names. Objects can share the array.</summary>
     public required string[] Fields { get => field ?? Decode()?.Fields ?? _deferred!.Fields; init; }
 
-    public required byte[] Json { get => field ?? Decode()?.Json ?? _deferred!.Value.Json; init; }
+    public required byte[] Json { get => field ?? Unpack() ?? Decode()?.Json ?? _deferred!.Value.Json; init; }
 
     /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
-    public int Size { get => IsDecoded ? Json.Length : field; private protected init; }
+    public int Size { get => IsDeferred || field > 0 ? field : Json.Length; private protected init; }
 
     /// <summary>An estimate of the object's memory. A parsed label takes about 100 bytes, however short it is.</summary>
     internal long Footprint => field > 0 ? field : field = Size + (100L * Labels.Count);
@@ -71,7 +71,7 @@ public class StoredObject : ITypedObject
 
     internal bool IsDeferred => _deferred is not null;
 
-    /// <summary>Whether <see cref="Json"/> and <see cref="Fields"/> can be read without any work.</summary>
+    /// <summary>Whether <see cref="Json"/> and <see cref="Fields"/> can be read without parsing.</summary>
     internal virtual bool IsDecoded => !IsDeferred;
 
     /// <summary>Identifies the key that the stored value is encrypted with; empty if it is not encrypted.</summary>
@@ -108,6 +108,8 @@ public class StoredObject : ITypedObject
 
     /// <summary>This object at another revision, if it is kept in a form that does not contain the revision.</summary>
     internal virtual StoredObject? UndecodedAt(long revision) => null;
+
+    private protected virtual byte[]? Unpack() => null;
 
     private protected virtual StoredObject? Decode() => null;
 

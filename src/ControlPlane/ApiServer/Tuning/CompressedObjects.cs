@@ -19,9 +19,13 @@ internal sealed class CompressedObjects(Func<string, byte[], long, StoredObject>
     private readonly Queue<CompressedObject> _expanded = new();
 
     /// <summary>Null for all resources but Events.</summary>
-    public static KeptForm? For(ResourceDescriptor resource) => resource is { TimeToLive: not null, Namespaced: true }
-        ? new CompressedObjects((key, value, revision) => ObjectCodec.Decode(resource, key, value, revision)).Compress
-        : null;
+    public static KeptForm? For(ResourceDescriptor resource)
+    {
+        if (resource is not { TimeToLive: not null, Namespaced: true })
+            return null;
+        var objects = new CompressedObjects((key, value, revision) => ObjectCodec.Decode(resource, key, value, revision));
+        return (whole, value, twin, _) => objects.Compress(whole, value, twin);
+    }
 
     /// <summary>Returns an equal object that takes less memory, or the same one if it is too large to be decoded repeatedly.</summary>
     /// <param name="value">What <paramref name="whole"/> was decoded from.</param>

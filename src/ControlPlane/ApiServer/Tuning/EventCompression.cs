@@ -1,18 +1,12 @@
-using System.Buffers.Binary;
-
 namespace MiniKube.ControlPlane.ApiServer.Tuning;
 
-/// <summary>LZ77 with a preset dictionary of the text that Events have in common. The compressors of .NET take no dictionary, and gain
-/// little on such short texts. The format is never stored or sent. A byte below 128 is the number of literal bytes that follow. Any other
-/// is the length of a copy, and is followed by its position in the dictionary and the text after it.</summary>
+/// <summary>Compresses Events against the text that they have in common.</summary>
 internal static class EventCompression
 {
     /// <summary>The longest text.</summary>
     public const int MaxBytes = 4096;
 
-    private const int Copy = 128, MinCopy = sizeof(ulong), MaxCopy = MinCopy + 127, HashBits = 12;
-
-    private static readonly ushort[] PresetPositions = IndexPreset();
+    private static readonly TextCompressor Compressor = new(Preset.ToArray());
 
     private static ReadOnlySpan<byte> Preset => """
         "reason":"SuccessfulCreate","message":"Created pod: "reason":"SuccessfulDelete","message":"Deleted pod:
@@ -31,73 +25,7 @@ internal static class EventCompression
         ","count":1,"type":"Normal","eventTime":null,"reportingComponent":"kubelet","reportingInstance":"
         """u8;
 
-    /// <param name="text">Any bytes, at most <see cref="MaxBytes"/>.</param>
-    public static byte[] Compress(ReadOnlySpan<byte> text)
-    {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(text.Length, MaxBytes);
-        Span<byte> window = stackalloc byte[Preset.Length + text.Length];
-        Span<byte> output = stackalloc byte[2 * text.Length];
-        Span<ushort> positions = stackalloc ushort[1 << HashBits];
-        Preset.CopyTo(window);
-        text.CopyTo(window[Preset.Length..]);
-        PresetPositions.CopyTo(positions);
-        var (written, done) = (0, Preset.Length);
-        for (int at = done; at <= window.Length - MinCopy; at = Math.Max(at + 1, done))
-        {
-            ref ushort known = ref positions[Hash(window[at..])];
-            int from = known;
-            known = (ushort)at;
-            int length = Math.Min(MaxCopy, window[from..at].CommonPrefixLength(window[at..]));
-            if (length < MinCopy)
-                continue;
-            written += WriteLiterals(window[done..at], output[written..]);
-            output[written] = (byte)(Copy + length - MinCopy);
-            BinaryPrimitives.WriteUInt16LittleEndian(output[(written + 1)..], (ushort)from);
-            (written, done) = (written + 3, at + length);
-        }
-        written += WriteLiterals(window[done..], output[written..]);
-        return output[..written].ToArray();
-    }
+    public static byte[] Compress(ReadOnlySpan<byte> text) => Compressor.Compress(text);
 
-    public static byte[] Expand(ReadOnlySpan<byte> compressed)
-    {
-        Span<byte> window = stackalloc byte[Preset.Length + MaxBytes];
-        Preset.CopyTo(window);
-        int end = Preset.Length;
-        while (compressed is [var code, .. var rest])
-        {
-            ReadOnlySpan<byte> part = code < Copy
-                ? rest[..code]
-                : window.Slice(BinaryPrimitives.ReadUInt16LittleEndian(rest), code - Copy + MinCopy);
-            part.CopyTo(window[end..]);
-            end += part.Length;
-            compressed = rest[(code < Copy ? code : sizeof(ushort))..];
-        }
-        return window[Preset.Length..end].ToArray();
-    }
-
-    private static int WriteLiterals(ReadOnlySpan<byte> literals, Span<byte> output)
-    {
-        int written = 0;
-        while (!literals.IsEmpty)
-        {
-            int length = Math.Min(literals.Length, Copy - 1);
-            output[written] = (byte)length;
-            literals[..length].CopyTo(output[(written + 1)..]);
-            written += 1 + length;
-            literals = literals[length..];
-        }
-        return written;
-    }
-
-    private static int Hash(ReadOnlySpan<byte> text) =>
-        (int)(unchecked(BinaryPrimitives.ReadUInt64LittleEndian(text) * 0x9E3779B97F4A7C15) >> (64 - HashBits));
-
-    private static ushort[] IndexPreset()
-    {
-        var positions = new ushort[1 << HashBits];
-        for (int at = 0; at <= Preset.Length - MinCopy; at++)
-            positions[Hash(Preset[at..])] = (ushort)at;
-        return positions;
-    }
+    public static byte[] Expand(ReadOnlySpan<byte> compressed) => TextCompressor.Expand(Preset, compressed);
 }

@@ -148,7 +148,7 @@ public sealed partial class KindCache
             await _encryption.FetchKeysAsync(Resource, page.Kvs);
             foreach (KeyValue kv in page.Kvs)
             {
-                Decoded decoded = Decode(kv);
+                Decoded decoded = Decode(kv, items.Count);
                 if (decoded.Object is { } obj)
                     items.Add(obj);
                 else if (decoded.IsUnreadable)

@@ -26,9 +26,10 @@ public sealed partial class KindCache
     }
 
     /// <summary>A value that is not valid is omitted. One that cannot be decrypted is unreadable: it is probably a valid object.</summary>
-    private Decoded Decode(KeyValue kv)
+    /// <param name="listed">The objects that have been read so far, while the cache is being filled.</param>
+    private Decoded Decode(KeyValue kv, int listed = 0)
     {
-        Decoded decoded = TryDecode(kv);
+        Decoded decoded = TryDecode(kv, listed);
         if (decoded.Error is not { } error) return decoded;
         Interlocked.Increment(ref _decodeErrors);
         if (decoded.IsUnreadable) StorageLog.Undecryptable(_log, kv.Key.ToStringUtf8(), error);
@@ -36,7 +37,7 @@ public sealed partial class KindCache
         return decoded;
     }
 
-    private Decoded TryDecode(KeyValue kv)
+    private Decoded TryDecode(KeyValue kv, int listed = 0)
     {
         try
         {
@@ -44,7 +45,8 @@ public sealed partial class KindCache
             Plaintext plain = _encryption.Decrypt(Resource, kv);
             ReadOnlyMemory<byte> value = ForeignValues.ToOwnForm(Resource, plain.Value);
             StoredObject obj = ObjectCodec.Decode(Resource, Tail(kv), value.Span, kv.ModRevision, plain.Key);
-            return new Decoded(Keep?.Invoke(obj, value.Span, Twin?.Invoke(this)?.Objects?.Find(obj.Key)) ?? obj, null, false);
+            obj = Keep?.Invoke(obj, value.Span, Twin?.Invoke(this)?.Objects?.Find(obj.Key), Math.Max(Count, listed)) ?? obj;
+            return new Decoded(obj, null, false);
         }
         catch (CryptographicException e)
         {
