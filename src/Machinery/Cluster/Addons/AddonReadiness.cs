@@ -33,6 +33,9 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     /// <summary>How long to wait for a pod that is not on these nodes. Its machine may be off, or all nodes may be cordoned.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Whether the control plane runs no provisioner before there is a <see cref="StorageDemand"/>.</summary>
+    public bool AwaitsStorageDemand { get; init; }
+
     /// <summary>The add-ons that are disabled or replaced.</summary>
     public IEnumerable<string> Skipped { get; init; } = [];
 
@@ -75,7 +78,8 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     /// </summary>
     private IEnumerable<string> Absent(List<Pod> pods)
     {
-        string[] names = cluster.Spec.IsWorker ? ["storage"] : ["dns", "metrics", "storage"];
+        string[] names = cluster.Spec.IsWorker ? ["storage"]
+            : AwaitsStorageDemand ? ["dns", "metrics"] : ["dns", "metrics", "storage"];
         return Addon.All.IntersectBy(names.Except(Skipped), addon => addon.Name)
             .Where(addon => !pods.Exists(pod =>
                 AddonObject.ProgramOf(pod.Spec!.Containers![0]) == addon.Program && pod.IsReady && (IsOwn(pod) || addon.Name == "metrics")))

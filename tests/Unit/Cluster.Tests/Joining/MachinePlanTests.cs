@@ -97,6 +97,10 @@ public sealed class MachinePlanTests
 
         var dns = objects["DaemonSet"].Select(ApiJson.FromDocument<DaemonSet>).Single(set => set.Name == "mk-dns");
         Assert.Equal([MachineAddons.ControlPlaneLabel], dns.Spec!.Template!.Spec!.NodeSelector!.Keys);
+        var provisioner = objects["DaemonSet"].Select(ApiJson.FromDocument<DaemonSet>).Single(set => set.Name == "mk-local-provisioner");
+        Assert.Equal([$"{MachineAddons.ControlPlaneLabel} DoesNotExist", $"{StorageDemand.Label} Exists"],
+            provisioner.Spec!.Template!.Spec!.Affinity!.NodeAffinity!.RequiredDuringSchedulingIgnoredDuringExecution!.NodeSelectorTerms
+                .Select(term => Assert.Single(term.MatchExpressions!)).Select(test => $"{test.Key} {test.Operator}"));
         Assert.NotEmpty(objects["Deployment"]);
         Assert.All(objects["Deployment"].Select(ApiJson.FromDocument<Deployment>), deployment =>
             Assert.Contains(deployment.Spec!.Template!.Spec!.Tolerations!, t => t.Key == "node.kubernetes.io/unreachable"));
