@@ -27,7 +27,7 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     [Flag("rollout", "The share of the pods that is rolled out.")]
     public double Rollout { get; init; } = 0.1;
 
-    [Flag("churn", "For how long 20 pods a second are replaced in the full cluster, if it has enough of them.")]
+    [Flag("churn", "For how long 20 pods a second are created or deleted in the full cluster, if it has enough of them.")]
     public TimeSpan Churn { get; init; } = TimeSpan.FromMinutes(5);
 
     [Flag("save", "Keep the filled cluster in this folder, instead of deleting its pods.")]
@@ -72,7 +72,7 @@ internal sealed record ScaleOptions : IBenchmarkOptions
 
     /// <summary>By default, the time of all phases at the lowest rate that passes, and half an hour for nodes and lists.</summary>
     public TimeSpan TimeLimit => GivenTimeLimit
-        ?? TimeSpan.FromHours(Math.Clamp((Pods * (2 + Rollout) / Math.Min(Rate, Objective.Churn) / 3600) + 0.5, 2, 24));
+        ?? TimeSpan.FromHours(Math.Clamp((Pods * (2 + Rollout) / Math.Min(Rate, Objective.Churn) / 3600) + 0.5 + Churn.TotalHours, 2, 24));
 
     public bool RunsOurs => Only != "originals";
 

@@ -12,8 +12,9 @@ internal sealed class ScaleTest(ScaleOptions options, ScaleLayout layout, Runnin
     /// <summary>Its pods are listed.</summary>
     public const string FirstNamespace = "load-1";
 
-    /// <summary>A little above the rate that is required, because the phase also includes the start of its last pods.</summary>
-    private const double ChurnRate = Objective.Churn * 1.05;
+    /// <summary>The pods that are replaced in a second, each of which is two changes. It is a little above the rate that is required,
+    /// because the phase also includes the start of its last pods.</summary>
+    private const double ChurnRate = Objective.Churn / 2 * 1.1;
 
     private readonly WorkloadCalls _calls = new(observers.Calls, observers.Pods);
     private readonly Pace _pace = new(options.Rate, options.MaxStarting);

@@ -65,7 +65,8 @@ internal sealed class Observers : IAsyncDisposable
             await Calls.SendAsync(HttpMethod.Post, "configmaps", Probes, $$"""{"metadata":{"name":"probe-{{n}}"} }""", cancellationToken);
     }
 
-    /// <summary>Reads and writes ConfigMaps at a steady rate. It does not wait for the responses, which would hide a standstill.</summary>
+    /// <summary>Reads and writes ConfigMaps at a steady rate, and checks the server's health. It does not wait for the responses, which
+    /// would hide a standstill.</summary>
     public async Task ProbeAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(ProbeInterval);
@@ -74,6 +75,7 @@ internal sealed class Observers : IAsyncDisposable
         {
             open.RemoveAll(call => call.IsCompletedSuccessfully);
             await (open.Find(call => call.IsFaulted) ?? Task.CompletedTask);
+            if (number % 5 == 0) open.Add(Calls.SendAsync(HttpMethod.Get, "livez", "/livez", null, cancellationToken));
             var probe = $"{Probes}/probe-{number % ProbeCount}";
             open.Add(Calls.SendAsync(HttpMethod.Get, "configmaps", probe, null, cancellationToken));
             open.Add(Calls.SendAsync(HttpMethod.Patch, "configmaps", probe, $$"""{"data":{"n":"{{number}}"} }""", cancellationToken));

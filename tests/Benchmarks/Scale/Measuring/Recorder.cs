@@ -97,6 +97,7 @@ internal sealed class Recorder(RunResult result, Observers observers, RunningPro
         if (await observers.ReadAsync("/metrics", cancellationToken) is not { } text) return false;
         _server.Read(text, into);
         var metrics = new MetricsText(text);
+        _phase?.Phase.Threads = Math.Max(_phase.Phase.Threads, (int)Sum("dotnet_threadpool_threads", _ => true));
         const string Total = "apiserver_request_total";
         _counts = (Sum(Total, _ => true), Sum(Total, l => Has(l, "code=\"5") || Has(l, "code=\"429")),
             Sum(Total, l => Has(l, "\"leases\"") && Has(l, "code=\"200") && (Has(l, "\"PUT\"") || Has(l, "\"UPDATE\""))),

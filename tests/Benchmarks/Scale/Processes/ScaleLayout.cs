@@ -18,7 +18,7 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
 {
     public const int Stores = 3, PortCount = 3 + (3 * Stores);
 
-    /// <summary>From this many nodes on, the servers run with <see cref="LargeHeaps"/>.</summary>
+    /// <summary>From this many nodes on, a simulator gets more memory.</summary>
     private const int ManyNodes = 1000;
 
     /// <summary>Each simulator has its own range of node addresses, below that of the Services.</summary>
@@ -100,26 +100,7 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
 
     /// <param name="flags">They replace those of the same names.</param>
     private Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
-        [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags],
-        clusterNodes < ManyNodes ? usual.Environment : LargeHeaps(component).UnionBy(usual.Environment, s => s.Key).ToDictionary());
-
-    /// <summary>The settings of <c>mk up</c> keep idle processes small. With a heap of gigabytes, they would collect very often, and stop
-    /// the process for seconds to collect the old generation.</summary>
-    private static Dictionary<string, string> LargeHeaps(string component)
-    {
-        var newObjects = component == ProcessUsage.ApiServer ? "18000000" : "4000000"; // hexadecimal: 384 and 64 MiB
-        return new()
-        {
-            ["DOTNET_gcConcurrent"] = "1",
-            ["DOTNET_GCgen0size"] = newObjects,
-            ["DOTNET_GCGen0MaxBudget"] = newObjects, // the store and the API server have lower limits built in
-            ["DOTNET_GCConserveMemory"] = "4",
-            ["DOTNET_TieredPGO"] = "1",
-
-            // A saturated API server would add 160 threads, among which its one watch on the store gets too little CPU time.
-            ["DOTNET_ThreadPool_ForceMinWorkerThreads"] = $"{Environment.ProcessorCount + 2:x}",
-        };
-    }
+        [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags], usual.Environment);
 
     private static string NameOf(string flag) => flag.Split('=')[0];
 

@@ -13,7 +13,7 @@ internal enum Measure
 /// <summary>Kubernetes' limit for the 99th percentile of a measure, in seconds. It has none for the start of a Deployment.</summary>
 internal sealed record Objective(Measure Measure, string Name, double Limit)
 {
-    /// <summary>The pods per second at which Kubernetes promises its objectives.</summary>
+    /// <summary>The creations and deletions of pods per second at which Kubernetes promises its objectives.</summary>
     public const double Churn = 20;
 
     public static readonly IReadOnlyList<Objective> All =
@@ -53,6 +53,10 @@ internal sealed record Phase(string Name, int Wanted)
 
     public int Done { get; set; }
 
+    /// <summary>As Kubernetes counts its churn: a pod that is replaced is one creation and one deletion.</summary>
+    [JsonIgnore]
+    public int Changes => Name is Rollout or Churn ? 2 * Done : Done;
+
     public bool IsComplete { get; set; }
 
     public List<Figure> Slowest { get; set; } = [];
@@ -65,6 +69,9 @@ internal sealed record Phase(string Name, int Wanted)
 
     /// <summary>Responses with 429 or 5xx.</summary>
     public long FailedRequests { get; set; }
+
+    /// <summary>The most threads that the API server's pool had. The originals do not report them.</summary>
+    public int Threads { get; set; }
 
     /// <summary>Those of the API server at the end of the phase.</summary>
     public int Connections { get; set; }

@@ -11,7 +11,7 @@ internal sealed record Check(bool? IsMet, string Text)
 /// <summary>What a run has shown, in words. Only <see cref="RunResult.Judged"/> decides <paramref name="IsMet"/>.</summary>
 internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check> Checks)
 {
-    private const double MemoryGoal = 5 * 1024;
+    private const double MemoryGoal = 3.5 * 1024;
 
     public static Verdict Of(RunResult run)
     {
@@ -45,10 +45,10 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         if (stage.Phases.FindAll(phase => phase.IsJudged && phase.Seconds > 0) is [_, ..] phases)
         {
             var seconds = phases.Sum(phase => phase.Seconds);
-            var churn = phases.Sum(phase => phase.Done) / seconds;
-            var rates = string.Join(", ", phases.Select(phase => $"{phase.Name} {Count(phase.Done / phase.Seconds)}"));
+            var churn = phases.Sum(phase => phase.Changes) / seconds;
+            var rates = string.Join(", ", phases.Select(phase => $"{phase.Name} {Count(phase.Changes / phase.Seconds)}"));
             yield return new(stage.IsComplete || seconds >= 60 ? churn >= Objective.Churn : null,
-                $"pods a second: {Count(churn)}, at least {Count(Objective.Churn)} required ({rates})");
+                $"pods created or deleted in a second: {Count(churn)}, at least {Count(Objective.Churn)} required ({rates})");
         }
 
         if (stage.Phases.FindAll(phase => phase.IsComplete) is [_, ..] complete)
@@ -85,6 +85,8 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         if (run.LostNodes > 0) yield return new(null, $"a node stopped being Ready {Count(run.LostNodes, "time")}");
         if (run.LostLeases > 0)
             yield return new(null, $"the scheduler or the controller manager lost its Lease {Count(run.LostLeases, "time")}");
+        if (run.Stages.SelectMany(s => s.Phases).Select(phase => phase.Threads).DefaultIfEmpty().Max() is > 0 and var threads)
+            yield return new(null, $"the API server's pool had up to {Count(threads, "thread")}");
         var comparison = stage.PeakMegabytes > MemoryGoal ? "which is above" : stage.IsComplete ? "which is within" : "so far, against";
         yield return new(null, $"peak memory for one of each component: {Memory(stage.PeakMegabytes)}, "
             + $"{comparison} MiniKube's goal of {Memory(MemoryGoal)}");

@@ -15,7 +15,12 @@ public sealed class VerdictTests
 
     [Fact]
     public void A_cluster_that_is_fast_only_with_little_churn_is_a_miss() =>
-        Says(false, Run(Stage(100, seconds: 200)), "✗ pods a second: 15");
+        Says(false, Run(Stage(100, seconds: 200)), "✗ pods created or deleted in a second: 15");
+
+    [Fact]
+    public void A_replaced_pod_is_two_changes() => Says(true,
+        Run(Stage(100, StageKind.Full) with { Phases = [Stage(100, seconds: 200).Phases[^1] with { Name = Phase.Churn }] }),
+        "✓ pods created or deleted in a second: 30");
 
     [Fact]
     public void Nodes_without_connections_of_their_own_are_a_miss() =>
