@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.Fuzzing.Tests.Surfaces;
 

@@ -1,9 +1,9 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
+using MiniKube.Machinery.Api.Protobuf;
 using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;

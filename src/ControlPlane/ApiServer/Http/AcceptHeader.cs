@@ -1,6 +1,6 @@
 using System.Globalization;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Http;
 

@@ -53,7 +53,8 @@ public sealed record SimulatorOptions
     [Flag("lease-interval", "How often each node renews its Lease.")]
     public TimeSpan LeaseInterval { get; init; } = TimeSpan.FromSeconds(10);
 
-    [Flag("share-connection", "All nodes share one connection and one watch of pods. If false, each node has its own, like a kubelet.")]
+    [Flag("share-connection",
+        "All nodes share one connection and one watch of pods. If false, each has its own and speaks protobuf, like a kubelet.")]
     public bool ShareConnection { get; init; } = true;
 
     [Flag("node-ca-cert-file", "A CA that the API server trusts. Each node gets a client certificate from it, and is not impersonated.")]

@@ -40,7 +40,12 @@ internal sealed class Connections : IAsyncDisposable
         Own = KubeClient.FromConfig(own, new KubeClientOptions { UserAgent = "mk-simulator", LoggerFactory = logs });
         Informers = new InformerFactory(Own, logs, time, _reader);
         _ofNodes = Own.Options with { UserAgent = "kubelet", PingInterval = PingInterval };
-        if (!options.ShareConnection) return;
+        if (!options.ShareConnection)
+        {
+            _ofNodes = _ofNodes with { Intercept = connections => new ProtobufWire(connections) };
+            return;
+        }
+
         _ofNodes = Own.Share(_ofNodes).Options;
         AllPods = Informers.For<Pod>(fieldSelector: "spec.nodeName!=").IndexByNode();
     }

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.ApiServer.Protobuf;
+using MiniKube.Machinery.Api.Protobuf;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Protobuf;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Apps;

@@ -6,10 +6,10 @@ using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.ControlPlane.ApiServer.Tuning;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.ApiServer.Tests.Tuning;
 
@@ -85,7 +85,7 @@ public sealed class ProtobufCacheTests
     [Fact]
     public void An_item_is_not_used_for_another_form()
     {
-        var (cache, other) = (new ProtobufCache(_time), ProtobufForm.Of(StoredObjects.ConfigMaps.Schema, ObjectForm.PartialMetadata));
+        var (cache, other) = (new ProtobufCache(_time), ProtobufForm.PartialMetadata);
         byte[] item = cache.ItemOf(Form, _objects[0], isListed: false);
 
         Assert.NotSame(item, cache.ItemOf(other, _objects[0], isListed: false));

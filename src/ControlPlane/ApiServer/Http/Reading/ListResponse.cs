@@ -5,9 +5,9 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
@@ -32,7 +32,7 @@ public static class ListResponse
             audit.SetResponse(Whole(writer, page, size));
         if (format.Protobuf)
         {
-            var form = ProtobufForm.Of(request.Resource.Schema, format.Form);
+            var form = format.Form.InProtobuf(request.Resource.Schema);
             cache = format.Form == ObjectForm.Full ? cache : null;
             long? itemBytes = cache is null ? null : await cache.PrepareAsync(form, page.Items, request.Aborted);
             await SendAsync(request, format, page, InProtobuf(form, page, cache, itemBytes), piecesPerSend);

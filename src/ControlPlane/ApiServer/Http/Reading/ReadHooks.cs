@@ -1,5 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 

@@ -6,11 +6,11 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
@@ -21,7 +21,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
 {
     private readonly PipeWriter _output = request.Http.Response.BodyWriter;
     private readonly ObjectWriter _writer = new(request.Resource, format, include, request.Context.Time);
-    private readonly ProtobufForm? _protobuf = format.Protobuf ? ProtobufForm.Of(request.Resource.Schema, format.Form) : null;
+    private readonly ProtobufForm? _protobuf = format.Protobuf ? format.Form.InProtobuf(request.Resource.Schema) : null;
     private bool _columnsSent;
 
     public string Connection => request.Http.Connection.Id;
@@ -77,7 +77,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         StoredObject served = SkipsConversion ? item.Object : await request.Resource.ToServedAsync(item.Object, request.Aborted);
         served = request.Projection?.Of(served) ?? served;
         bool isCopied = _protobuf is not null || format.Form != ObjectForm.Full;
-        if (isCopied && served.Json.Length > BodySender.PieceBytes && request.Context.Features.Get<IEncodingScheduler>() is { } turns)
+        if (isCopied && served.JsonLength > BodySender.PieceBytes && request.Context.Features.Get<IEncodingScheduler>() is { } turns)
             await WriteInTurnAsync(turns, item, served);
         else
             await WriteAsync(item, served);
@@ -98,7 +98,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             if (!isSmall)
                 await BodySender.WriteAsync(request.Http, encoded);
         }
-        else if (format.Form == ObjectForm.Full && served.Json.Length < BodySender.PieceBytes / 4) // larger ones may have to be split
+        else if (format.Form == ObjectForm.Full && served.JsonLength < BodySender.PieceBytes / 4) // larger ones may have to be split
         {
             WriteAtOnce(Prefix(item.Type), served.Json, "}\n"u8);
         }

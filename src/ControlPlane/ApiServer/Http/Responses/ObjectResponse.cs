@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Printing;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 
@@ -62,5 +62,5 @@ public static class ObjectResponse
     private static ProtobufForm ProtobufFormOf(ApiRequest request, byte[] json, ObjectForm form) =>
         form == ObjectForm.Full && JsonMember.Text(json, "kind"u8) == "Status"
             ? ProtobufForm.Status
-            : ProtobufForm.Of(request.Resource.Subresource(request.Context.Subresource)?.Type.Schema ?? request.Resource.Schema, form);
+            : form.InProtobuf(request.Resource.Subresource(request.Context.Subresource)?.Type.Schema ?? request.Resource.Schema);
 }

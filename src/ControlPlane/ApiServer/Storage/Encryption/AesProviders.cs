@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
+using MiniKube.Machinery.Api.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 

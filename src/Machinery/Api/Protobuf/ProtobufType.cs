@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>A node of a schema, with tables that find its members by number and by UTF-8 name. Thread-safe.</summary>
 internal sealed class ProtobufType(SchemaNode node)

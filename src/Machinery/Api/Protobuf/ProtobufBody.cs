@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>Bodies of type <c>application/vnd.kubernetes.protobuf</c>: four magic bytes, then a <c>runtime.Unknown</c> that names the kind
 /// and carries the object. Typed Go clients send and prefer them.</summary>
@@ -42,7 +42,7 @@ public static class ProtobufBody
         }
     }
 
-    private static (string ApiVersion, string Kind) Envelope(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> raw)
+    internal static (string ApiVersion, string Kind) Envelope(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> raw)
     {
         var input = new MessageReader(bytes);
         string apiVersion = "";

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Unicode;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>Reads the fields of a protobuf message. Unlike <c>CodedInputStream</c>, it neither copies nor allocates for a nested message.
 /// Malformed input causes a <see cref="DecodeException"/>.</summary>

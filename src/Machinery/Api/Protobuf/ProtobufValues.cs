@@ -1,11 +1,10 @@
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>Estimates how many values <see cref="ProtobufReader"/> will read, without decoding them. Whatever is malformed, or is not a
 /// plain message or text, counts as a value for every two bytes. Embedded JSON is not counted.</summary>
-internal static class ProtobufValues
+public static class ProtobufValues
 {
     private const int Varint = 0;
     private const int Delimited = 2;

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using System.Text.Json;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>Finds the tokens of JSON that is known to be valid, such as that of the caches. It is much faster than
 /// <see cref="Utf8JsonReader"/>, because it checks nothing. The name of a member is a string token.</summary>

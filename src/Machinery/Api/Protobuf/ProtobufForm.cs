@@ -1,12 +1,10 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
-using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
+using System.Text.Json;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>How objects of one kind, and lists of them, are sent in protobuf: see <see cref="ProtobufBody"/>. Immutable.</summary>
 public sealed class ProtobufForm
@@ -35,13 +33,15 @@ public sealed class ProtobufForm
 
     public static ProtobufForm Status { get; } = Of(SchemaRegistry.For<Status>());
 
-    private static ProtobufForm PartialMetadata { get; } = new("meta.k8s.io/v1", "PartialObjectMetadata", null);
+    public static ProtobufForm DeleteOptions { get; } = new("v1", nameof(DeleteOptions), new(SchemaRegistry.For<DeleteOptions>()));
 
-    /// <summary>The same arguments give the same instance.</summary>
-    /// <param name="schema">That of a built-in kind, unless only metadata is sent.</param>
-    public static ProtobufForm Of(SchemaNode schema, ObjectForm form = ObjectForm.Full) => form == ObjectForm.PartialMetadata
-        ? PartialMetadata
-        : Known.GetValue(schema, static node => new(node.Kind!.ApiVersion, node.Kind.Kind, new ProtobufType(node)));
+    /// <summary>The metadata of an object of any kind.</summary>
+    public static ProtobufForm PartialMetadata { get; } = new("meta.k8s.io/v1", "PartialObjectMetadata", null);
+
+    /// <summary>The same schema gives the same instance.</summary>
+    /// <param name="schema">That of a built-in kind.</param>
+    public static ProtobufForm Of(SchemaNode schema) =>
+        Known.GetValue(schema, static node => new(node.Kind!.ApiVersion, node.Kind.Kind, new ProtobufType(node)));
 
     /// <summary>The object as a body of its own.</summary>
     public ReadOnlyMemory<byte> Encode(ReadOnlySpan<byte> json) => ItemAfter(_head, json);
@@ -84,8 +84,23 @@ public sealed class ProtobufForm
             return;
         }
         int start = output.Begin(Raw);
-        ProtobufWriter.Write(output, 1, JsonMember.Metadata(json), Metadata);
+        ProtobufWriter.Write(output, 1, MetadataOf(json), Metadata);
         output.End(start);
+    }
+
+    private static ReadOnlySpan<byte> MetadataOf(ReadOnlySpan<byte> json)
+    {
+        var cursor = new JsonCursor(json);
+        for (cursor.Next(); cursor.Next() == JsonTokenType.String;)
+        {
+            bool isMetadata = cursor.IsEscaped ? cursor.Reader().ValueTextEquals("metadata"u8) : cursor.Content.SequenceEqual("metadata"u8);
+            cursor.Next();
+            cursor.Skip();
+            if (isMetadata)
+                return cursor.Token;
+        }
+
+        return "{}"u8;
     }
 
     private byte[] ItemAfter(ReadOnlySpan<byte> head, ReadOnlySpan<byte> json)

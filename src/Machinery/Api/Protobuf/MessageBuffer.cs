@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>The bytes of a protobuf message that is written in one pass: the length of a nested message is inserted when it ends.
 /// Not thread-safe.</summary>
@@ -103,7 +103,7 @@ public sealed class MessageBuffer
     /// <summary>The size of a field with a number below 16 and content of this length.</summary>
     public static int SizeOfField(int length) => 1 + SizeOfVarint(length) + length;
 
-    private static int SizeOfVarint(int value) => Google.Protobuf.CodedOutputStream.ComputeLengthSize(value);
+    private static int SizeOfVarint(int value) => (System.Numerics.BitOperations.Log2((uint)value) / 7) + 1;
 
     private int Tag(int number, int type) => Encode((ulong)((number << 3) | type), Length);
 

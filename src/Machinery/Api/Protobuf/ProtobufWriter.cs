@@ -5,12 +5,12 @@ using System.Text.Json;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>Converts the JSON text of an object to protobuf in one pass, with the field numbers of its schema. Members that the schema
 /// does not know, and values of another type, have no form in protobuf and are left out.</summary>
 /// <remarks>Methods with a <see cref="Utf8JsonReader"/> are not inlined: their callers would clear its memory for every value.</remarks>
-public ref struct ProtobufWriter
+internal ref struct ProtobufWriter
 {
     private readonly MessageBuffer _output;
     private JsonCursor _json;

@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
-namespace MiniKube.ControlPlane.ApiServer.Protobuf;
+namespace MiniKube.Machinery.Api.Protobuf;
 
 /// <summary>Reads a protobuf message against a schema into the document that the JSON form of the same object would give. Fields are found
 /// by the numbers of the schema; unknown numbers are skipped. Go writes zero values in protobuf that it leaves out in JSON;

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using MiniKube.ControlPlane.ApiServer.Protobuf;
+using MiniKube.Machinery.Api.Protobuf;
 
-namespace MiniKube.ApiServer.Tests.Protobuf;
+namespace MiniKube.Api.Tests.Protobuf;
 
 public sealed class JsonCursorTests
 {
