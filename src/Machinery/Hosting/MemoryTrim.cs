@@ -10,7 +10,7 @@ public static partial class MemoryTrim
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
     private const long Quiet = 32L << 20; // allocated in an interval
-    private const long Worthwhile = 16L << 20; // allocated since the last time
+    private const long Worthwhile = 4L << 20; // allocated since the last time
     private const long LargestHeap = 64L << 20; // beyond that a blocking collection costs more than the memory is worth
     private const long Burst = 32L << 20; // the least growth for which a larger heap is collected
 

@@ -42,7 +42,7 @@ internal static class DeviceBenchmark
         await workload.CreateAsync();
 
         // By default, kube-scheduler sends only 50 requests a second.
-        using var scheduler = new MeasuredProcess(program, RuntimeSettings.Server, _ => paths.AdminKubeconfig,
+        using var scheduler = new MeasuredProcess(program, RuntimeSettings.Scheduler, _ => paths.AdminKubeconfig,
             "--kube-api-qps=100000", "--kube-api-burst=100000");
         var bindings = WatchBindingsAsync(client, options.Pods);
         await scheduler.WaitUntilAsync(() => bindings.IsCompleted);

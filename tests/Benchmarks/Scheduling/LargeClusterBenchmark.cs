@@ -13,7 +13,7 @@ internal static class LargeClusterBenchmark
         var program = MeasuredProcess.Choose(args, "mk-scheduler");
         await using var cluster = await LargeCluster.StartAsync(nodes, bound);
         var began = Stopwatch.GetTimestamp();
-        using var scheduler = new MeasuredProcess(program, RuntimeSettings.Server, cluster);
+        using var scheduler = new MeasuredProcess(program, RuntimeSettings.Scheduler, cluster);
         await scheduler.WaitUntilAsync(() => cluster.Pods.Opened > 0);
         var read = Stopwatch.GetElapsedTime(began);
         await Task.Delay(TimeSpan.FromSeconds(2));

@@ -17,7 +17,7 @@ public static class ApiServerProcess
             Address = $"https://{host}:{port}",
             HealthUrl = $"https://{host}:{port}/readyz",
             LogFile = paths.Log(name),
-            Environment = RuntimeSettings.Server,
+            Environment = DotnetSettings.ApiServer,
             Arguments =
             [
                 $"--bind-address={host}",

@@ -7,7 +7,9 @@ public static class RuntimeSettings
 {
     public static IReadOnlyDictionary<string, string> Server => DotnetSettings.Server;
 
-    public static IReadOnlyDictionary<string, string> ControllerManager => DotnetSettings.ControllerManager;
+    public static IReadOnlyDictionary<string, string> Scheduler => DotnetSettings.Controller;
+
+    public static IReadOnlyDictionary<string, string> ControllerManager => DotnetSettings.Controller;
 
     public static IReadOnlyDictionary<string, string> Agent => DotnetSettings.Agent;
 }

@@ -17,7 +17,7 @@ public static class SchedulerProcess
             Address = $"https://{host}:{port}",
             HealthUrl = $"https://{host}:{port}/healthz",
             LogFile = paths.Log(name),
-            Environment = RuntimeSettings.Server,
+            Environment = RuntimeSettings.Scheduler,
             Arguments =
             [
                 $"--kubeconfig={paths.Kubeconfig("scheduler")}",

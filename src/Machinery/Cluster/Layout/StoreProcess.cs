@@ -24,7 +24,7 @@ public static class StoreProcess
             Address = spec.Addresses.Store(n),
             HealthUrl = metrics + "/health",
             LogFile = paths.Log(name),
-            Environment = RuntimeSettings.Server,
+            Environment = DotnetSettings.Store,
             Arguments =
             [
                 .. members[n - 1].Flags(StoreMember.InitialCluster(members.Take(Math.Max(n, founders)))),
