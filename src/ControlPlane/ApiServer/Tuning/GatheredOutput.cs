@@ -16,6 +16,9 @@ public sealed class GatheredOutput(TimeProvider time)
     /// <summary>The writer waits while this much is unsent.</summary>
     internal const int BufferBytes = 64 * 1024;
 
+    /// <summary>The first block of a quiet connection. Thousands of nodes can each have a small response that waits for a thread.</summary>
+    internal const int SmallBytes = 8 * 1024;
+
     /// <summary>Connection middleware, to be used after TLS. An HTTP/1.1 connection has one response at a time.</summary>
     public ConnectionDelegate Gather(ConnectionDelegate next) => connection =>
         connection.Features.Get<ITlsApplicationProtocolFeature>() is { ApplicationProtocol.Span: [(byte)'h', (byte)'2'] }
@@ -26,8 +29,8 @@ public sealed class GatheredOutput(TimeProvider time)
     internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Stream tls)
     {
         var sender = new SenderScheduler();
-        var buffer = new Pipe(new PipeOptions(MemoryPool<byte>.Shared, sender, PipeScheduler.ThreadPool, BufferBytes, BufferBytes / 2,
-            BufferBytes, useSynchronizationContext: false));
+        var buffer = new Pipe(new PipeOptions(sender.Blocks, sender, PipeScheduler.ThreadPool, BufferBytes, BufferBytes / 2,
+            SmallBytes, useSynchronizationContext: false));
         connection.Transport = new DuplexPipe(connection.Transport.Input, buffer.Writer);
         Task sending = SendAsync(buffer.Reader, sender, tls, connection);
         try
@@ -67,6 +70,7 @@ public sealed class GatheredOutput(TimeProvider time)
         {
             read = await buffer.ReadAsync(CancellationToken.None);
             sender.IsInline = read.Buffer.Length >= BufferBytes / 2;
+            sender.Blocks.IsBusy = read.Buffer.Length > SmallBytes;
             foreach (ReadOnlyMemory<byte> segment in read.Buffer)
             {
                 if (segment.IsEmpty)
@@ -87,6 +91,28 @@ public sealed class GatheredOutput(TimeProvider time)
     {
         public bool IsInline { get; set; }
 
+        public BlockPool Blocks { get; } = new();
+
         public override void Schedule(Action<object?> action, object? state) => (IsInline ? Inline : ThreadPool).Schedule(action, state);
+    }
+
+    private sealed class BlockPool : MemoryPool<byte>
+    {
+        /// <summary>Whether the last send was large, or a small block has been filled since.</summary>
+        public bool IsBusy { get; set; }
+
+        public override int MaxBufferSize => Shared.MaxBufferSize;
+
+        public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
+        {
+            IMemoryOwner<byte> block = Shared.Rent(Math.Max(minBufferSize, IsBusy ? BufferBytes : SmallBytes));
+            IsBusy = true;
+            return block;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            // The blocks belong to the shared pool.
+        }
     }
 }

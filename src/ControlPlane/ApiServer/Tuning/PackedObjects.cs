@@ -10,8 +10,9 @@ internal sealed class PackedObjects
     /// <summary>A smaller cache would save little memory for the time.</summary>
     internal const int ManyObjects = 2_000;
 
-    /// <summary>An object that does not shrink to this part of its size becomes the sample for those that follow.</summary>
-    private const int GoodPart = 4;
+    /// <summary>An object that does not shrink to this part of its size becomes the sample for those that follow. One that is larger than
+    /// the sample must shrink further: a running pod makes a better sample than a pending one, even for pending pods.</summary>
+    private const int GoodPart = 4, GoodPartOfLarger = 8;
 
     /// <summary>By revision, the objects that were used last. All watchers of a change read it at about the same time.</summary>
     private readonly Unpacked?[] _recent = new Unpacked?[64];
@@ -23,7 +24,8 @@ internal sealed class PackedObjects
     {
         if (objects < ManyObjects || whole.Size > TextCompressor.MaxBytes)
             return whole;
-        if (_compressor is { } compressor && compressor.Compress(whole.Json) is var packed && packed.Length <= whole.Size / GoodPart)
+        if (_compressor is { } compressor && compressor.Compress(whole.Json) is var packed
+            && packed.Length <= whole.Size / (whole.Size > compressor.Sample.Length * 1.1 ? GoodPartOfLarger : GoodPart))
             return new PackedObject(whole, this, compressor.Sample, packed);
         _compressor = new TextCompressor(whole.Json);
         return whole;

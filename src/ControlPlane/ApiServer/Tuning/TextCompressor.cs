@@ -60,9 +60,12 @@ internal sealed class TextCompressor
         {
             ref ushort known = ref positions[Hash(text[at..])];
             var (from, length) = (at + shift, at + shift < sample.Length ? Match(sample[(at + shift)..], text[at..]) : 0);
-            if (length < MaxCopy
-                && Match(known < sample.Length ? sample[known..] : text[(known - sample.Length)..at], text[at..]) is var other && other > length)
-                (from, length) = (known, other);
+            if (length < MaxCopy)
+            {
+                var other = Match(known < sample.Length ? sample[known..] : text[(known - sample.Length)..at], text[at..]);
+                if (other > length) (from, length) = (known, other);
+            }
+
             known = (ushort)(sample.Length + at);
             if (length < MinCopy)
                 continue;

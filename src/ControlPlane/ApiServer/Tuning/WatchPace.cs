@@ -10,7 +10,7 @@ internal sealed class WatchPace(TimeProvider time)
     /// <summary>After a send of this size, a pause would save little, and the watch's queue might overflow.</summary>
     internal const int LargeSendBytes = 256 * 1024;
 
-    internal static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
+    internal static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Pauses that end within this time share a timer.</summary>
     private static readonly TimeSpan Resolution = TimeSpan.FromMilliseconds(4);

@@ -33,7 +33,8 @@ public static class ProtobufResponse
         {
             if (input.Number == 1) change["type"] = input.ReadString();
             else if (input.Number != 2) input.Skip();
-            else if (new MessageReader(input.ReadBytes()) is var extension && extension.Next()) change["object"] = Read(extension.ReadBytes());
+            else if (new MessageReader(input.ReadBytes()) is var extension && extension.Next())
+                change["object"] = Read(extension.ReadBytes());
         }
 
         return change;

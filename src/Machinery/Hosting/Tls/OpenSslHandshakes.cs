@@ -16,6 +16,7 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// <para>The thread's error queue is cleared whenever a handshake waits for input. OpenSSL builds its own chain from what a peer sends. If
 /// a certificate names an authority that was sent with it, but was not signed by it, the failed check stays in the queue, and .NET closes
 /// the connection without an error message. Fatal errors are not affected, because they do not wait.</para>
+/// <para>A connection that waits gives up its two buffers for records, which take 33 KiB.</para>
 /// </remarks>
 internal static unsafe partial class OpenSslHandshakes
 {
@@ -27,6 +28,7 @@ internal static unsafe partial class OpenSslHandshakes
     private const int AdvancesOrAlerts = 0x01 | 0x4000; // SSL_CB_LOOP and SSL_CB_ALERT
     private const int InputEnded = 2; // SSL_RECEIVED_SHUTDOWN: reads fail from now on
     private const int Reading = 3; // SSL_READING: it waits for the peer
+    private const int AddMode = 33, ReleaseBuffers = 0x10; // SSL_CTRL_MODE and SSL_MODE_RELEASE_BUFFERS
     private const ulong NoCompressedCertificates = 1UL << 33; // SSL_OP_NO_RX_CERTIFICATE_COMPRESSION; older versions ignore it
 
     /// <summary>A handshake takes about 20 steps, and each key update takes three.</summary>
@@ -69,6 +71,7 @@ internal static unsafe partial class OpenSslHandshakes
         {
             SetPostHandshakeAuth(connection, 0);
             SetOptions(connection, NoCompressedCertificates);
+            Control(connection, AddMode, ReleaseBuffers, 0);
         }
 
         if ((where & Leaves) != 0 && outcome < 0 && Want(connection) == Reading) ClearErrors();
@@ -93,6 +96,9 @@ internal static unsafe partial class OpenSslHandshakes
 
     [LibraryImport(Ssl, EntryPoint = "SSL_set_options")]
     private static partial ulong SetOptions(nint connection, ulong options);
+
+    [LibraryImport(Ssl, EntryPoint = "SSL_ctrl")]
+    private static partial long Control(nint connection, int command, long number, nint pointer);
 
     [LibraryImport(Ssl, EntryPoint = "SSL_get_ex_data")]
     private static partial nint GetData(nint connection, int index);

@@ -34,6 +34,20 @@ public sealed class GatheredOutputTests
     }
 
     [Fact]
+    public async Task AQuietConnectionTakesALargeBlockOnlyWhenASmallOneIsFull()
+    {
+        _tls.Released.SetResult();
+        await new GatheredOutput(_time).ServeAsync(_connection, connection =>
+        {
+            PipeWriter output = connection.Transport.Output;
+            Assert.Equal(GatheredOutput.SmallBytes, output.GetMemory().Length);
+            output.Advance(GatheredOutput.SmallBytes);
+            Assert.Equal(GatheredOutput.BufferBytes, output.GetMemory().Length);
+            return Task.CompletedTask;
+        }, _tls);
+    }
+
+    [Fact]
     public async Task TheWriterWaitsForAClientThatDoesNotReadUntilTheConnectionBreaks()
     {
         await new GatheredOutput(_time).ServeAsync(_connection, async connection =>

@@ -15,6 +15,10 @@ namespace MiniKube.ControlPlane.ApiServer.Storage.Cache;
 /// take no lock.</summary>
 public sealed partial class CacheSet
 {
+    /// <summary>Bookmarks for thousands of nodes at once would hold up all requests for a second.</summary>
+    private const int BookmarksAtOnce = 100;
+
+    private static readonly TimeSpan BookmarkPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BookmarkInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(3);
@@ -167,7 +171,15 @@ public sealed partial class CacheSet
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             foreach (KindCache cache in All)
-                cache.Bookmark();
+            {
+                foreach (CacheWatcher[] watchers in cache.Watchers().Chunk(BookmarksAtOnce))
+                {
+                    cache.Bookmark(watchers);
+                    if (watchers.Length == BookmarksAtOnce)
+                        await Task.Delay(BookmarkPause, _time, cancellationToken);
+                }
+            }
+
             DropRetired();
         }
     }

@@ -57,15 +57,21 @@ public sealed partial class KindCache
         return Register(new CacheWatcher(this, all, bookmarks: false), out snapshot);
     }
 
-    /// <summary>Sends the current revision to every watcher that requested bookmarks.</summary>
-    internal void Bookmark()
+    internal CacheWatcher[] Watchers()
+    {
+        lock (_gate)
+            return [.. _watchers.All];
+    }
+
+    /// <summary>Sends the current revision to those of these watchers that requested bookmarks, and have not ended.</summary>
+    internal void Bookmark(CacheWatcher[] watchers)
     {
         lock (_gate)
         {
-            if (_contents is null || _watchers.Count == 0)
+            if (_contents is null)
                 return;
             long revision = Math.Max(_feed.Revision, _contents.LastChange);
-            foreach (CacheWatcher watcher in _watchers.All)
+            foreach (CacheWatcher watcher in watchers.Where(_watchers.Contains))
                 watcher.Bookmark(revision);
         }
     }
