@@ -35,6 +35,22 @@ public sealed class HistoryCommandTests : ApiCommandTests
     [InlineData("get configmaps --at 5m", 1, "requires permission to list leases")]
     public Task Only_a_time_requires_the_leases(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
 
+    [Fact]
+    public Task Nodes_tell_the_time_while_the_leaders_are_alone()
+    {
+        _responses["leases"] = http =>
+        {
+            var revision = http.Request.Query["resourceVersion"] is [{ } asked] ? asked : "9";
+            var lease = http.Request.Path.Value!.Contains("kube-node-lease", StringComparison.Ordinal)
+                ? $$"""{"metadata": {}, "spec": {"renewTime": "2020-01-01T00:0{{revision}}:00.000000Z"} }"""
+                : """
+                  {"metadata": {"annotations": {"mk.dev/usual-lease-duration": "11"}}, "spec": {"renewTime": "2020-01-01T00:00:00.000000Z"}}
+                  """;
+            return FakeApi.JsonAsync(http, $$"""{"metadata": {"resourceVersion": "{{revision}}"}, "items": [{{lease}}]}""");
+        };
+        return AssertSaysAsync("diff configmaps --from 2020-01-01T00:05:30Z", 0, "(revision 5)");
+    }
+
     [Theory]
     [InlineData("get configmaps --at 0", 1)]
     [InlineData("diff configmaps --from 0", 2)]

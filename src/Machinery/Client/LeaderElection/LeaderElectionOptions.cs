@@ -3,6 +3,9 @@ namespace MiniKube.Machinery.Client.LeaderElection;
 /// <summary>The Lease, this candidate, and the times of the election.</summary>
 public sealed record LeaderElectionOptions
 {
+    /// <summary>Has the usual duration in seconds, while a Lease has the <see cref="LoneLeaseDuration"/>.</summary>
+    public const string LoneAnnotation = "mk.dev/usual-lease-duration";
+
     public string Namespace { get; init; } = "kube-system";
 
     public required string Name { get; init; }

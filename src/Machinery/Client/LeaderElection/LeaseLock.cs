@@ -11,8 +11,7 @@ namespace MiniKube.Machinery.Client.LeaderElection;
 /// safe because a rival must first change the Lease, and then waits for the usual duration, which exceeds the renew deadline.</remarks>
 internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOptions options, TimeProvider time)
 {
-    /// <summary>An annotation with the usual duration in seconds, while the Lease has the longer one of a lone leader.</summary>
-    private const string UsualDuration = "mk.dev/usual-lease-duration";
+    private const string UsualDuration = LeaderElectionOptions.LoneAnnotation;
 
     private readonly Lock _gate = new();
     private Lease? _seen;
@@ -121,7 +120,10 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
     private static bool IsLone(Lease lease) => lease.Annotations.ContainsKey(UsualDuration);
 
     private static Lease Unmarked(Lease lease) => IsLone(lease)
-        ? lease with { Metadata = lease.Metadata! with { Annotations = lease.Annotations.Where(a => a.Key != UsualDuration).ToDictionary() } }
+        ? lease with
+        {
+            Metadata = lease.Metadata! with { Annotations = lease.Annotations.Where(a => a.Key != UsualDuration).ToDictionary() },
+        }
         : lease;
 
     private Lease Taken(Lease current)

@@ -39,7 +39,7 @@ internal sealed class LeaseServer : IAsyncDisposable
             {
                 ApiVersion = "coordination.k8s.io/v1",
                 Kind = "Lease",
-                Metadata = new ObjectMeta { Name = "work", Namespace = "kube-system", ResourceVersion = version, Annotations = annotations },
+                Metadata = new() { Name = "work", Namespace = "kube-system", ResourceVersion = version, Annotations = annotations },
                 Spec = spec,
             };
             foreach (var watch in _watches) watch.Writer.TryWrite(Event());

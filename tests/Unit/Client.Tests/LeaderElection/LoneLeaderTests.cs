@@ -86,7 +86,7 @@ public sealed class LoneLeaderTests : IAsyncLifetime
         var waiting = rival.RunAsync(_ => Task.CompletedTask, stop.Token);
         await Eventually.TrueAsync(() => rival.Leader == "one", "two sees one");
 
-        _server.Put(lone.Spec, lone.Annotations);
+        _server.Put(lone.Spec, lone.Metadata!.Annotations);
 
         await Eventually.TrueAsync(() => Stored.Seconds == 15, "the lease is shortened");
         await stop.CancelAsync();

@@ -6,20 +6,23 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
+using MiniKube.Machinery.Client.LeaderElection;
 
 namespace MiniKube.Cli.Mk.Resources.History;
 
 /// <summary>A revision of the store, at which objects can be listed. The store records no times, so a time is found with the Leases in
-/// kube-system: leaders renew them every few seconds.</summary>
+/// kube-system: leaders renew them every few seconds. A lone leader does not, so the Leases of nodes tell the time then.</summary>
 /// <param name="Time">The last renewal up to this revision; null if it is not known.</param>
 public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 {
     public const string Forms =
         "an age (5m), a time (14:03:20, \"2026-01-31 14:03:20\" or 2026-01-31T14:03:20Z) or a resource version";
 
-    public const string Help = Forms + "; times are accurate to about 3 seconds";
+    public const string Help = Forms + "; times are accurate to about 3 seconds, or 10 with one control-plane machine";
 
     public const string DeletedTypeHint = "To read the earlier objects of a deleted CustomResourceDefinition, create it again.";
+
+    private const string NodeLeases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases?limit=20";
 
     /// <summary>Represents the present for users who cannot read Leases. Each list is read at the latest revision.</summary>
     private static readonly Moment Latest = new(long.MaxValue);
@@ -49,7 +52,7 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 
         var wanted = TimeOf(text, time.GetLocalNow());
         if (now == Latest)
-            throw new CommandException("an age or a time requires permission to list leases in the namespace kube-system; "
+            throw new CommandException("an age or a time requires permission to list leases in kube-system and kube-node-lease; "
                 + "use a resource version instead, such as the metadata.resourceVersion of an object or an event");
         var found = await SearchAsync(wanted, now, r => ReadAsync(session, r, cancellationToken));
         if (found.Time > wanted)
@@ -112,6 +115,9 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         ? string.Create(CultureInfo.InvariantCulture, $"{time.ToLocalTime():yyyy-MM-dd HH:mm:ss} (revision {Revision})")
         : string.Create(CultureInfo.InvariantCulture, $"revision {Revision}");
 
+    private static List<Lease> LeasesOf(JsonObject list) =>
+        [.. (list["items"]?.AsArray() ?? []).Select(item => ApiJson.FromDocument<Lease>(item!.AsObject()))];
+
     private static string At(string path, long revision) => string.Create(CultureInfo.InvariantCulture,
         $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}resourceVersion={revision}&resourceVersionMatch=Exact");
 
@@ -121,8 +127,10 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         try
         {
             var list = await session.GetAsync(revision is { } earlier ? At(path, earlier) : path, cancellationToken);
-            var renewals = (list["items"]?.AsArray() ?? []).Select(l => ApiJson.FromDocument<Lease>(l!.AsObject()).Spec?.RenewTime?.Value);
-            return new Moment(long.Parse((string)list["metadata"]!["resourceVersion"]!, CultureInfo.InvariantCulture), renewals.Max());
+            var (found, leases) = (long.Parse((string)list["metadata"]!["resourceVersion"]!, CultureInfo.InvariantCulture), LeasesOf(list));
+            if (leases.Exists(lease => lease.Annotations.ContainsKey(LeaderElectionOptions.LoneAnnotation)))
+                leases.AddRange(LeasesOf(await session.GetAsync(At(NodeLeases, found), cancellationToken)));
+            return new Moment(found, leases.Max(lease => lease.Spec?.RenewTime?.Value));
         }
         catch (StatusException e) when (e.IsExpired)
         {
