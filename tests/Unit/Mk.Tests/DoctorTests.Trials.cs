@@ -76,6 +76,18 @@ public sealed partial class DoctorTests
     }
 
     [Theory]
+    [InlineData(0, "✓ the add-ons run")]
+    [InlineData(1, "✗ the add-on storage is not healthy: no pod serves it")]
+    public void A_provisioner_is_missed_only_if_a_node_should_run_it(int wanted, string line)
+    {
+        var provisioner = Parse<DaemonSet>("{metadata: {name: mk-local-provisioner, namespace: kube-system}}") with
+        {
+            Status = new() { DesiredNumberScheduled = wanted, CurrentNumberScheduled = wanted },
+        };
+        Says(line, Tried(WithDns with { DaemonSets = [provisioner] }, Trial.OfDns(Healthy.Spec), ""));
+    }
+
+    [Theory]
     [InlineData(Trial.NoResponse, "✗ Services do not answer on node-1")]
     [InlineData(Trial.NoRoute, "! node-1 has no route to cluster IPs")]
     public void A_Service_must_answer(string outcome, string line) => Says(line, Tried(WithDns, Trial.OfService(Healthy.Spec), outcome));

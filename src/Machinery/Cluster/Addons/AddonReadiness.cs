@@ -74,8 +74,8 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
         }
     }
 
-    /// <summary>Every node has a provisioner, the control plane has DNS, and metrics can be anywhere. The gateway starts on demand.
-    /// </summary>
+    /// <summary>Workers have a provisioner, the control plane has DNS, and metrics can be anywhere. The gateway starts on demand, and so
+    /// does the provisioner on a machine of the control plane.</summary>
     private IEnumerable<string> Absent(List<Pod> pods)
     {
         string[] names = cluster.Spec.IsWorker ? ["storage"]

@@ -85,6 +85,6 @@ internal static class AddonChecks
         var service = api.Services.FirstOrDefault(s => addon == AddonPods.Dns ? s.Spec?.ClusterIP == facts.Spec.ClusterDns : s.Key == key);
         return service is not null ? !api.HasReadyEndpoint(service)
             : addon == AddonPods.Dns ? api.Services.Count > 0 && !facts.Spec.IsDisabled(OptionalParts.Dns)
-            : api.DaemonSets.Any(d => d.Key == key && d.Status is { NumberReady: 0 });
+            : api.DaemonSets.Any(d => d.Key == key && d.Status is { NumberReady: 0, DesiredNumberScheduled: > 0 });
     }
 }
