@@ -17,6 +17,8 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
     private Lease? _seen;
     private long _seenAt;
     private bool _isGone;
+
+    /// <summary>Never reset, because a rival of an earlier release would not shorten a long Lease.</summary>
     private bool _hasRival;
 
     public string? Holder
@@ -56,6 +58,8 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
     {
         lock (_gate)
         {
+            _hasRival |= Holder is { } holder && holder != options.Identity && lease.Spec?.HolderIdentity == holder
+                && lease.Spec.RenewTime != _seen!.Spec!.RenewTime;
             if (_seen is null || !SameRecord(_seen.Spec, lease.Spec)) _seenAt = time.GetTimestamp();
             (_seen, _isGone) = (lease, false);
         }
@@ -101,7 +105,7 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
         }
 
         Observe(current);
-        _hasRival = mine is not null && IsMine && (_hasRival || (IsLone(mine) && !IsLone(current)));
+        if (mine is not null && IsLone(mine) && !IsLone(current)) _hasRival = true;
         if (TakenFor == TimeSpan.Zero) return await TryUpdateAsync(current, cancellationToken);
         if (IsLone(current)) await ShortenAsync(current, cancellationToken);
         return false;

@@ -67,6 +67,21 @@ public sealed class LoneLeaderTests : IAsyncLifetime
         Assert.False(await _leader.TryTakeAsync(default));
     }
 
+    [Theory]
+    [InlineData(true, 15)]
+    [InlineData(false, 600)]
+    public async Task A_successor_is_alone_only_if_it_never_saw_the_other_candidate_alive(bool renews, int seconds)
+    {
+        var (successor, usual) = (Candidate("two"), _server.Lease!.Spec! with { LeaseDurationSeconds = 15 });
+        _server.Put(usual);
+        Assert.False(await TakeAfterAsync(successor, 1));
+        if (renews) _server.Put(usual with { RenewTime = _time.GetUtcNow() });
+        Assert.False(await TakeAfterAsync(successor, 1));
+
+        Assert.True(await TakeAfterAsync(successor, 15));
+        Assert.Equal(("two", seconds), Stored);
+    }
+
     [Fact]
     public async Task A_read_that_the_store_has_not_confirmed_is_no_renewal()
     {
