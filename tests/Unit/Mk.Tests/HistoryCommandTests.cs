@@ -35,8 +35,10 @@ public sealed class HistoryCommandTests : ApiCommandTests
     [InlineData("get configmaps --at 5m", 1, "requires permission to list leases")]
     public Task Only_a_time_requires_the_leases(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
 
-    [Fact]
-    public Task Nodes_tell_the_time_while_the_leaders_are_alone()
+    [Theory]
+    [InlineData("2020-01-01T00:05:30Z", "(revision 5)")]
+    [InlineData("2020-01-01T00:20:00Z", "Warning: no Lease was renewed for a while")]
+    public Task Nodes_tell_the_time_while_the_leaders_are_alone(string time, string text)
     {
         _responses["leases"] = http =>
         {
@@ -48,7 +50,7 @@ public sealed class HistoryCommandTests : ApiCommandTests
                   """;
             return FakeApi.JsonAsync(http, $$"""{"metadata": {"resourceVersion": "{{revision}}"}, "items": [{{lease}}]}""");
         };
-        return AssertSaysAsync("diff configmaps --from 2020-01-01T00:05:30Z", 0, "(revision 5)");
+        return AssertSaysAsync($"diff configmaps --from {time}", 0, text);
     }
 
     [Theory]

@@ -58,6 +58,9 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         if (found.Time > wanted)
             await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
                 $"Warning: the history does not go back to {wanted.ToLocalTime():yyyy-MM-dd HH:mm:ss}; it begins at {found}"));
+        else if (wanted - found.Time > TimeSpan.FromMinutes(1))
+            await Console.Error.WriteLineAsync($"Warning: no Lease was renewed for a while after {found}, so the result may include "
+                + "later changes; a resource version is exact");
         return found;
     }
 
