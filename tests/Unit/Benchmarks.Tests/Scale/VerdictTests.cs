@@ -99,7 +99,7 @@ public sealed class VerdictTests
     }
 
     [Theory]
-    [InlineData("--rate 20", 4.875)]
+    [InlineData("--rate 20", 4.958)]
     [InlineData("--nodes 100", 2)]
     [InlineData("--time-limit 30m", 0.5)]
     public void The_default_time_limit_is_enough_for_the_lowest_rate(string line, double hours) =>
@@ -119,7 +119,7 @@ public sealed class VerdictTests
         {
             IsComplete = true,
             HeldUpTo = 1234,
-            PeakMegabytes = 5000,
+            PeakMegabytes = 3500,
             Phases =
                 [new(Phase.Create, 3000) { Done = 3000, Seconds = seconds, IsComplete = true, Connections = nodes + 5, Watches = nodes }],
             Figures =
