@@ -99,7 +99,7 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
     ];
 
     /// <param name="flags">They replace those of the same names.</param>
-    private Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
+    private static Launch From(ProcessSpec usual, string component, string program, string[] flags) => new(usual.Name, component, program,
         [.. usual.Arguments.ExceptBy(LeftOut.Concat(flags.Select(NameOf)), NameOf), .. flags], usual.Environment);
 
     private static string NameOf(string flag) => flag.Split('=')[0];
