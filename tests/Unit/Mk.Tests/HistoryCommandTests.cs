@@ -35,6 +35,19 @@ public sealed class HistoryCommandTests : ApiCommandTests
     [InlineData("get configmaps --at 5m", 1, "requires permission to list leases")]
     public Task Only_a_time_requires_the_leases(string line, int exitCode, string text) => AssertSaysAsync(line, exitCode, text);
 
+    [Fact]
+    public Task A_time_does_not_require_the_leases_of_nodes()
+    {
+        _responses["leases"] = http => http.Request.Path.Value!.Contains("kube-node-lease", StringComparison.Ordinal)
+            ? FakeApi.StatusAsync(http, 403, "Forbidden", "leases are forbidden")
+            : FakeApi.JsonAsync(http, """
+                {"metadata": {"resourceVersion": "9"}, "items": [
+                  {"metadata": {"annotations": {"mk.dev/usual-lease-duration": "11"}},
+                   "spec": {"renewTime": "2020-01-01T00:00:00.000000Z"}}]}
+                """);
+        return AssertSaysAsync("diff configmaps --from 2020-01-01T00:05:00Z", 0, "Warning: no Lease was renewed for a while");
+    }
+
     [Theory]
     [InlineData("2020-01-01T00:05:30Z", "(revision 5)")]
     [InlineData("2020-01-01T00:20:00Z", "Warning: no Lease was renewed for a while")]

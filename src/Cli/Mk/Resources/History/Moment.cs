@@ -52,7 +52,7 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 
         var wanted = TimeOf(text, time.GetLocalNow());
         if (now == Latest)
-            throw new CommandException("an age or a time requires permission to list leases in kube-system and kube-node-lease; "
+            throw new CommandException("an age or a time requires permission to list leases in the namespace kube-system; "
                 + "use a resource version instead, such as the metadata.resourceVersion of an object or an event");
         var found = await SearchAsync(wanted, now, r => ReadAsync(session, r, cancellationToken));
         if (found.Time > wanted)
@@ -124,6 +124,19 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
     private static string At(string path, long revision) => string.Create(CultureInfo.InvariantCulture,
         $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}resourceVersion={revision}&resourceVersionMatch=Exact");
 
+    /// <summary>Empty for a user who may not list them. Times are then only as accurate as the leaders' rare renewals.</summary>
+    private static async Task<List<Lease>> ReadNodeLeasesAsync(ApiSession session, long revision, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return LeasesOf(await session.GetAsync(At(NodeLeases, revision), cancellationToken));
+        }
+        catch (StatusException e) when (e.IsForbidden)
+        {
+            return [];
+        }
+    }
+
     private static async Task<Moment?> ReadAsync(ApiSession session, long? revision, CancellationToken cancellationToken)
     {
         var path = BuiltInResources.Of<Lease>().Path("kube-system");
@@ -132,7 +145,7 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
             var list = await session.GetAsync(revision is { } earlier ? At(path, earlier) : path, cancellationToken);
             var (found, leases) = (long.Parse((string)list["metadata"]!["resourceVersion"]!, CultureInfo.InvariantCulture), LeasesOf(list));
             if (leases.Exists(lease => lease.Annotations.ContainsKey(LeaderElectionOptions.LoneAnnotation)))
-                leases.AddRange(LeasesOf(await session.GetAsync(At(NodeLeases, found), cancellationToken)));
+                leases.AddRange(await ReadNodeLeasesAsync(session, found, cancellationToken));
             return new Moment(found, leases.Max(lease => lease.Spec?.RenewTime?.Value));
         }
         catch (StatusException e) when (e.IsExpired)
