@@ -29,7 +29,7 @@ public sealed class StreamTests(LocalClusterFixture cluster)
     {
         await cluster.ExampleAsync();
         var script = $"{transport}timeout 300 kubectl port-forward deployment/web {port}:8080 >/dev/null & forward=$!; "
-            + $"for i in $(seq 1000); do curl -s -m 5 http://127.0.0.1:{port}/ && break; sleep 0.2; done; kill $forward; wait $forward";
+            + $"while kill -0 $forward && ! curl -s -m 5 http://127.0.0.1:{port}/; do sleep 0.2; done; kill $forward; wait $forward";
         (await cluster.ShellAsync(script)).MustSay("version 1");
     }
 

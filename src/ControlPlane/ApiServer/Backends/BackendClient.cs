@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Backends;
 public sealed class BackendClient(Func<IPAddress, bool> allows, InputTurns turns, IPodNetwork? network = null) : IDisposable
 {
     public HttpMessageInvoker Invoker { get; } =
-        new(new UnsharedConnections(allows, ClientTls.Unverified(), TimeSpan.FromSeconds(10), turns, network));
+        new(new UnsharedConnections(allows, ClientTls.Unverified(), turns, network));
 
     public void Dispose() => Invoker.Dispose();
 }

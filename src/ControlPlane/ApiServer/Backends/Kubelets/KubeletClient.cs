@@ -20,7 +20,7 @@ public sealed class KubeletClient : IDisposable
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
     public KubeletClient(IKubeletClientOptions options, TimeProvider time, Func<IPAddress, bool> allows) =>
-        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), TimeSpan.FromSeconds(5), new InputTurns()));
+        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), new InputTurns()));
 
     /// <summary>Requests must name the node in their Host header, against which the certificate is verified.</summary>
     public HttpMessageInvoker Invoker { get; }

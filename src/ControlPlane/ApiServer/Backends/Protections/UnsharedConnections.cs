@@ -9,18 +9,21 @@ namespace MiniKube.ControlPlane.ApiServer.Backends.Protections;
 /// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
 internal sealed class UnsharedConnections : DelegatingHandler
 {
+    /// <summary>As long as kube-apiserver dials. It includes the TLS handshake, for which a busy node can take many seconds.</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
+
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
-    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout,
-        InputTurns turns, IPodNetwork? network = null)
+    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, InputTurns turns,
+        IPodNetwork? network = null)
         : this(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
             ActivityHeadersPropagator = null,
-            ConnectTimeout = connectTimeout,
+            ConnectTimeout = ConnectTimeout,
             ConnectCallback = async (context, cancellationToken) =>
                 turns.Limit(await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, network, cancellationToken),
                     TenantOf(context)),
