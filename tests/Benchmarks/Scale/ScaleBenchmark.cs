@@ -36,11 +36,12 @@ internal static class ScaleBenchmark
         return Verdict.Of(runs[0].Result).IsMet ? 0 : 1;
     }
 
-    /// <exception cref="OptionException">A side has no saved cluster, or the two differ in size.</exception>
+    /// <exception cref="OptionException">A side has no usable saved cluster, or the two differ in size.</exception>
     private static ScaleOptions WithSavedSize(ScaleOptions options)
     {
         if (options.Load.Length == 0) return options;
-        var sizes = options.Sides.Select(side => SavedCluster.Read(options.Load, side)).Select(saved => (saved.Nodes, saved.Pods));
+        var sizes = options.Sides.Select(side => SavedCluster.ReadUsable(options.Load, side))
+            .Select(saved => (saved.Nodes, saved.Pods));
         return sizes.Distinct().ToList() is [var (nodes, pods)] ? options with { GivenNodes = nodes, GivenPods = pods }
             : throw new OptionException("load", "the two saved clusters differ in size; choose one with --only");
     }

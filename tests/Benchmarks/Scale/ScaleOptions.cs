@@ -31,10 +31,10 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     public TimeSpan Churn { get; init; } = TimeSpan.FromMinutes(5);
 
     [Flag("save", "Keep the filled cluster in this folder, instead of deleting its pods.")]
-    public string Save { get; init; } = "";
+    public string? GivenSave { get; init; }
 
     [Flag("load", "Begin with a copy of the cluster that --save has kept in this folder, instead of filling one.")]
-    public string Load { get; init; } = "";
+    public string? GivenLoad { get; init; }
 
     [Flag("grow", "After the churn, add this many nodes and 30 pods for each, again and again, until an objective is missed.")]
     public int Grow { get; init; }
@@ -66,6 +66,10 @@ internal sealed record ScaleOptions : IBenchmarkOptions
     [Flag("kube-controller-manager", "Path to kube-controller-manager.")]
     public string KubeControllerManager { get; init; } = "";
 
+    public string Save => GivenSave ?? "";
+
+    public string Load => GivenLoad ?? "";
+
     public int Nodes => GivenNodes ?? 5000;
 
     public int Pods => GivenPods ?? Nodes * LoadPlan.PodsPerNode;
@@ -92,6 +96,7 @@ internal sealed record ScaleOptions : IBenchmarkOptions
         if (Grow is < 0 or > MaxNodes) return "--grow must be between 0 and 10000";
         if (TimeLimit <= TimeSpan.Zero || TimeLimit > TimeSpan.FromDays(1)) return "--time-limit must be greater than 0 and at most 24h";
         if (Output.Length == 0 || Bundle.Length == 0) return "--output and --bundle must not be empty";
+        if (GivenSave is "" || GivenLoad is "") return "--save and --load must not be empty";
         if (Churn < TimeSpan.FromSeconds(1) || Churn > TimeSpan.FromHours(1)) return "--churn must be between 1s and 1h";
         if (Save.Length > 0 && (Grow > 0 || Load.Length > 0)) return "--save cannot be combined with --grow or --load";
         if (Load.Length > 0 && (GivenNodes ?? GivenPods) is not null) return "--load decides the size, so leave out --nodes and --pods";

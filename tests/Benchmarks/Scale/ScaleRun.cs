@@ -55,7 +55,7 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
         try
         {
             cluster.Write(paths, folder, side.Key);
-            return $"The cluster is saved. To begin with it, use --load {options.Save}";
+            return $"The cluster is saved. To begin with it, use --load {Installation.Quote(options.Save)}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

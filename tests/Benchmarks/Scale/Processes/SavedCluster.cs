@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Benchmarks.Scale.Processes;
 
@@ -30,13 +31,31 @@ internal sealed record SavedCluster(int Nodes, int Pods, int[] Ports)
         var problem = $"\"{file}\" is missing or damaged; give a folder that --save has written";
         try
         {
-            return JsonSerializer.Deserialize<SavedCluster>(File.ReadAllText(file), Json) is { Ports.Length: ScaleLayout.PortCount } saved
-                ? saved : throw new OptionException("load", problem);
+            var saved = JsonSerializer.Deserialize<SavedCluster>(File.ReadAllText(file), Json);
+            return saved is { Nodes: > 0, Pods: > 0, Ports.Length: ScaleLayout.PortCount }
+                && saved.Ports.All(port => port is > 0 and <= ushort.MaxValue) ? saved : throw new OptionException("load", problem);
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
             throw new OptionException("load", problem, e);
         }
+    }
+
+    /// <summary>Reads a saved cluster that can start now. With new certificates or empty stores, it would start and never fill.</summary>
+    /// <exception cref="OptionException">A part of it is missing, or one of its ports is taken.</exception>
+    public static SavedCluster ReadUsable(string folder, string side)
+    {
+        var (saved, paths) = (Read(folder, side), new ClusterPaths(Path.Combine(folder, side)));
+        string[] parts =
+        [
+            paths.PkiFile("ca.crt"), paths.PkiFile("ca.key"),
+            .. Enumerable.Range(1, ScaleLayout.Stores).Select(n => Path.Combine(paths.Store(n), "member")),
+        ];
+        if (Array.Find(parts, part => !Path.Exists(part)) is { } missing)
+            throw new OptionException("load", $"\"{missing}\" is missing; fill and save the cluster again");
+        return Array.Find(saved.Ports, port => !LoopbackPorts.IsFree(port)) is > 0 and var taken
+            ? throw new OptionException("load", $"the saved cluster needs port {taken} of 127.0.0.1, which another program uses")
+            : saved;
     }
 
     /// <summary>A run works on a copy, so each one begins with the same cluster.</summary>

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using MiniKube.Benchmarks.Scale.Processes;
 using MiniKube.Machinery.Cluster;
 
@@ -31,11 +33,30 @@ public sealed class SavedClusterTests : IDisposable
     [InlineData(null)]
     [InlineData("{")]
     [InlineData("""{"nodes":1,"pods":30,"ports":[1]}""")]
+    [InlineData("""{"nodes":-5,"pods":30,"ports":[1,2,3,4,5,6,7,8,9,10,11,12]}""")]
+    [InlineData("""{"nodes":5,"pods":30,"ports":[1,2,3,4,5,6,7,8,9,10,11,70000]}""")]
     public void A_folder_without_a_saved_cluster_is_refused_by_name(string? text)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, "ours")).FullName;
         if (text is not null) File.WriteAllText(Path.Combine(folder, "saved.json"), text);
 
         Assert.StartsWith("--load: ", Assert.Throws<OptionException>(() => SavedCluster.Read(_folder, "ours")).Message);
+    }
+
+    [Theory]
+    [InlineData("pki/ca.key", "pki/ca.key\" is missing")]
+    [InlineData("store-2/member", "store-2/member\" is missing")]
+    [InlineData(null, "which another program uses")]
+    public void A_saved_cluster_that_cannot_start_is_refused_before_the_run(string? lost, string expected)
+    {
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        var filled = new ClusterPaths(Path.Combine(_folder, "filled"));
+        string[] parts = ["pki/ca.crt", "pki/ca.key", "store-1/member", "store-2/member", "store-3/member"];
+        foreach (var part in parts.Where(part => part != lost)) Directory.CreateDirectory(Path.Combine(filled.Root, part));
+        new SavedCluster(10, 300, [.. Enumerable.Repeat(((IPEndPoint)other.LocalEndpoint).Port, ScaleLayout.PortCount)])
+            .Write(filled, _folder, "ours");
+
+        Assert.Contains(expected, Assert.Throws<OptionException>(() => SavedCluster.ReadUsable(_folder, "ours")).Message);
     }
 }

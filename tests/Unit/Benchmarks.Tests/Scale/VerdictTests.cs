@@ -88,6 +88,8 @@ public sealed class VerdictTests
     [InlineData("--save a --grow 5", "--save cannot be combined")]
     [InlineData("--load a --nodes 5000", "--load decides the size")]
     [InlineData("--load a --skip churn", "nothing to judge")]
+    [InlineData("--save=", "--save and --load must not be empty")]
+    [InlineData("--load=", "--save and --load must not be empty")]
     [InlineData("--only etcd", "--only")]
     [InlineData("--etcd /bin/etcd", "--kube-apiserver")]
     public void A_wrong_option_is_refused_by_name(string line, string expected)
