@@ -46,9 +46,9 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
         {
             var seconds = phases.Sum(phase => phase.Seconds);
             var churn = phases.Sum(phase => phase.Changes) / seconds;
-            var rates = string.Join(", ", phases.Select(phase => $"{phase.Name} {Count(phase.Changes / phase.Seconds)}"));
+            var rates = string.Join(", ", phases.Select(phase => $"{phase.Name} {Count(Math.Floor(phase.Changes / phase.Seconds))}"));
             yield return new(stage.IsComplete || seconds >= 60 ? churn >= Objective.Churn : null,
-                $"pods created or deleted in a second: {Count(churn)}, at least {Count(Objective.Churn)} required ({rates})");
+                $"pods created or deleted in a second: {Count(Math.Floor(churn))}, at least {Count(Objective.Churn)} required ({rates})");
         }
 
         if (stage.Phases.FindAll(phase => phase.IsComplete) is [_, ..] complete)
@@ -65,7 +65,7 @@ internal sealed record Verdict(bool IsMet, string Headline, IReadOnlyList<Check>
     private static IEnumerable<Check> Remarks(RunResult run, Stage stage)
     {
         if (run.Ending is not null) yield return new(stage.IsComplete ? null : false, $"the run ended early: {run.Ending}");
-        if (!Meets(stage))
+        if (!Meets(stage) && stage.Kind == StageKind.Base)
         {
             yield return new(null, stage.HeldUpTo > 0
                 ? $"calls, lists and starts were all within their limits up to {Count(stage.HeldUpTo, "running pod")}"

@@ -18,6 +18,14 @@ public sealed class VerdictTests
         Says(false, Run(Stage(100, seconds: 200)), "✗ pods created or deleted in a second: 15");
 
     [Fact]
+    public void A_rate_that_is_just_too_low_is_not_rounded_up_to_the_required_one() =>
+        Says(false, Run(Stage(100, seconds: 151)), "✗ pods created or deleted in a second: 19, at least 20 required (create 19)");
+
+    [Fact]
+    public void A_missed_churn_names_no_size_up_to_which_the_limits_held() =>
+        Assert.DoesNotContain("within their limits", Verdict.Of(Run(Stage(100), Stage(100, StageKind.Full, slowest: 2))).ToString());
+
+    [Fact]
     public void A_replaced_pod_is_two_changes() => Says(true,
         Run(Stage(100, StageKind.Full) with { Phases = [Stage(100, seconds: 200).Phases[^1] with { Name = Phase.Churn }] }),
         "✓ pods created or deleted in a second: 30");
