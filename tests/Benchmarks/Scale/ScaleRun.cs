@@ -11,7 +11,8 @@ namespace MiniKube.Benchmarks.Scale;
 /// <param name="sampled">Called after each sample.</param>
 internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result, string logs, Action<Sample> sampled) : IDisposable
 {
-    private static readonly TimeSpan MaxStart = TimeSpan.FromMinutes(3);
+    /// <summary>The stores and the API server of a saved cluster first read all its objects, which takes minutes at full size.</summary>
+    private readonly TimeSpan _maxStart = TimeSpan.FromMinutes(result.IsLoaded ? 20 : 3);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<string?> _ending = new();
@@ -86,7 +87,7 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
     /// cluster start later, when its nodes are back.</summary>
     private async Task StartAsync(ScaleLayout layout, RunningProcesses plane, Observers observers, CancellationToken stop)
     {
-        await using var limit = new Timer(_ => End("the control plane did not become ready"), null, MaxStart, Timeout.InfiniteTimeSpan);
+        await using var limit = new Timer(_ => End("the control plane did not become ready"), null, _maxStart, Timeout.InfiniteTimeSpan);
         for (var n = 1; n <= ScaleLayout.Stores; n++) plane.Start(layout.Store(n));
         await plane.LeaderAsync(stop);
         plane.Start(layout.ApiServer());
