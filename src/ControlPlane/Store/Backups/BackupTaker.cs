@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.Store.Backups.Etcd;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.State;
+using MiniKube.ControlPlane.Store.Threads;
 
 
 namespace MiniKube.ControlPlane.Store.Backups;
@@ -17,7 +18,8 @@ internal sealed class BackupTaker(IConsensus consensus, StoreStateMachine state,
         await using var moment = state.CaptureForReading();
         var now = time.GetUtcNow();
         var file = BackupCatalog.NameFor(now, moment.View.Revision);
-        var snapshot = await Task.Run(() => new EtcdSnapshotWriter(new SnapshotOrigin(moment, members, applied, term)), cancellationToken);
+        var snapshot = await OwnThreads.RunAsync(
+            () => new EtcdSnapshotWriter(new SnapshotOrigin(moment, members, applied, term)), cancellationToken);
         return await catalog.AddAsync(
             file,
             async target =>

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Leases;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.State;
+using MiniKube.ControlPlane.Store.Threads;
 
 namespace MiniKube.ControlPlane.Store.Backups;
 
@@ -83,7 +84,7 @@ internal sealed class RestoreDrill(BackupCatalog catalog, TimeProvider time)
             checks.Add(Check("keys", record.Keys, keys.LiveKeys));
             checks.Add(Check("versions", record.Versions, keys.Count));
             checks.Add(Check("leases", record.Leases, moment.Leases.Count));
-            checks.Add(new DrillCheck("hash", $"{record.KeysHash:x8}", $"{await Task.Run(keys.HashAll, cancellationToken):x8}"));
+            checks.Add(new DrillCheck("hash", $"{record.KeysHash:x8}", $"{await OwnThreads.RunAsync(keys.HashAll, cancellationToken):x8}"));
         }
 
         if (state.Alarms.IsRaised(AlarmType.Corrupt)) throw new InvalidDataException("the backup was taken during a CORRUPT alarm");

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.Store.Membership;
+using MiniKube.ControlPlane.Store.Threads;
 using MiniKube.ControlPlane.Store.Wal;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Raft;
@@ -76,8 +77,11 @@ public sealed record ConsensusOptions
     /// <summary>The clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Where background work runs: writing snapshot files, preparing the log's next segment.</summary>
+    /// <summary>Where background work runs: reading the log ahead, preparing its next segment.</summary>
     public TaskScheduler Background { get; init; } = TaskScheduler.Default;
+
+    /// <summary>Where snapshot files are written.</summary>
+    internal TaskScheduler Snapshots { get; init; } = OwnThreads.Shared;
 
     /// <summary>Runs the loops.</summary>
     internal ILoopRunner Loops { get; init; } = LoopThreads.Shared;

@@ -73,7 +73,7 @@ internal sealed class SnapshotTaker(
         header.Removed.AddRange(members.List.Removed);
         _running = Task.Factory.StartNew(
             () => WriteAsync(source, header, point, throttled), CancellationToken.None, TaskCreationOptions.DenyChildAttach,
-            options.Background).Unwrap();
+            options.Snapshots).Unwrap();
     }
 
     /// <summary>

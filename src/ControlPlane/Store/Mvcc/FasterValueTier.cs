@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using MiniKube.ControlPlane.Store.Threads;
 using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.Store.Mvcc;
@@ -80,7 +81,7 @@ internal sealed class FasterValueTier : IValueTier
         if (engine.Size < _compactAt || engine.Size < 2 * _live) return;
         lock (_gate)
         {
-            if (_compacting.IsCompleted) _compacting = Task.Run(() => engine.Compact(whole: false));
+            if (_compacting.IsCompleted) _compacting = OwnThreads.RunAsync(() => engine.Compact(whole: false));
         }
     }
 
@@ -121,7 +122,7 @@ internal sealed class FasterValueTier : IValueTier
                 // The size overstates the garbage, because it includes the unused ends of pages, which no compaction frees.
                 if (Math.Min(Volatile.Read(ref _removed), engine.Size - Volatile.Read(ref _live)) <= ValueEngine.SegmentBytes) return;
                 Interlocked.Exchange(ref _removed, 0);
-                engine.Compact(whole: true);
+                await OwnThreads.RunAsync(() => engine.Compact(whole: true));
             });
         }
     }

@@ -3,6 +3,7 @@ using Grpc.Core;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.State;
+using MiniKube.ControlPlane.Store.Threads;
 
 namespace MiniKube.ControlPlane.Store.Services;
 
@@ -131,7 +132,8 @@ internal sealed class MaintenanceService(StoreNode node, Callers callers, Mainte
     private async Task<uint> HashAsync(MvccView view, long revision, bool isOfRevision, CancellationToken cancellationToken)
     {
         uint? hash = null;
-        await metrics.HashAsync(isOfRevision, async () => hash = await Task.Run(() => KvHash.Of(view, revision), cancellationToken));
+        await metrics.HashAsync(isOfRevision,
+            async () => hash = await OwnThreads.RunAsync(() => KvHash.Of(view, revision), cancellationToken));
         return hash ?? throw StoreError.Corrupt.ToException();
     }
 

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using MiniKube.ControlPlane.Store.Backups.Etcd;
 using MiniKube.ControlPlane.Store.Snapshots;
+using MiniKube.ControlPlane.Store.Threads;
 
 namespace MiniKube.ControlPlane.Store.Services;
 
@@ -17,7 +18,8 @@ internal static class SnapshotSender
         await node.BarrierAsync();
         var (members, applied, term) = (node.Consensus.Members, node.Consensus.AppliedIndex, node.Consensus.Leader.Term);
         await using var state = node.State.CaptureForReading();
-        var snapshot = await Task.Run(() => new EtcdSnapshotWriter(new SnapshotOrigin(state, members, applied, term)), cancellationToken);
+        var snapshot = await OwnThreads.RunAsync(
+            () => new EtcdSnapshotWriter(new SnapshotOrigin(state, members, applied, term)), cancellationToken);
         await using var blobs = new BlobStream(responses, snapshot.Length);
         await snapshot.WriteAsync(blobs, cancellationToken);
     }

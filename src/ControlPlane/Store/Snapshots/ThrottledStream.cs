@@ -7,7 +7,9 @@ namespace MiniKube.ControlPlane.Store.Snapshots;
 internal sealed class ThrottledStream(Stream target, TimeProvider time) : WriteOnlyStream
 {
     private const int PausePerWork = 2;
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Only for a process that was suspended. On a busy machine, one write can take a good part of a second.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
     private long _began = time.GetTimestamp();
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)

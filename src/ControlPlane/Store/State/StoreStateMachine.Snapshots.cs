@@ -3,6 +3,7 @@ using Google.Protobuf;
 using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Mvcc;
+using MiniKube.ControlPlane.Store.Threads;
 
 namespace MiniKube.ControlPlane.Store.State;
 
@@ -31,7 +32,7 @@ internal sealed partial class StoreStateMachine
         await using var pinned = CaptureForReading();
         var view = pinned.View;
         if (view.Resolve(revision, out var at) is not null) return null;
-        if (await Task.Run(() => KvHash.Of(view, at), cancellationToken) is { } hash)
+        if (await OwnThreads.RunAsync(() => KvHash.Of(view, at), cancellationToken) is { } hash)
             return new HistoryHash(at, view.CompactRevision, view.Revision, hash);
 
         // A snapshot that was installed meanwhile lacks the values that it has compacted, even if they are pinned.

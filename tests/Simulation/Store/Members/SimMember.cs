@@ -203,6 +203,7 @@ internal sealed class SimMember
         Random = new Random(_world.Random.Next()),
         Time = clock,
         Background = new ProcessScheduler(process),
+        Snapshots = new ProcessScheduler(process),
         Loops = new ProcessLoops(process, clock, DiskMicros, _world.Settings.Bug == StoreBug.AckBeforeSync),
         Storage = Machine.Storage,
     };

@@ -24,6 +24,9 @@ internal sealed class ListMachine : IStateMachine, IHashedState
     /// <summary>What writing a snapshot throws; null if it succeeds.</summary>
     public Exception? SnapshotFailure { get; set; }
 
+    /// <summary>Called before each item of a snapshot is written, where the real machine reads a value from the disk.</summary>
+    public Action Reading { get; set; } = () => { };
+
     /// <summary>What <see cref="IsQuick"/> throws; null if it succeeds.</summary>
     public Exception? InspectionFailure { get; set; }
 
@@ -55,7 +58,7 @@ internal sealed class ListMachine : IStateMachine, IHashedState
 
     public ISnapshotSource CaptureSnapshot()
     {
-        lock (_items) return new Source([.. _items], SnapshotFailure);
+        lock (_items) return new Source([.. _items], SnapshotFailure, Reading);
     }
 
     public async Task RestoreAsync(Stream source, ulong appliedIndex, CancellationToken cancellationToken)
@@ -77,7 +80,7 @@ internal sealed class ListMachine : IStateMachine, IHashedState
         }
     }
 
-    private sealed class Source(List<byte[]> items, Exception? failure) : ISnapshotSource
+    private sealed class Source(List<byte[]> items, Exception? failure, Action reading) : ISnapshotSource
     {
         public async Task WriteToAsync(Stream target, CancellationToken cancellationToken)
         {
@@ -85,6 +88,7 @@ internal sealed class ListMachine : IStateMachine, IHashedState
             var length = new byte[4];
             foreach (byte[] item in items)
             {
+                reading();
                 BinaryPrimitives.WriteInt32LittleEndian(length, item.Length);
                 await target.WriteAsync(length, cancellationToken);
                 await target.WriteAsync(item, cancellationToken);
