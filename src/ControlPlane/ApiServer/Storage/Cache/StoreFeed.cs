@@ -209,7 +209,10 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
             while (await call.ResponseStream.MoveNext(cancellation))
             {
                 WatchResponse response = call.ResponseStream.Current;
-                connection.Health.Touch();
+                if (response.Events.Count > 0)
+                    connection.Health.Answered(); // only a quorum commits changes, so calls that time out have met a slow store
+                else
+                    connection.Health.Touch();
                 if (response.Created && !response.Canceled)
                     Connected(call.RequestStream, member);
                 if (response.Canceled)

@@ -148,6 +148,19 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         Assert.Contains("no leader", await _freshness.StoreTroubleAsync(default));
     }
 
+    /// <summary>Calls to a store that is down get very little time, so a store that is merely slow would answer none of them.</summary>
+    [Fact]
+    public async Task A_store_that_commits_changes_is_not_down_although_a_call_has_timed_out()
+    {
+        await EventuallyAsync(_ => _feed!.Absence == TimeSpan.Zero);
+        _connection!.Health.GaveUp(new RpcException(new Status(StatusCode.DeadlineExceeded, "")));
+
+        _store.Change.SetResult(new Mvccpb.Event { Kv = new Mvccpb.KeyValue { ModRevision = 6 } });
+
+        Assert.True(await _feed!.WaitForAsync(6, TimeSpan.FromMinutes(1), default));
+        Assert.Null(_connection.Health.Down);
+    }
+
     private async Task<string?> EventuallyAsync(Func<string?, bool> wanted)
     {
         while (true)
@@ -169,6 +182,8 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         public string? Refuses { get; set; }
 
         public Task Ended => _ended.Task;
+
+        public TaskCompletionSource<Mvccpb.Event> Change { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public void EndWatches() =>
             Interlocked.Exchange(ref _ended, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
@@ -193,6 +208,8 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
                 var (header, ended) = (new ResponseHeader { Revision = store.Revision }, store.Ended);
                 await responses.WriteAsync(new WatchResponse { Created = true, Header = header });
                 await responses.WriteAsync(new WatchResponse { Header = header });
+                if (await Task.WhenAny(ended, store.Change.Task).WaitAsync(context.CancellationToken) != ended)
+                    await responses.WriteAsync(new WatchResponse { Header = header, Events = { await store.Change.Task } });
                 await ended.WaitAsync(context.CancellationToken);
             }
 
