@@ -28,6 +28,9 @@ public sealed partial class DocumentTests
         // kubectl prints `boundObjectRef: null`, which the record leaves out.
         "src/Cli/Mk/Commands/Verbs/Creating/AccountTokenCommand.cs",
 
+        // A change of a rehearsal is a patch for an object of any kind.
+        "src/Testing/Host/Rehearsing/Changes.cs",
+
         // The package for tests has no records.
         "src/Testing/Library/",
     ];

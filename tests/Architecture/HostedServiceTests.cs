@@ -33,6 +33,7 @@ public sealed partial class HostedServiceTests
         ["MemoryTrim.cs"] = "only RunAsProcessAsync adds it",
         ["SpareThreads.cs"] = "adds threads while large requests run, and removes them again",
         ["HandshakeKeys.cs"] = "only the test host's command calls TrackIn",
+        ["RehearseCommand.cs"] = "is a command of the test host's Program.cs",
         ["SandboxCommand.cs"] = "is a command of the test host's Program.cs",
         ["ServeCommand.cs"] = "is a command of the test host's Program.cs",
         ["UpCommand.cs"] = "is a command of the test host's Program.cs",

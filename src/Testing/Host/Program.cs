@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Portability;
 using MiniKube.Testing.Host.Envtest;
+using MiniKube.Testing.Host.Rehearsing;
 using MiniKube.Testing.Host.Sandbox;
 using MiniKube.Testing.Host.Serving;
 using MiniKube.Testing.Host.Standalone;
@@ -31,6 +32,7 @@ public static class Program
         ["etcd", .. var flags] => EnvtestPrograms.RunStore(flags),
         ["kube-apiserver", .. var flags] => await EnvtestPrograms.RunApiServerAsync(flags),
         ["up", .. var flags] => await UpCommand.RunAsync(flags),
+        ["rehearse"] => await RehearseCommand.RunAsync(),
         ["--version"] => new FlagResult<object>(null, 0, $"mk-testing-host v{FlagBinder.Version}").Report(),
         _ => Usage.Print(isAsked: args is ["--help" or "-h"]),
     };

@@ -16,6 +16,7 @@ internal static class Usage
               etcd             Run a store, with the flags of etcd
               kube-apiserver   Run an API server, with the flags of kube-apiserver
               up               Run the cluster of `mk up --simulated`
+              rehearse         Run the copy of `mk rehearse`, which it reads from standard input
             """);
         return isAsked ? 0 : 1;
     }

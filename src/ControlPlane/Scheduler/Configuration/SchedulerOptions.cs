@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -35,4 +36,7 @@ public sealed record SchedulerOptions
 
     [FlagGroup]
     public TracingFlags Tracing { get; init; } = new();
+
+    /// <summary>Replaces the back-off of the configuration, which cannot be less than a second. Only a host sets this.</summary>
+    internal QueueOptions? Queue { get; init; }
 }

@@ -26,6 +26,9 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
 
     public ClusterSimulation Simulation { get; } = new();
 
+    /// <summary>Set when the API server starts.</summary>
+    public RequestJournal Journal { get; private set; } = null!;
+
     public LocalPrograms Local => field ??= new(Paths, Admin.Server, Simulation.Control, CertManager);
 
     public Embedding Embedding(Action started) => new()
@@ -42,7 +45,7 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
 
     private void AddTo(TestingApi api)
     {
-        var journal = JournalRoutes.AddTo(api);
+        var journal = Journal = JournalRoutes.AddTo(api);
         ObservationRoutes.AddTo(api, journal);
         OperatorRoute.AddTo(api, journal, FaultRoutes.AddTo(api, journal));
         KubeconfigRoute.AddTo(api, Paths, Admin);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Tuning;
@@ -47,6 +48,10 @@ internal sealed record ClusterSettings
     /// <summary>Shared by the clusters of a host. Only the host sets this.</summary>
     [JsonIgnore]
     public SharedSchemas? Schemas { get; set; }
+
+    /// <summary>Fills the store before the API server reads it. Only the host sets this.</summary>
+    [JsonIgnore]
+    public Func<StorageParts, CancellationToken, Task>? Seed { get; set; }
 
     /// <summary>Runs when only the store and the API server do. Gets the administrator's client. Only the host sets this.</summary>
     [JsonIgnore]

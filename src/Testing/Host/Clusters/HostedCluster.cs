@@ -34,6 +34,8 @@ internal sealed class HostedCluster : IAsyncDisposable
 
     public KubeClient Admin { get; }
 
+    public ClusterParts Parts { get; private set; } = null!;
+
     public StoredCopies Copies { get; private set; } = null!;
 
     /// <summary>Completes when a component has failed. <see cref="StopAsync"/> then throws the reason.</summary>
@@ -76,7 +78,7 @@ internal sealed class HostedCluster : IAsyncDisposable
         CancellationToken cancellationToken)
     {
         var flags = new ClusterFlags(settings, Paths, ports);
-        var parts = new ClusterParts(Paths, Admin, logs) { CertManager = { IsStandalone = !settings.IsTemporary } };
+        var parts = Parts = new ClusterParts(Paths, Admin, logs) { CertManager = { IsStandalone = !settings.IsTemporary } };
         var (store, apiServer, workers) = (flags.Store(), flags.ApiServer(), new ClusterWorkers(settings, flags, parts));
 
         await _components.StartAsync(services => services.AddStore(store));
@@ -90,7 +92,7 @@ internal sealed class HostedCluster : IAsyncDisposable
             Starting = (opened, stop) =>
             {
                 (storage, Copies) = (opened, new StoredCopies(opened));
-                return settings.StandardObjects?.WriteAsync(opened, stop) ?? Task.CompletedTask;
+                return settings.StandardObjects?.WriteAsync(opened, stop) ?? settings.Seed?.Invoke(opened, stop) ?? Task.CompletedTask;
             },
         };
         await _components.StartAsync(services => services.AddApiServer(apiServer, embedding));

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Rehearsing;
 
 namespace MiniKube.Testing.Host.Standalone;
 
@@ -74,6 +75,7 @@ internal static class UpCommand
         Func<string> progress = () => "starting the store and the API server";
         var settings = SettingsOf(nodes, simulation) with
         {
+            Seed = (storage, stop) => CopyStore.ImportAsync(storage, Path.Combine(paths.Root, RehearsalRequest.SeedFile), stop),
             BeforeWorkers = async (admin, simulator, stop) =>
             {
                 if (surplus.Count > 0) progress = () => $"{surplus.Deleted} of {surplus.Count} nodes are deleted";

@@ -1,0 +1,144 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Registry;
+using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Batch;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Policy;
+using MiniKube.Machinery.Api.Types.Scheduling;
+using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Node.Simulator.Nodes;
+using MiniKube.Node.Simulator.Pods;
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
+
+namespace MiniKube.Testing.Host.Rehearsing;
+
+/// <summary>Turns the objects of another cluster into the content of a store, with their UIDs, owners and placements. They bypass
+/// admission, which has seen them already. Pure, apart from new UIDs.</summary>
+internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
+{
+    private static readonly IPNetwork SpareAddresses = IPNetwork.Parse("198.18.0.0/15");
+
+    private readonly Dictionary<string, byte[]> _stored = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, KubeNode> _nodes = new(StringComparer.Ordinal);
+
+    /// <summary>By the UID of a StatefulSet or DaemonSet, the hash that our controller gives its template.</summary>
+    private readonly Dictionary<string, string> _revisions = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _namespaces = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, PodSpec> _priorities = new(StringComparer.Ordinal);
+    private uint _addresses;
+
+    /// <param name="documents">Pods come last.</param>
+    /// <returns>The values by their keys.</returns>
+    public Dictionary<string, byte[]> Load(IEnumerable<string> documents)
+    {
+        foreach (var document in documents) Add(JsonNode.Parse(document)!.AsObject(), replaces: true);
+
+        // A dump often lacks these two kinds, and the pods say enough about them.
+        foreach (var name in _namespaces) AddMissing(new Namespace { Metadata = Named(name), Status = new() { Phase = "Active" } });
+        foreach (var (name, pod) in _priorities)
+            AddMissing(new PriorityClass { Metadata = Named(name), Value = pod.Priority ?? 0, PreemptionPolicy = pod.PreemptionPolicy });
+        return _stored;
+    }
+
+    private static ObjectMeta Named(string name) => new() { Name = name };
+
+    private void AddMissing<T>(T missing)
+        where T : IKubeObject
+    {
+        var document = ApiJson.ToDocument(missing);
+        (document["apiVersion"], document["kind"]) = (BuiltInResources.Of<T>().ApiVersion, BuiltInResources.Of<T>().Kind);
+        Add(document, replaces: false);
+    }
+
+    private void Add(JsonObject document, bool replaces)
+    {
+        var kind = (string?)document["kind"];
+        var (resource, copied) = (storage.BuiltIn.First(r => r.Kind == kind), new ApiObject(document));
+        var key = storage.Keys.Key(resource, copied.Metadata.Namespace, copied.Metadata.Name);
+        if (!replaces && _stored.ContainsKey(key)) return;
+        copied.Metadata.Remove("resourceVersion");
+        if (copied.Metadata.Uid is null or "") copied.Metadata.Uid = Guid.NewGuid().ToString();
+        DocumentRules.Default(resource, copied);
+        if (resource.Namespaced) _namespaces.Add(copied.Metadata.Namespace);
+        if (IsWanted(kind, copied)) _stored[key] = Adapt(kind, copied) is { } adapted ? ApiJson.Serialize(adapted) : copied.Json;
+    }
+
+    /// <summary>Without their variables, the templates of old ReplicaSets could pass for the current one.</summary>
+    private bool IsWanted(string? kind, ApiObject copied) => kind switch
+    {
+        "Pod" => copied.As<Pod>() is { IsTerminal: false, Spec: { } spec } pod && (spec.NodeName is not { Length: > 0 } name
+            ? !pod.IsBeingDeleted
+            : _nodes.TryGetValue(name, out var node) && !(pod.IsBeingDeleted && node.IsReady)),
+        "ReplicaSet" => copied.As<ReplicaSet>().Spec?.Replicas > 0,
+        "Job" => copied.As<Job>().Status?.Conditions?.Any(c => c is { Type: "Complete" or "Failed", Status: "True" }) != true,
+        "Service" => copied.As<Service>().Spec?.Selector is { Count: > 0 },
+        _ => true,
+    };
+
+    /// <summary>An observed generation is removed, so that it shows when the controller has seen the object.</summary>
+    private IKubeObject? Adapt(string? kind, ApiObject copied) => kind switch
+    {
+        "Node" => Adapt(copied.As<KubeNode>()),
+        "Pod" => Adapt(copied.As<Pod>()),
+        "Deployment" when copied.As<Deployment>() is { Spec: { } spec } owner => owner with
+        {
+            Spec = spec with { Template = Takeover.Template(spec.Template), MinReadySeconds = default },
+            Status = (owner.Status ?? new()) with { ObservedGeneration = null },
+        },
+        "ReplicaSet" when copied.As<ReplicaSet>() is { Spec: { } spec } owner =>
+            owner with { Spec = spec with { Template = Takeover.Template(spec.Template), MinReadySeconds = default } },
+        "ReplicationController" when copied.As<ReplicationController>() is { Spec: { } spec } owner =>
+            owner with { Spec = spec with { Template = Takeover.Template(spec.Template), MinReadySeconds = default } },
+        "StatefulSet" when copied.As<StatefulSet>() is { Spec: { } spec } owner => owner with
+        {
+            Spec = spec with { Template = Revise(owner, kind, spec.Template), MinReadySeconds = default },
+            Status = new(),
+        },
+        "DaemonSet" when copied.As<DaemonSet>() is { Spec: { } spec } owner => owner with
+        {
+            Spec = spec with { Template = Revise(owner, kind, spec.Template), MinReadySeconds = default },
+            Status = new(),
+        },
+        "Job" when copied.As<Job>() is { Spec: { } spec } owner =>
+            owner with { Spec = spec with { Template = Takeover.Template(spec.Template), ActiveDeadlineSeconds = null } },
+        "PodDisruptionBudget" => copied.As<PodDisruptionBudget>() with { Status = new() },
+        "StorageClass" => Takeover.Class(copied.As<StorageClass>()),
+        "Service" => Takeover.Service(copied.As<Service>()),
+        _ => null,
+    };
+
+    private KubeNode Adapt(KubeNode node) => _nodes[node.Name] = Takeover.Node(node, node.InternalIPs.FirstOrDefault() ?? NewAddress());
+
+    /// <summary>ControllerRevisions are not copied, so all pods of a set count as up to date.</summary>
+    private PodTemplateSpec Revise(IKubeObject owner, string kind, PodTemplateSpec? copied)
+    {
+        var template = Takeover.Template(copied);
+        var plan = RevisionPlan.For(owner, kind, template, DaemonPods.HashLabel, [], 0, null, new HashSet<string>(StringComparer.Ordinal));
+        _revisions[owner.Uid] = plan.Current.Labels[DaemonPods.HashLabel];
+        return template;
+    }
+
+    private Pod Adapt(Pod copied)
+    {
+        if (copied.Spec!.PriorityClassName is { Length: > 0 } priority) _priorities[priority] = copied.Spec;
+        var pod = Takeover.Pod(copied);
+        if (_revisions.TryGetValue(pod.ControllerRef?.Uid ?? "", out var hash))
+            pod = pod with { Metadata = pod.Metadata! with { Labels = Takeover.With(pod.Labels, DaemonPods.HashLabel, hash) } };
+        var status = (pod.Status ?? new()) with { Conditions = null, NominatedNodeName = null, Phase = PodPhase.Pending };
+        if (pod.Spec!.NodeName is not { Length: > 0 } node) return pod with { Status = status };
+        if (!_nodes[node].IsReady) return pod;
+        return RunningPods.Started(pod with { Status = status with { PodIP = status.PodIP ?? NewAddress() } },
+            _nodes[node].InternalIPs.First(), now);
+    }
+
+    private string NewAddress() => NodeAddresses.At(SpareAddresses, ++_addresses).ToString();
+}

@@ -1,0 +1,158 @@
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Simulated;
+
+namespace MiniKube.Testing.Tests.Rehearsing;
+
+/// <summary>The verdicts that the shop of the end-to-end tests does not show.</summary>
+public sealed class RehearsalTests
+{
+    private const string Budget = """
+        {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: safe, namespace: shop, generation: 1},
+         spec: {minAvailable: 1, selector: {matchLabels: {app: safe} } } }
+        """;
+
+    private static readonly string WithDisk =
+        "volumes: [{name: data, persistentVolumeClaim: {claimName: data} }], " + Dump.Spec();
+
+    [Fact]
+    public async Task Times_follow_the_tolerations_and_a_job_starts_again_unless_it_fails()
+    {
+        var verdicts = await new Dump()
+            .Set("ReplicaSet", "usual", "n1").Set("ReplicaSet", "spread", "n1 n2").Set("ReplicaSet", "together", "n1 n1")
+            .Set("ReplicaSet", "quick", "n1", Dump.Spec(more: $"tolerations: [{Dump.Unreachable}, tolerationSeconds: 10}}],"))
+            .Set("ReplicaSet", "never", "n1", Dump.Spec(more: $"tolerations: [{Dump.Unreachable}}}],"))
+            .Set("Job", "patient", "n1").Set("Job", "strict", "n1", more: "backoffLimit: 0,")
+            .Set("StatefulSet", "db", "n1 n2").Set("ReplicaSet", "elsewhere", "n2")
+            .RehearseAsync("n1");
+
+        Assert.Equal(
+        [
+            "db: degraded to 1 of 2 pods until somebody acts (terminating pod)", "never: down until somebody acts (toleration)",
+            "patient: unharmed ()", "quick: down for about a minute (one replica)", "spread: unharmed ()",
+            "strict: down until somebody acts (failed job)", "together: down for about 6 minutes (replicas together)",
+            "usual: down for about 6 minutes (one replica)",
+        ], Lines(verdicts));
+    }
+
+    [Theory]
+    [InlineData("ReadWriteOnce", "data: down until somebody acts (attached volume)")]
+    [InlineData("ReadWriteMany", "data: down for about 6 minutes (one replica)")]
+    public async Task A_disk_for_one_node_stays_attached_to_the_lost_one(string mode, string expected)
+    {
+        var dump = new Dump().Set("ReplicaSet", "data", "n1", WithDisk).Add($$"""
+            {apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}, status: {phase: Bound}, spec: {accessModes: [{{mode}}],
+             capacity: {storage: 1Gi}, csi: {driver: disk.example.com, volumeHandle: "1"},
+             claimRef: {namespace: shop, name: data, uid: claim} } }
+            """).Add($$"""
+            {apiVersion: v1, kind: PersistentVolumeClaim, status: {phase: Bound},
+             metadata: {name: data, namespace: shop, uid: claim, annotations: {pv.kubernetes.io/bind-completed: "yes"} },
+             spec: {accessModes: [{{mode}}], volumeName: disk, resources: {requests: {storage: 1Gi} } } }
+            """);
+
+        Assert.Equal([expected], Lines(await dump.RehearseAsync("n1")));
+    }
+
+    [Fact]
+    public async Task What_the_copy_lacks_is_not_judged_and_the_place_of_a_new_pod_is_named()
+    {
+        var dump = new Dump()
+            .Pod("Cluster", "small", 0, "n1", Dump.Spec())
+            .Pod("Cluster", "tied", 0, "n1", "nodeSelector: {kubernetes.io/hostname: n1}, " + Dump.Spec())
+            .Set("ReplicaSet", "scheduled", "n1 n2", "schedulerName: volcano, " + Dump.Spec())
+            .Set("ReplicaSet", "injected", "n1 n2", running: Dump.Spec("300m")).Set("ReplicaSet", "claiming", "n1 n2", WithDisk)
+            .Set("ReplicaSet", "surplus", "n1 n1").Pod("ReplicaSet", "surplus", 2, "n1", Dump.Spec(), isReady: false);
+
+        var verdicts = await dump.RehearseAsync("n1");
+
+        Assert.Equal(6, verdicts.Values.Count(verdict => verdict.Harm == Harm.NotJudged));
+        Assert.Matches("controls its pods, Cluster small. A new pod would find room on n[23]$", verdicts["small"].Reason);
+        Assert.Matches("A new pod would find no node: 0/3 nodes .*didn't match Pod's node affinity/selector", verdicts["tied"].Reason);
+        Assert.StartsWith("The copy lacks its scheduler, volcano. A new pod would find room", verdicts["scheduled"].Reason,
+            StringComparison.Ordinal);
+        Assert.StartsWith("Its pods differ from their template", verdicts["injected"].Reason, StringComparison.Ordinal);
+        Assert.StartsWith("The copy lacks its claims", verdicts["claiming"].Reason, StringComparison.Ordinal);
+        Assert.Equal(["ReplicaSet shop/surplus changes in the copy even without a fault."], dump.Notes);
+    }
+
+    [Fact]
+    public async Task A_quota_refuses_a_pod_with_its_own_words_and_does_not_count_a_dead_one()
+    {
+        var dump = new Dump().Set("ReplicaSet", "fits", "n1 n2", Dump.Spec("1")).Add("""
+            {apiVersion: v1, kind: ResourceQuota, metadata: {name: cpu, namespace: shop}, spec: {hard: {requests.cpu: "2"} } }
+            """);
+        Assert.Equal(["fits: unharmed ()"], Lines(await dump.RehearseAsync("n1")));
+
+        dump.Changes.Add("{apiVersion: v1, kind: ResourceQuota, metadata: {name: cpu, namespace: shop}, spec: {hard: {requests.cpu: 1}}}");
+        var verdict = (await dump.RehearseAsync("n1"))["fits"];
+
+        Assert.Equal(Harm.Degraded, verdict.Harm);
+        Assert.Contains("exceeded quota: cpu", verdict.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Of_two_pods_that_compete_for_the_last_room_neither_is_called_safe()
+    {
+        var verdicts = await new Dump().Set("ReplicaSet", "first", "n1", Dump.Spec("2"))
+            .Set("ReplicaSet", "second", "n1", Dump.Spec("1900m"))
+            .Set("ReplicaSet", "full", "n2", Dump.Spec("4")).Set("ReplicaSet", "half", "n3", Dump.Spec("2")).RehearseAsync("n1");
+
+        Assert.Equal(2, verdicts.Count);
+        Assert.Contains(verdicts.Values, verdict => verdict.Harm == Harm.Down);
+        Assert.Contains(verdicts.Values, verdict => verdict.MayDiffer);
+        Assert.All(verdicts.Values, verdict => Assert.True(verdict.MayDiffer || verdict.Harm == Harm.Down, verdict.ToString()));
+    }
+
+    [Fact]
+    public async Task A_pod_that_could_be_preempted_in_the_place_of_another_is_at_risk()
+    {
+        static string Ranked(string name, int priority, string cpu) => $"priorityClassName: {name}, priority: {priority}, {Dump.Spec(cpu)}";
+        var verdicts = await new Dump().Set("ReplicaSet", "urgent", "n1", Ranked("high", 9, "2"))
+            .Set("ReplicaSet", "one", "n2", Dump.Spec("2")).Set("ReplicaSet", "other", "n2", Dump.Spec("2"))
+            .Set("ReplicaSet", "above", "n3", Ranked("middle", 5, "4")).RehearseAsync("n1");
+
+        Assert.Equal([Harm.AtRisk, Harm.Down], new[] { verdicts["one"].Harm, verdicts["other"].Harm }.Order());
+        Assert.True(verdicts["one"].MayDiffer && verdicts["other"].MayDiffer);
+        Assert.DoesNotContain("above", verdicts.Keys);
+    }
+
+    [Fact]
+    public async Task Without_its_control_plane_a_cluster_replaces_nothing()
+    {
+        var dump = new Dump("node-role.kubernetes.io/control-plane: ''").Set("ReplicaSet", "dns", "n1 n1");
+
+        Assert.Equal(["dns: down until somebody acts (control plane)"], Lines(await dump.RehearseAsync("n1")));
+    }
+
+    [Fact]
+    public async Task In_a_drain_a_budget_keeps_replicas_on_one_node_from_leaving_together()
+    {
+        var dump = new Dump().Set("ReplicaSet", "safe", "n1 n1").Add(Budget).Set("ReplicaSet", "bare", "n1 n1").Set("Job", "work", "n1");
+
+        Assert.Equal(["bare: down until a new pod has started (replicas together)", "safe: unharmed ()", "work: unharmed ()"],
+            Lines(await dump.RehearseAsync("n1", isDrain: true)));
+    }
+
+    [Fact]
+    public async Task Without_the_budgets_no_drain_is_called_harmless()
+    {
+        var dump = new Dump { Unread = ["PodDisruptionBudget"] }.Set("ReplicaSet", "web", "n1 n2");
+
+        Assert.Equal(Harm.NotJudged, (await dump.RehearseAsync("n1", isDrain: true))["web"].Harm);
+    }
+
+    [Fact]
+    public async Task A_new_node_helps_and_a_misspelled_field_is_refused()
+    {
+        var dump = new Dump().Set("ReplicaSet", "large", "n1 n2 n3", Dump.Spec("3"));
+        dump.Changes.Add("""{apiVersion: v1, kind: Node, metadata: {name: n4}, status: {allocatable: {cpu: "4", memory: 8Gi} } }""");
+        Assert.Equal(["large: unharmed ()"], Lines(await dump.RehearseAsync("n1")));
+
+        dump.Changes.Add("{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: large, namespace: shop}, spec: {replica: 2} }");
+        var error = await Assert.ThrowsAsync<ClusterException>(() => dump.RehearseAsync("n1"));
+
+        Assert.Matches("^--apply: ReplicaSet shop/large: .*spec.replica", error.Message);
+    }
+
+    private static List<string> Lines(Dictionary<string, WorkloadVerdict> verdicts) =>
+        [.. verdicts.Select(pair => $"{pair.Key}: {pair.Value.Summary} ({pair.Value.Weakness})").Order(StringComparer.Ordinal)];
+}
